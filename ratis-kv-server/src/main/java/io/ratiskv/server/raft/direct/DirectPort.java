@@ -1,10 +1,7 @@
 package io.ratiskv.server.raft.direct;
 
-import io.ratiskv.server.runtime.Threads;
 import java.io.IOException;
 import java.net.ProtocolException;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -16,15 +13,12 @@ import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiators;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufUtil;
 import org.apache.ratis.thirdparty.io.netty.buffer.Unpooled;
-import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
-import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelOutboundHandlerAdapter;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelPromise;
 import org.apache.ratis.thirdparty.io.netty.channel.SimpleChannelInboundHandler;
-import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
-import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollEventLoopGroup;
-import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.slf4j.Logger;
@@ -41,14 +35,11 @@ import org.slf4j.LoggerFactory;
 public final class DirectPort implements ProtocolNegotiator {
     private static final Logger LOG = LoggerFactory.getLogger(DirectPort.class);
 
-    private static final long STOP_SECONDS_MAX = 5;
-
     private final RaftServer server;
     private final Predicate<RaftRpcRequestProto> meantHere;
     private final int requestBytesMax;
     private final ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
-    private final EventLoopGroup entries = newThread(Purpose.ENTRIES);
-    private final EventLoopGroup heartbeats = newThread(Purpose.HEARTBEATS);
+    private final PortThreads threads = new PortThreads();
 
     /**
      * @param meantHere whether a request is for this incarnation of this member
@@ -58,12 +49,6 @@ public final class DirectPort implements ProtocolNegotiator {
         this.server = server;
         this.meantHere = meantHere;
         this.requestBytesMax = requestBytesMax;
-    }
-
-    /** Of the kind that gRPC has, too: only such a one can take its connections over. */
-    private static EventLoopGroup newThread(Purpose purpose) {
-        ThreadFactory named = Threads.named("raft-" + purpose);
-        return Epoll.isAvailable() ? new EpollEventLoopGroup(1, named) : new NioEventLoopGroup(1, named);
     }
 
     @Override
@@ -79,8 +64,7 @@ public final class DirectPort implements ProtocolNegotiator {
     @Override
     public void close() {
         grpc.close();
-        entries.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
-        heartbeats.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
+        threads.close();
     }
 
     private final class FirstByte extends ChannelInboundHandlerAdapter {
@@ -132,21 +116,13 @@ public final class DirectPort implements ProtocolNegotiator {
 
         /** Hands the connection to its thread, which greets back. */
         private void greet(ChannelHandlerContext ctx, byte[] greeting) throws ProtocolException {
-            EventLoopGroup thread = switch (Purpose.of(greeting)) {
-                case ENTRIES -> entries;
-                case HEARTBEATS -> heartbeats;
-            };
+            Purpose purpose = Purpose.of(greeting);
             // gRPC's own, which waits for HTTP/2, and closes a connection after two minutes without.
             ctx.pipeline().removeLast();
-            Channel channel = ctx.channel();
-            channel.deregister().addListener(left -> {
-                // Netty takes a closed one off the thread that it belongs to then, and from another one.
-                if (channel.isOpen()) {
-                    thread.register(channel).addListener(arrived -> {
-                        served = arrived.isSuccess();
-                        write(ctx, Wire.frame(greeting));
-                    });
-                }
+            ctx.pipeline().addLast(new FromGrpc());
+            threads.takeOver(ctx.channel(), purpose, () -> {
+                served = true;
+                write(ctx, Wire.frame(greeting));
             });
         }
 
@@ -168,6 +144,25 @@ public final class DirectPort implements ProtocolNegotiator {
                     exceptionCaught(ctx, failure);
                 }
             });
+        }
+    }
+
+    /**
+     * gRPC goes on to count a connection as its own. All that it writes to one, when the member stops, means that it is to end.
+     * That may arrive on the connection's former thread, which must not touch the socket; from here it goes on to the present one.
+     */
+    private static final class FromGrpc extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void write(ChannelHandlerContext ctx, Object command, ChannelPromise promise) {
+            ctx.close(promise);
+        }
+
+        @Override
+        public void flush(ChannelHandlerContext ctx) {}
+
+        @Override
+        public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+            ctx.close(promise);
         }
     }
 

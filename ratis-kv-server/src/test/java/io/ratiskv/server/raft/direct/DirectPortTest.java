@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,6 +30,7 @@ import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 /** A gRPC server with this port, before a Ratis that appends as the test wants. */
@@ -43,7 +45,7 @@ class DirectPortTest {
 
     private static final long REFUSED = 200;
 
-    private final List<String> threads = new CopyOnWriteArrayList<>();
+    private final List<Thread> threads = new CopyOnWriteArrayList<>();
     private final List<Long> appended = new CopyOnWriteArrayList<>();
     private final CountDownLatch diskStandsStill = new CountDownLatch(1);
     private final CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
@@ -89,14 +91,14 @@ class DirectPortTest {
             diskStandsStill.countDown();
             assertThat(entries.read().getMatchIndex()).isEqualTo(SLOW);
         }
-        assertThat(threads).containsExactlyInAnyOrder("raft-entries", "raft-heartbeats");
+        assertThat(threads).extracting(Thread::getName).containsExactlyInAnyOrder("raft-entries", "raft-heartbeats");
     }
 
     @Test
     void whoever_waits_for_the_disk_is_not_interrupted_when_the_connection_ends() throws Exception {
         try (FollowerConnection connection = dial()) {
             connection.write(entry(SLOW));
-            await().until(() -> threads.contains("raft-entries"));
+            await().until(() -> !threads.isEmpty());
         }
         diskStandsStill.countDown();
         try (FollowerConnection next = dial()) {
@@ -197,6 +199,39 @@ class DirectPortTest {
         }
     }
 
+    /** Ratis waits for gRPC's end without a limit. Which of the two comes first is left to chance, so this is repeated. */
+    @RepeatedTest(value = 50, failureThreshold = 1)
+    void a_member_stops_although_leaders_greet_it_at_that_moment() throws Exception {
+        List<Socket> leaders = new ArrayList<>();
+        try {
+            while (leaders.size() < 8) {
+                leaders.add(new Socket(InetAddress.getLoopbackAddress(), grpc.getPort()));
+            }
+            dial().close(); // All before it are accepted.
+            for (Socket leader : leaders) {
+                leader.getOutputStream().write(Wire.frame(Purpose.HEARTBEATS.greeting()));
+            }
+            assertThat(grpc.shutdownNow().awaitTermination(PATIENCE_MILLIS, TimeUnit.MILLISECONDS))
+                    .isTrue();
+        } finally {
+            for (Socket leader : leaders) {
+                leader.close();
+            }
+        }
+    }
+
+    @Test
+    void the_threads_of_the_port_end_with_it() throws Exception {
+        try (FollowerConnection connection = dial()) {
+            connection.write(entry(1));
+            connection.read();
+            grpc.shutdownNow();
+            assertHasEnded(connection);
+        }
+        assertThat(threads).hasSize(1);
+        await().until(() -> !threads.get(0).isAlive());
+    }
+
     private static void assertHasEnded(FollowerConnection connection) {
         assertThatThrownBy(connection::read)
                 .isInstanceOf(IOException.class)
@@ -232,7 +267,7 @@ class DirectPortTest {
     }
 
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
-        threads.add(Thread.currentThread().getName());
+        threads.add(Thread.currentThread());
         AppendEntriesReplyProto.Builder reply = AppendEntriesReplyProto.newBuilder();
         if (request.getEntriesCount() == 0) {
             return CompletableFuture.completedFuture(reply.setIsHearbeat(true).build());
