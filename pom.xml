@@ -125,6 +125,9 @@
         <slow.tags>slow</slow.tags>
         <!-- Soaks and fault campaigns: only by name, ./check faults. -->
         <soak.tags>soak</soak.tags>
+        <!-- A test that hangs prints all threads' stacks and fails; a JVM of tests that still does not end is killed. -->
+        <test.timeout>5 m</test.timeout>
+        <test.jvm.seconds>1500</test.jvm.seconds>
         <!-- JVMs of tests run for seconds: the second compiler and the parallel collector cost them more than they give back. -->
         <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
         <argLine>${test.jvm}</argLine>
@@ -319,6 +322,13 @@
                     <configuration>
                         <excludedGroups>${slow.tags},${soak.tags}</excludedGroups>
                         <trimStackTrace>false</trimStackTrace>
+                        <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
+                        <properties>
+                            <configurationParameters>
+                                junit.jupiter.execution.timeout.default = ${test.timeout}
+                                junit.jupiter.execution.timeout.threaddump.enabled = true
+                            </configurationParameters>
+                        </properties>
                     </configuration>
                 </plugin>
                 <plugin>
@@ -328,6 +338,13 @@
                     <configuration>
                         <excludedGroups>${soak.tags}</excludedGroups>
                         <trimStackTrace>false</trimStackTrace>
+                        <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
+                        <properties>
+                            <configurationParameters>
+                                junit.jupiter.execution.timeout.default = ${test.timeout}
+                                junit.jupiter.execution.timeout.threaddump.enabled = true
+                            </configurationParameters>
+                        </properties>
                     </configuration>
                     <executions>
                         <execution>
@@ -403,6 +420,8 @@
                 <soak.tags>no-test-has-this-tag</soak.tags>
                 <!-- Long ones write more than memory can hold. -->
                 <tests.on-disk>true</tests.on-disk>
+                <test.timeout>2 h</test.timeout>
+                <test.jvm.seconds>28800</test.jvm.seconds>
             </properties>
         </profile>
         <profile>

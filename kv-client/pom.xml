@@ -11,6 +11,9 @@
     <artifactId>kv-client</artifactId>
     <name>kv-client</name>
     <description>The Java client.</description>
+    <properties>
+        <test.timeout>60 s</test.timeout>
+    </properties>
     <dependencies>
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-protocol</artifactId></dependency>
         <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
