@@ -13,19 +13,26 @@ import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.server.fakes.FreePorts;
 import io.ratiskv.server.transport.ReturningClients;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +41,15 @@ import org.junit.jupiter.api.Test;
 class SecuredLoadIT {
     private static final int STRANGERS = Integer.getInteger("strangers", 20_000);
     private static final int RETURNING = Integer.getInteger("clients", 5_000);
+    /** Strangers come at an even pace within this time. It is what a member gives each, so all would be there at once. */
+    private static final Duration COMING = Duration.ofSeconds(Integer.getInteger("strangers.seconds", 10));
+
+    /** Java compiles during the first ones. */
+    private static final int ROUNDS = 4;
+
+    /** Of their sockets, for want of file descriptors: more than three members have places for. */
+    private static final int HELD_MAX = 10_000;
+
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final byte TLS_HANDSHAKE = 0x16;
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -45,54 +61,65 @@ class SecuredLoadIT {
     private static final double PROBE_SECONDS_MAX = 5;
 
     /**
-     * Half of them say nothing at all, the others begin a handshake and stop. There are far more than members have places for: who
-     * comes from elsewhere finds one all the same.
+     * A third of them say nothing at all, a third the first byte of a handshake, and a third its whole first message, for which
+     * a member has to sign. There are far more than members have places for: who comes from elsewhere finds one all the same.
      */
     @Test
     void silent_connections_hold_up_nobody_who_is_known() throws Exception {
-        ExecutorService opening = Executors.newSingleThreadExecutor();
-        List<Socket> silent = new ArrayList<>();
+        ExecutorService threads = Executors.newFixedThreadPool(2);
         int probes = FreePorts.free();
         ClusterSpec spec = ClusterSpec.named("strangers")
                 .secured()
-                .setting("limits.max-connections", "600")
+                .inEarnest("1g")
                 .setting("n1", "http.listen", "127.0.0.1:" + probes);
         try (LocalCluster cluster = LocalCluster.start(spec);
                 KvClient client = client(cluster)) {
             cluster.awaitLeader(SOON);
-            measure(client, 2_000); // Compiles.
-            long before = measure(client, 2_000);
-            Future<Void> strangers = opening.submit(() -> open(cluster.members(), silent));
-            long during = 0;
-            double slowest = 0;
-            double slowestProbe = 0;
-            while (!strangers.isDone()) {
-                during = Math.max(during, measure(client, 500));
-                long began = System.nanoTime();
-                try (KvClient newcomer = client(cluster)) {
-                    newcomer.get("k");
-                }
-                slowest = Math.max(slowest, secondsSince(began));
-                began = System.nanoTime();
-                URI.create("http://127.0.0.1:" + probes + "/livez")
-                        .toURL()
-                        .getContent(); // Fails unless it is positive.
-                slowestProbe = Math.max(slowestProbe, secondsSince(began));
+            for (int round = 1; round <= ROUNDS; round++) {
+                long end = System.nanoTime() + COMING.toNanos();
+                long before = p99Nanos(client, () -> System.nanoTime() - end > 0);
+                Future<Void> strangers = threads.submit(() -> open(cluster.members()));
+                Future<Waits> others = threads.submit(() -> comeUntil(strangers, cluster, probes));
+                long during = p99Nanos(client, strangers::isDone);
+                strangers.get();
+                Waits slowest = others.get();
+                System.out.printf(
+                        "%,d silent connections, round %d: p99 of gets and puts %.1f ms before, %.1f ms meanwhile; the slowest"
+                                + " new client was served after %.1f s, the slowest probe answered after %.2f s%n",
+                        STRANGERS,
+                        round,
+                        before / 1e6,
+                        during / 1e6,
+                        slowest.newcomerSeconds(),
+                        slowest.probeSeconds());
+                assertThat(slowest.newcomerSeconds()).isLessThan(NEWCOMER_SECONDS_MAX);
+                assertThat(slowest.probeSeconds()).isLessThan(PROBE_SECONDS_MAX);
             }
-            strangers.get();
-            System.out.printf(
-                    "%,d silent connections: p99 of gets and puts %.1f ms before, at most %.1f ms meanwhile; the slowest new"
-                            + " client was served after %.1f s, the slowest probe answered after %.2f s%n",
-                    STRANGERS, before / 1e6, during / 1e6, slowest, slowestProbe);
-            assertThat(slowest).isLessThan(NEWCOMER_SECONDS_MAX);
-            assertThat(slowestProbe).isLessThan(PROBE_SECONDS_MAX);
             cluster.requireAlive();
         } finally {
-            opening.shutdownNow();
-            for (Socket socket : silent) {
-                socket.close();
-            }
+            threads.shutdownNow();
         }
+    }
+
+    private record Waits(double newcomerSeconds, double probeSeconds) {}
+
+    /** A new client and a probe each second; returns their longest waits. */
+    private static Waits comeUntil(Future<?> done, LocalCluster cluster, int probes) throws Exception {
+        double newcomer = 0;
+        double probe = 0;
+        do {
+            long began = System.nanoTime();
+            try (KvClient client = client(cluster)) {
+                client.get("k");
+            }
+            newcomer = Math.max(newcomer, secondsSince(began));
+            began = System.nanoTime();
+            // Fails unless the answer is positive.
+            URI.create("http://127.0.0.1:" + probes + "/livez").toURL().getContent();
+            probe = Math.max(probe, secondsSince(began));
+            TimeUnit.SECONDS.sleep(1); // Their pace.
+        } while (!done.isDone());
+        return new Waits(newcomer, probe);
     }
 
     /** Each has to connect, show its certificate and be known anew. */
@@ -101,7 +128,10 @@ class SecuredLoadIT {
         Request read = Request.newBuilder()
                 .setRange(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")))
                 .build();
-        ClusterSpec spec = ClusterSpec.named("returning").secured().inEarnest("1g");
+        ClusterSpec spec = ClusterSpec.named("returning")
+                .secured()
+                .inEarnest("1g")
+                .setting("limits.max-connections", Integer.toString(RETURNING + 100));
         try (LocalCluster cluster = LocalCluster.start(spec)) {
             Member leader = cluster.awaitLeader(SOON);
             Path user = Identity.userIn(cluster.directory().resolve("certificates"));
@@ -135,38 +165,51 @@ class SecuredLoadIT {
                 .build();
     }
 
-    private static Void open(List<Member> members, List<Socket> silent) throws IOException {
-        for (int i = 0; i < STRANGERS; i++) {
-            Socket socket = new Socket(
-                    InetAddress.getLoopbackAddress(),
-                    members.get(i % members.size()).clientPort(),
-                    InetAddress.getByName("127.9.9.9"),
-                    0);
-            if (i % 2 == 0) {
-                socket.getOutputStream().write(TLS_HANDSHAKE);
+    private static Void open(List<Member> members) throws Exception {
+        byte[][] beginnings = {{}, {TLS_HANDSHAKE}, clientHello()};
+        Deque<Socket> silent = new ArrayDeque<>();
+        long begun = System.nanoTime();
+        try {
+            for (int i = 0; i < STRANGERS; i++) {
+                TimeUnit.NANOSECONDS.sleep(begun + COMING.toNanos() * i / STRANGERS - System.nanoTime());
+                Member to = members.get(i % members.size());
+                silent.add(new Socket(
+                        InetAddress.getLoopbackAddress(), to.clientPort(), InetAddress.getByName("127.9.9.9"), 0));
+                silent.getLast().getOutputStream().write(beginnings[i / members.size() % beginnings.length]);
+                if (silent.size() > HELD_MAX) {
+                    silent.remove().close();
+                }
             }
-            silent.add(socket);
-            if (silent.size() > STRANGERS / 4) { // Members have closed the oldest long ago.
-                silent.remove(0).close();
+        } finally {
+            for (Socket socket : silent) {
+                socket.close();
             }
         }
         return null;
     }
 
-    /** The 99th percentile, in nanoseconds. Nothing may fail. */
-    private static long measure(KvClient client, int calls) {
-        long[] nanos = new long[calls];
-        for (int i = 0; i < calls; i++) {
+    private static byte[] clientHello() throws Exception {
+        SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+        engine.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+        engine.wrap(ByteBuffer.allocate(0), hello);
+        return Arrays.copyOf(hello.array(), hello.position());
+    }
+
+    /** Of puts and gets in turn. Nothing may fail. */
+    private static long p99Nanos(KvClient client, BooleanSupplier enough) {
+        List<Long> nanos = new ArrayList<>();
+        do {
             long begin = System.nanoTime();
-            if (i % 2 == 0) {
+            if (nanos.size() % 2 == 0) {
                 client.put("k", "v");
             } else {
                 client.get("k");
             }
-            nanos[i] = System.nanoTime() - begin;
-        }
-        Arrays.sort(nanos);
-        return nanos[calls * 99 / 100];
+            nanos.add(System.nanoTime() - begin);
+        } while (!enough.getAsBoolean());
+        Collections.sort(nanos);
+        return nanos.get(nanos.size() * 99 / 100);
     }
 
     private static double secondsSince(long nanos) {
