@@ -118,8 +118,7 @@ public final class DirectPort implements ProtocolNegotiator {
         private void greet(ChannelHandlerContext ctx, byte[] greeting) throws ProtocolException {
             Purpose purpose = Purpose.of(greeting);
             // gRPC's own, which waits for HTTP/2, and closes a connection after two minutes without.
-            ctx.pipeline().removeLast();
-            ctx.pipeline().addLast(new FromGrpc());
+            ctx.pipeline().replace(ctx.pipeline().last(), null, new FromGrpc());
             threads.takeOver(ctx.channel(), purpose, () -> {
                 served = true;
                 write(ctx, Wire.frame(greeting));
@@ -148,13 +147,14 @@ public final class DirectPort implements ProtocolNegotiator {
     }
 
     /**
-     * gRPC goes on to count a connection as its own. All that it writes to one, when the member stops, means that it is to end.
-     * That may arrive on the connection's former thread, which must not touch the socket; from here it goes on to the present one.
+     * gRPC goes on to count a connection as its own. What it does to one may arrive on the connection's former thread, which must
+     * not touch the socket. A close goes on to the present thread from here. Its commands are dropped: it sends one when its time
+     * for a handshake is over, and one when the member stops, which {@link PortThreads} sees to.
      */
     private static final class FromGrpc extends ChannelOutboundHandlerAdapter {
         @Override
         public void write(ChannelHandlerContext ctx, Object command, ChannelPromise promise) {
-            ctx.close(promise);
+            promise.trySuccess();
         }
 
         @Override

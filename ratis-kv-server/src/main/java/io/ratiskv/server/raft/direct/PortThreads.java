@@ -4,6 +4,7 @@ import io.ratiskv.server.runtime.Threads;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
+import org.apache.ratis.thirdparty.io.netty.channel.DefaultChannelPromise;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollEventLoopGroup;
@@ -57,13 +58,14 @@ final class PortThreads implements AutoCloseable {
         channel.deregister().addListener(left -> {
             // Netty takes a closed one off the thread that it belongs to then, and from another one.
             if (channel.isOpen()) {
-                // Netty closes one that it cannot register.
-                thread.register(channel).addListener(registered -> {
+                // Netty closes one that it cannot register. Listened to first: the thread may end as soon as it has
+                // closed it.
+                thread.register(new DefaultChannelPromise(channel, thread.next()).addListener(registered -> {
                     if (registered.isSuccess()) {
                         arrived.add(channel);
                         onArrival.run();
                     }
-                });
+                }));
             }
         });
     }

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 class DirectPortTest {
     private static final int PATIENCE_MILLIS = 30_000;
     private static final int REQUEST_BYTES_MAX = 1024 * 1024;
-    private static final Duration HANDSHAKE_MAX = Duration.ofMillis(200);
+    private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(1);
     private static final ByteString SELF = ByteString.copyFromUtf8("n2~new");
 
     /** An entry for which Ratis waits, and one that it does not take. */
@@ -54,8 +54,17 @@ class DirectPortTest {
 
     @BeforeEach
     void start() throws IOException {
+        start(Duration.ofMinutes(2));
+    }
+
+    private void restartWithLittleTimeForHandshakes() throws IOException {
+        grpc.shutdownNow();
+        start(HANDSHAKE_MAX);
+    }
+
+    private void start(Duration handshakeMax) throws IOException {
         grpc = NettyServerBuilder.forPort(0)
-                .handshakeTimeout(HANDSHAKE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .handshakeTimeout(handshakeMax.toMillis(), TimeUnit.MILLISECONDS)
                 .protocolNegotiator(
                         new DirectPort(ratis(), request -> request.getReplyId().equals(SELF), REQUEST_BYTES_MAX))
                 .build()
@@ -110,6 +119,7 @@ class DirectPortTest {
 
     @Test
     void a_connection_outlives_the_time_that_grpc_gives_a_handshake() throws Exception {
+        restartWithLittleTimeForHandshakes();
         try (FollowerConnection connection = dial()) {
             connection.write(entry(1));
             connection.read();
@@ -162,6 +172,7 @@ class DirectPortTest {
 
     @Test
     void a_greeting_that_does_not_end_costs_the_connection() throws IOException {
+        restartWithLittleTimeForHandshakes();
         try (Socket slow = new Socket(InetAddress.getLoopbackAddress(), grpc.getPort())) {
             slow.setSoTimeout(PATIENCE_MILLIS);
             slow.getOutputStream().write(0);
