@@ -13,6 +13,7 @@ import io.ratiskv.server.raft.disk.LogTailRepair;
 import io.ratiskv.server.raft.disk.LogWrites;
 import io.ratiskv.server.raft.disk.ReceivedSnapshots;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
+import io.ratiskv.server.raft.workaround.CacheEviction;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
 import io.ratiskv.server.raft.workaround.DivisionWatchdog;
 import io.ratiskv.server.raft.workaround.HeldLog;
@@ -305,6 +306,7 @@ public final class RatisMember implements AutoCloseable {
         watchdog.close();
         group.close();
         snapshots.close();
+        CacheEviction.end(division);
         server.close();
         live.closeCurrent();
     }

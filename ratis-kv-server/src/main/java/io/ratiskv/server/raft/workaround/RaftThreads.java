@@ -133,7 +133,7 @@ public final class RaftThreads {
     }
 
     /** This member's, by name. They belong to groups of several makers. */
-    private Map<String, Thread> threads() {
+    Map<String, Thread> threads() {
         ThreadGroup all = division.getThreadGroup();
         while (all.getParent() != null) {
             all = all.getParent();

@@ -1,0 +1,71 @@
+package io.ratiskv.server.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ratiskv.server.fakes.FreePorts;
+import io.ratiskv.server.membership.GroupMember;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.util.AutoCloseableLock;
+import org.apache.ratis.util.ExitUtils;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The test holds the log's lock, so that those who want it line up in the worst order. */
+class StoppingMemberIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    @TempDir
+    Path root;
+
+    @Test
+    void a_member_stops_although_ratis_is_about_to_evict_segments_of_its_log() throws Exception {
+        ExitUtils.disableSystemExit();
+        GroupMember self = OneMember.at("stopping", FreePorts.free());
+        OneMember member = new OneMember(root, self, List.of(self), RaftParts.STANDARD);
+        await().atMost(PATIENCE).until(member::leads);
+        for (int i = 0; i < 20; i++) {
+            member.put("a segment each", 10_000).get();
+        }
+        RaftLogBase log = (RaftLogBase) member.ratis.division().getRaftLog();
+        Thread evicting = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread ->
+                        thread.getName().startsWith(member.ratis.division().getMemberId() + "-cacheEviction"))
+                .findFirst()
+                .orElseThrow();
+        await().atMost(PATIENCE).until(() -> isIn(evicting, "AwaitForSignal"));
+        FutureTask<Void> stop = new FutureTask<>(() -> {
+            member.close();
+            return null;
+        });
+
+        try (AutoCloseableLock held = log.writeLock()) {
+            new Thread(stop).start();
+            await().atMost(PATIENCE).until(StoppingMemberIT::isALogBeingClosed);
+            for (long index = 1; index < 10; index++) {
+                assertThat(log.get(index))
+                        .as("read from the disk, which wakes it up")
+                        .isNotNull();
+            }
+            await().atMost(PATIENCE).until(() -> !evicting.isAlive() || isIn(evicting, "ReentrantReadWriteLock"));
+        }
+
+        assertThat(stop).succeedsWithin(PATIENCE);
+    }
+
+    private static boolean isALogBeingClosed() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(
+                        thread -> isIn(thread, "SegmentedRaftLog.close") && thread.getState() == Thread.State.WAITING);
+    }
+
+    private static boolean isIn(Thread thread, String code) {
+        return Arrays.stream(thread.getStackTrace())
+                .anyMatch(frame -> frame.toString().contains(code));
+    }
+}
