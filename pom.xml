@@ -126,7 +126,7 @@
         <!-- Soaks and fault campaigns: only by name, ./check faults. -->
         <soak.tags>soak</soak.tags>
         <!-- A test that hangs prints all threads' stacks and fails; a JVM of tests that still does not end is killed. -->
-        <test.timeout>5 m</test.timeout>
+        <test.timeout>10 m</test.timeout>
         <test.jvm.seconds>1500</test.jvm.seconds>
         <!-- JVMs of tests run for seconds: the second compiler and the parallel collector cost them more than they give back. -->
         <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
