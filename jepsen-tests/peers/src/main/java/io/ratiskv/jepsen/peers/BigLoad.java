@@ -26,13 +26,14 @@ final class BigLoad {
         this.data = data;
     }
 
-    Map<Figure, Double> run() throws Exception {
+    /** How fast that was, and the memory afterwards. */
+    Map<Figure, Double> write() throws Exception {
         Map<Figure, Double> figures = new LinkedHashMap<>();
         try (Target target = cluster.connect(data, StoreCluster.Access.LEADER)) {
             target.prepare();
             double cpu = cpuSeconds();
             long began = System.nanoTime();
-            write(target);
+            writeAll(target);
             long written = data.keys();
             double seconds = (System.nanoTime() - began) / 1e9;
             figures.put(Figure.PER_SECOND, written / seconds);
@@ -45,12 +46,11 @@ final class BigLoad {
                                 .max()
                                 .orElse(0)
                         / MIB);
-        figures.put(Figure.RESTART, restartSeconds());
         return figures;
     }
 
     /** Every key once, one request each. */
-    private void write(Target target) throws InterruptedException {
+    private void writeAll(Target target) throws InterruptedException {
         Semaphore permits = new Semaphore(OUTSTANDING);
         AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
         for (int key = 0; key < data.keys() && failed.get() == null; key++) {
@@ -77,7 +77,7 @@ final class BigLoad {
                 .sum();
     }
 
-    private double restartSeconds() {
+    double restartSeconds() {
         List<ServerProcess> processes = cluster.processes();
         processes.forEach(ServerProcess::kill);
         long began = System.nanoTime();

@@ -112,6 +112,15 @@ public final class Comparison {
         return ratio(goal).map(ratio -> goal.met(ratio.median())).orElse(false);
     }
 
+    /** Mean over the rounds of a part's share of the processors; empty: this store was not profiled in this row. */
+    OptionalDouble cpuShare(String row, String store, CpuPart part) {
+        return samples.stream()
+                .filter(s -> s.row().equals(row) && s.store().equals(store))
+                .filter(s -> s.more().containsKey(CpuPart.GENERATOR.key()))
+                .mapToDouble(s -> s.more().getOrDefault(part.key(), 0.0))
+                .average();
+    }
+
     /** Windows in which other programs used more than {@link #OTHERS_MAX} of the machine: their figures are suspect. */
     public List<String> disturbed() {
         return samples.stream()

@@ -71,7 +71,7 @@ public final class PeersCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             description =
                     "Load on each fresh cluster before anything is measured: all of its workloads in turn, several times,"
-                            + " with an equal share each. Default: ${DEFAULT-VALUE}")
+                            + " with an equal share each. For etcd 15 s at most: it has nothing to compile. Default: ${DEFAULT-VALUE}")
     private double warmUp;
 
     @Option(

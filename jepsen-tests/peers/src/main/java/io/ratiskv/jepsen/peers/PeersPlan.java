@@ -31,6 +31,9 @@ record PeersPlan(
         Path directory) {
     static final int WARM_UP_PASSES = 3;
 
+    /** Fills the caches of a store that has nothing to compile. */
+    private static final Duration WARM_UP_COMPILED_MAX = Duration.ofSeconds(15);
+
     PeersPlan {
         stores = List.copyOf(stores);
         rows = List.copyOf(rows);
@@ -55,6 +58,12 @@ record PeersPlan(
         return order;
     }
 
+    Duration warmUpOf(Store store) {
+        return store.compilesWhileRunning() || warmUp.compareTo(WARM_UP_COMPILED_MAX) < 0
+                ? warmUp
+                : WARM_UP_COMPILED_MAX;
+    }
+
     /** How it is measured, a line each. */
     List<String> method() {
         return List.of(
@@ -62,7 +71,8 @@ record PeersPlan(
                         + ", stores in turn, each round beginning with another one; per round and store a fresh"
                         + " cluster of 3 members on loopback, data on disk, fsync on",
                 keys + " keys of " + keySize + " bytes, values of " + valueSize + " bytes, chosen uniformly; "
-                        + seconds(warmUp) + " s of load, " + WARM_UP_PASSES
+                        + seconds(warmUp) + " s of load (etcd: at most " + seconds(WARM_UP_COMPILED_MAX) + " s), "
+                        + WARM_UP_PASSES
                         + " times each workload in turn as it is measured (watchers once), all equally long; then per"
                         + " workload "
                         + seconds(settle) + " s unmeasured and "

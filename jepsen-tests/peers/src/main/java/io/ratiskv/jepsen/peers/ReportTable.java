@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A {@link Report} to be read: one line for each figure of each row, as a table of a terminal or in Markdown. Each value is
@@ -31,21 +32,10 @@ final class ReportTable {
             out.append(line.get(0)).append(": ").append(line.get(1)).append('\n');
         }
         out.append('\n');
-        List<List<String>> lines = lines();
-        int columns = lines.get(0).size();
-        int[] widths = new int[columns];
-        for (List<String> line : lines) {
-            for (int i = 0; i < columns; i++) {
-                widths[i] = Math.max(widths[i], line.get(i).length());
-            }
-        }
-        for (List<String> line : lines) {
-            StringBuilder padded = new StringBuilder();
-            for (int i = 0; i < columns; i++) {
-                String pad = " ".repeat(widths[i] - line.get(i).length());
-                padded.append(i < 2 ? line.get(i) + pad : pad + line.get(i)).append("  ");
-            }
-            out.append(padded.toString().stripTrailing()).append('\n');
+        appendAligned(lines(), out);
+        List<List<String>> profile = profile();
+        if (profile.size() > 1) {
+            appendAligned(profile, out.append('\n'));
         }
         disturbed().ifPresent(words -> out.append('\n').append(words).append('\n'));
         comparison.errors().forEach(error -> out.append("\nERROR ").append(error));
@@ -61,14 +51,10 @@ final class ReportTable {
             out.append(code ? "`" + line.get(1) + "`" : line.get(1)).append('\n');
         }
         out.append('\n');
-        List<List<String>> lines = lines();
-        for (int i = 0; i < lines.size(); i++) {
-            out.append("| ").append(String.join(" | ", lines.get(i))).append(" |\n");
-            if (i == 0) {
-                out.append("|---|---|")
-                        .append("---:|".repeat(lines.get(0).size() - 2))
-                        .append('\n');
-            }
+        appendMarkdown(lines(), out);
+        List<List<String>> profile = profile();
+        if (profile.size() > 1) {
+            appendMarkdown(profile, out.append('\n'));
         }
         disturbed().ifPresent(words -> out.append('\n').append(words).append('\n'));
         List<String> errors = comparison.errors();
@@ -77,6 +63,63 @@ final class ReportTable {
             errors.forEach(error -> out.append("- ").append(error).append('\n'));
         }
         return out.toString();
+    }
+
+    private static void appendAligned(List<List<String>> lines, StringBuilder out) {
+        int columns = lines.get(0).size();
+        int[] widths = new int[columns];
+        for (List<String> line : lines) {
+            for (int i = 0; i < columns; i++) {
+                widths[i] = Math.max(widths[i], line.get(i).length());
+            }
+        }
+        for (List<String> line : lines) {
+            StringBuilder padded = new StringBuilder();
+            for (int i = 0; i < columns; i++) {
+                String pad = " ".repeat(widths[i] - line.get(i).length());
+                padded.append(i < 2 ? line.get(i) + pad : pad + line.get(i)).append("  ");
+            }
+            out.append(padded.toString().stripTrailing()).append('\n');
+        }
+    }
+
+    private static void appendMarkdown(List<List<String>> lines, StringBuilder out) {
+        for (int i = 0; i < lines.size(); i++) {
+            out.append("| ").append(String.join(" | ", lines.get(i))).append(" |\n");
+            if (i == 0) {
+                out.append("|---|---|")
+                        .append("---:|".repeat(lines.get(0).size() - 2))
+                        .append('\n');
+            }
+        }
+    }
+
+    /** Where the processors' time went, below a line of heads. */
+    private List<List<String>> profile() {
+        List<String> head = new ArrayList<>(List.of("% of the processors", "store"));
+        Stream.of(CpuPart.values()).map(CpuPart::label).forEach(head::add);
+        head.add("idle");
+        List<List<String>> lines = new ArrayList<>(List.of(head));
+        for (String row : comparison.rows()) {
+            for (String store : comparison.stores()) {
+                if (comparison.cpuShare(row, store, CpuPart.GENERATOR).isPresent()) {
+                    lines.add(shares(row, store));
+                }
+            }
+        }
+        return lines;
+    }
+
+    private List<String> shares(String row, String store) {
+        List<String> line = new ArrayList<>(List.of(row, store));
+        double idle = 1;
+        for (CpuPart part : CpuPart.values()) {
+            double share = comparison.cpuShare(row, store, part).orElseThrow();
+            line.add(Long.toString(Math.round(100 * share)));
+            idle -= share;
+        }
+        line.add(Long.toString(Math.round(100 * Math.max(0, idle))));
+        return line;
     }
 
     private Optional<String> disturbed() {

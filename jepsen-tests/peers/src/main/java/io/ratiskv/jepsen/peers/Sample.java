@@ -25,6 +25,13 @@ public record Sample(
         more = Collections.unmodifiableMap(new LinkedHashMap<>(more));
     }
 
+    /** The same with further numbers. */
+    Sample with(Map<String, Double> numbers) {
+        Map<String, Double> all = new LinkedHashMap<>(more);
+        all.putAll(numbers);
+        return new Sample(store, round, row, figures, all, error);
+    }
+
     /** Of a row that could not be measured. */
     static Sample failed(String store, int round, String row, String error) {
         return new Sample(store, round, row, Map.of(), Map.of(), Optional.of(error));

@@ -10,6 +10,7 @@ import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.cli.bench.load.Workload;
 import io.ratiskv.jepsen.peers.store.Store;
 import io.ratiskv.jepsen.peers.store.StoreCluster;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -82,11 +83,17 @@ final class StoreRound {
                 BenchRun.load(target, settings(cluster, data, plan.settle(), plan.measured(), 1), Progress.NONE);
             }
         }
-        for (Row row : warmUp(cluster, data, rows)) {
+        List<Row> working = warmUp(cluster, data, rows);
+        CpuProfile profile = profileOf(cluster);
+        for (Row row : working) {
             succeeds(row, () -> {
                 revive(cluster);
-                run(cluster, data, row, plan.settle(), plan.measured())
-                        .ifPresent(result -> samples.accept(Samples.of(store.name(), round, row.name(), result)));
+                profile.begin();
+                Optional<Result> result = run(cluster, data, row, plan.settle(), plan.measured());
+                if (result.isPresent()) {
+                    samples.accept(Samples.of(store.name(), round, row.name(), result.get())
+                            .with(profile.shares()));
+                }
             });
         }
     }
@@ -99,7 +106,7 @@ final class StoreRound {
      * @return rows that can be run
      */
     private List<Row> warmUp(StoreCluster cluster, Data data, List<Row> rows) throws InterruptedException {
-        Duration share = plan.warmUp().dividedBy((long) rows.size() * PeersPlan.WARM_UP_PASSES);
+        Duration share = plan.warmUpOf(store).dividedBy((long) rows.size() * PeersPlan.WARM_UP_PASSES);
         List<Row> left = new ArrayList<>(rows);
         for (int pass = 0; pass < PeersPlan.WARM_UP_PASSES && !share.isZero(); pass++) {
             boolean isFirst = pass == 0;
@@ -156,8 +163,17 @@ final class StoreRound {
 
     private void bigLoad(StoreCluster cluster) throws Exception {
         Data data = data(plan.loadKeys());
-        Map<Figure, Double> figures = new BigLoad(cluster, data).run();
-        samples.accept(new Sample(store.name(), round, Row.LOAD.name(), figures, Map.of(), Optional.empty()));
+        CpuProfile profile = profileOf(cluster);
+        BigLoad load = new BigLoad(cluster, data);
+        profile.begin();
+        Map<Figure, Double> figures = new LinkedHashMap<>(load.write());
+        Map<String, Double> shares = profile.shares();
+        figures.put(Figure.RESTART, load.restartSeconds());
+        samples.accept(new Sample(store.name(), round, Row.LOAD.name(), figures, shares, Optional.empty()));
+    }
+
+    private CpuProfile profileOf(StoreCluster cluster) throws IOException, InterruptedException {
+        return new CpuProfile(store.isOurs() ? cluster.pids() : List.of());
     }
 
     private void failOver(StoreCluster cluster) throws Exception {

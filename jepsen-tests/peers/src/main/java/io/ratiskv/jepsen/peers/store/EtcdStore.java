@@ -84,6 +84,11 @@ public final class EtcdStore implements Store {
     }
 
     @Override
+    public boolean compilesWhileRunning() {
+        return false;
+    }
+
+    @Override
     public StoreCluster start(Path directory) {
         try {
             Directories.delete(directory);

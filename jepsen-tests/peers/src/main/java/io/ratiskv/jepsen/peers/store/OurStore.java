@@ -57,6 +57,11 @@ public final class OurStore implements Store {
         return !limit || kind.filter(Kind.PUT::equals).isPresent();
     }
 
+    @Override
+    public boolean isOurs() {
+        return true;
+    }
+
     /** Our client tries elsewhere by itself. */
     @Override
     public Duration attemptMax() {

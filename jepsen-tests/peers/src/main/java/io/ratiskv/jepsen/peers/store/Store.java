@@ -26,6 +26,16 @@ public interface Store {
         return true;
     }
 
+    /** Whether its members get faster for minutes after their start, as those in Java do. */
+    default boolean compilesWhileRunning() {
+        return true;
+    }
+
+    /** Whether its members are ratis-kv's, whose threads are known by their names. */
+    default boolean isOurs() {
+        return false;
+    }
+
     /** How long a writer waits for an answer before it tries elsewhere, where the store's client does not do so itself. */
     default Duration attemptMax() {
         return Duration.ofMillis(250);
