@@ -23,7 +23,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,7 +33,7 @@ import org.slf4j.event.Level;
  * One client's connection: introduces itself first, then sends requests, many at a time, and gets each answered once, in
  * any order.
  *
- * <p>Thread: the channel's loop; {@link #reply} and {@link #requestEnded} any.
+ * <p>Thread: the channel's loop; {@link #reply} and {@link #requests} any.
  */
 final class Connection extends ChannelInboundHandlerAdapter implements FrameReader.Sink {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
@@ -45,7 +44,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     private final FrontEnd frontEnd;
     private final FrontEndLimits limits;
     private final FrameReader frames;
-    private final AtomicInteger inFlight = new AtomicInteger();
+    private final OpenRequests requests;
     private final LoggedDenials denials = new LoggedDenials();
     private final ConnectionWatches watches = new ConnectionWatches(this);
     private @Nullable ChannelHandlerContext context;
@@ -60,6 +59,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     Connection(FrontEnd frontEnd, FrontEndLimits limits) {
         this.frontEnd = frontEnd;
         this.limits = limits;
+        this.requests = new OpenRequests(limits.inFlightMax());
         this.caller = new ConnectionCaller(this, frontEnd);
         this.frames = new FrameReader(
                 limits.request().frameBytesMax(), frontEnd.memory().frames(), this);
@@ -73,8 +73,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         return w;
     }
 
-    int inFlight() {
-        return inFlight.get();
+    OpenRequests requests() {
+        return requests;
     }
 
     ConnectionWatches watches() {
@@ -115,10 +115,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
 
     void reply(long requestId, byte[] answer) {
         writer().send(requestId, answer);
-    }
-
-    void requestEnded() {
-        inFlight.decrementAndGet();
     }
 
     /** Of its requests, within this member's own limit. */
@@ -232,7 +228,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             boolean stuck = frames.inFrame() && ctx.channel().config().isAutoRead();
             silentNanos += limits.timeouts().frame().toNanos();
             boolean idle =
-                    silentNanos >= limits.timeouts().idle().toNanos() && inFlight.get() == 0 && watches.open() == 0;
+                    silentNanos >= limits.timeouts().idle().toNanos() && requests.count() == 0 && watches.open() == 0;
             if (stuck || idle) {
                 String why = stuck ? "it stopped in the middle of a frame" : "it is idle";
                 LOG.info("closing {} ({}): {}", ctx.channel().remoteAddress(), clientName, why);
@@ -325,8 +321,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             refuse(request, UnknownFields.refusal(request));
             return;
         }
-        if (inFlight.incrementAndGet() > limits.inFlightMax()) {
-            inFlight.decrementAndGet();
+        if (!requests.open()) {
             refuse(
                     request,
                     Refusal.overloaded(

@@ -179,7 +179,9 @@ public final class FrontEnd implements AutoCloseable {
 
     /** Requests of all connections that are not answered. */
     public int inFlight() {
-        return connections.stream().mapToInt(Connection::inFlight).sum();
+        return connections.stream()
+                .mapToInt(connection -> connection.requests().count())
+                .sum();
     }
 
     ConnectionMemory memory() {
@@ -251,7 +253,7 @@ public final class FrontEnd implements AutoCloseable {
 
     private boolean isQuiet() {
         return connections.stream()
-                .allMatch(c -> c.inFlight() == 0
+                .allMatch(c -> c.requests().count() == 0
                         && c.watches().open() == 0
                         && c.writer().pendingBytes() == 0);
     }

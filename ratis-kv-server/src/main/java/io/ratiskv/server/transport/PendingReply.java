@@ -54,11 +54,12 @@ final class PendingReply implements WriteReply, RequestOrigin {
 
     private void end(byte[] response, boolean refused) {
         if (ended.compareAndSet(false, true)) {
+            connection.requests().answering();
             try {
                 connection.reply(requestId, response);
                 audit.answered(connection::actor, body, audited, response);
             } finally {
-                connection.requestEnded();
+                connection.requests().answered();
             }
             observer.answered(kind, connection.nowNanos() - countedFromNanos, freshNanos, this, refused);
         }

@@ -27,7 +27,8 @@ final class StreamedWatch implements WatchReply {
     public void created() {
         created = true;
         connection.watches().opened(requestId, request);
-        connection.requestEnded();
+        connection.requests().answering();
+        connection.requests().answered();
     }
 
     @Override
@@ -37,11 +38,13 @@ final class StreamedWatch implements WatchReply {
 
     @Override
     public void ended(byte[] answer) {
-        connection.reply(requestId, answer);
         if (created) {
+            connection.reply(requestId, answer);
             connection.watches().ended(requestId);
         } else {
-            connection.requestEnded();
+            connection.requests().answering();
+            connection.reply(requestId, answer);
+            connection.requests().answered();
         }
     }
 

@@ -149,6 +149,18 @@ class FrontEndTest extends FrontEndStories {
     }
 
     @Test
+    void a_client_that_sends_the_next_request_as_soon_as_it_has_an_answer_is_within_the_bound() throws IOException {
+        replace(limits(1, 10_000, Duration.ofSeconds(30)));
+        member.log.commitAtOnce();
+        try (RawClient client = member.client()) {
+            for (int i = 0; i < 2_000; i++) {
+                assertThat(client.ask(RawClient.put(i + 2, "k", 10)).getError().getMessage())
+                        .isEmpty();
+            }
+        }
+    }
+
+    @Test
     void more_open_requests_than_the_bound_are_refused_and_the_others_served() throws IOException {
         replace(limits(10, 10_000, Duration.ofSeconds(30)));
         try (RawClient client = member.client()) {
