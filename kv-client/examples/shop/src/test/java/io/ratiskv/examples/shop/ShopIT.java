@@ -113,7 +113,10 @@ class ShopIT {
         }
     }
 
-    /** Orders all the time. As a load balancer does, it asks the other instance if one does not answer. */
+    /**
+     * Orders all the time. As a load balancer does, it asks the other instance if one does not answer or refuses. A
+     * Tomcat that stops between the first line of a request and its headers refuses with 400, for want of a host.
+     */
     private static final class Customer implements Runnable {
         private final HttpClient http = HttpClient.newHttpClient();
         /** Of the instances that take orders. */
@@ -145,19 +148,23 @@ class ShopIT {
                 URI order = URI.create(
                         "http://127.0.0.1:" + port + "/orders/many-" + number + "?item=item" + number % ITEMS);
                 try {
-                    return http.send(
+                    int status = http.send(
                                     HttpRequest.newBuilder(order)
                                             .PUT(HttpRequest.BodyPublishers.noBody())
                                             .build(),
                                     HttpResponse.BodyHandlers.discarding())
                             .statusCode();
+                    if (status != HttpStatus.BAD_REQUEST.value()) {
+                        return status;
+                    }
+                    LOG.warn("{} refuses {}", port, order);
                 } catch (IOException gone) {
                     LOG.debug("{} does not answer", port, gone);
                 } catch (InterruptedException e) {
                     throw new AssertionError(e);
                 }
             }
-            throw new AssertionError("no instance answers");
+            throw new AssertionError("no instance takes order " + number);
         }
 
         void awaitFurther(CompletableFuture<Void> orders) {
