@@ -13,8 +13,11 @@ import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.server.fakes.FreePorts;
 import io.ratiskv.server.transport.ReturningClients;
+import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -40,15 +43,17 @@ import org.junit.jupiter.api.Test;
 @Tag("soak")
 class SecuredLoadIT {
     private static final int STRANGERS = Integer.getInteger("strangers", 20_000);
-    private static final int RETURNING = Integer.getInteger("clients", 5_000);
+    private static final int RETURNING = Integer.getInteger("clients", 10_000);
     /** Strangers come at an even pace within this time. It is what a member gives each, so all would be there at once. */
     private static final Duration COMING = Duration.ofSeconds(Integer.getInteger("strangers.seconds", 10));
 
     /** Java compiles during the first ones. */
-    private static final int ROUNDS = 4;
+    private static final int ROUNDS = 6;
 
     /** Of their sockets, for want of file descriptors: more than three members have places for. */
     private static final int HELD_MAX = 10_000;
+
+    private static final int FIRST_PORT = 10_000;
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final byte TLS_HANDSHAKE = 0x16;
@@ -77,9 +82,13 @@ class SecuredLoadIT {
             cluster.awaitLeader(SOON);
             for (int round = 1; round <= ROUNDS; round++) {
                 long end = System.nanoTime() + COMING.toNanos();
-                long before = p99Nanos(client, () -> System.nanoTime() - end > 0);
-                Future<Void> strangers = threads.submit(() -> open(cluster.members()));
-                Future<Waits> others = threads.submit(() -> comeUntil(strangers, cluster, probes));
+                BooleanSupplier quietEnded = () -> System.nanoTime() - end > 0;
+                Future<Waits> usual = threads.submit(() -> comeUntil(quietEnded, cluster, probes));
+                long before = p99Nanos(client, quietEnded);
+                usual.get();
+                InetAddress machine = InetAddress.getByName("127.9.9." + round);
+                Future<Void> strangers = threads.submit(() -> open(cluster.members(), machine));
+                Future<Waits> others = threads.submit(() -> comeUntil(strangers::isDone, cluster, probes));
                 long during = p99Nanos(client, strangers::isDone);
                 strangers.get();
                 Waits slowest = others.get();
@@ -104,7 +113,7 @@ class SecuredLoadIT {
     private record Waits(double newcomerSeconds, double probeSeconds) {}
 
     /** A new client and a probe each second; returns their longest waits. */
-    private static Waits comeUntil(Future<?> done, LocalCluster cluster, int probes) throws Exception {
+    private static Waits comeUntil(BooleanSupplier done, LocalCluster cluster, int probes) throws Exception {
         double newcomer = 0;
         double probe = 0;
         do {
@@ -118,7 +127,7 @@ class SecuredLoadIT {
             URI.create("http://127.0.0.1:" + probes + "/livez").toURL().getContent();
             probe = Math.max(probe, secondsSince(began));
             TimeUnit.SECONDS.sleep(1); // Their pace.
-        } while (!done.isDone());
+        } while (!done.getAsBoolean());
         return new Waits(newcomer, probe);
     }
 
@@ -165,7 +174,7 @@ class SecuredLoadIT {
                 .build();
     }
 
-    private static Void open(List<Member> members) throws Exception {
+    private static Void open(List<Member> members, InetAddress machine) throws Exception {
         byte[][] beginnings = {{}, {TLS_HANDSHAKE}, clientHello()};
         Deque<Socket> silent = new ArrayDeque<>();
         long begun = System.nanoTime();
@@ -173,8 +182,7 @@ class SecuredLoadIT {
             for (int i = 0; i < STRANGERS; i++) {
                 TimeUnit.NANOSECONDS.sleep(begun + COMING.toNanos() * i / STRANGERS - System.nanoTime());
                 Member to = members.get(i % members.size());
-                silent.add(new Socket(
-                        InetAddress.getLoopbackAddress(), to.clientPort(), InetAddress.getByName("127.9.9.9"), 0));
+                silent.add(connect(new InetSocketAddress(machine, FIRST_PORT + i), address(to)));
                 silent.getLast().getOutputStream().write(beginnings[i / members.size() % beginnings.length]);
                 if (silent.size() > HELD_MAX) {
                     silent.remove().close();
@@ -186,6 +194,18 @@ class SecuredLoadIT {
             }
         }
         return null;
+    }
+
+    /** From a port that is named, if it is free: Linux takes a core to find one among so many that are taken. */
+    private static Socket connect(InetSocketAddress from, InetSocketAddress to) throws IOException {
+        Socket socket = new Socket(Proxy.NO_PROXY);
+        try {
+            socket.bind(from);
+        } catch (BindException taken) {
+            socket.bind(new InetSocketAddress(from.getAddress(), 0));
+        }
+        socket.connect(to);
+        return socket;
     }
 
     private static byte[] clientHello() throws Exception {

@@ -49,6 +49,10 @@ public final class ChannelTls implements AutoCloseable {
         return handler;
     }
 
+    int handshakesWaiting() {
+        return steps.waiting();
+    }
+
     /** For a connection to the member at this host. */
     SslHandler to(Channel channel, String host, int port) {
         return new SslHandler(tls.certificates().engineTo(host, port), steps.of(channel));

@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
@@ -65,9 +66,12 @@ public final class FrontEnd implements AutoCloseable {
         this.strangers = new Strangers(limits.connectionsMax());
         this.stalled = new StalledReaders(
                 connections, memory.answers(), loops.group(), limits.reply().stallMax());
-        ChannelFuture bound = loops.server()
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .option(ChannelOption.SO_REUSEADDR, true)
+        ServerBootstrap server =
+                loops.server().option(ChannelOption.SO_BACKLOG, tls == null ? BACKLOG : AcceptPause.BACKLOG);
+        if (tls != null) {
+            server.handler(new AcceptPause(tls::handshakesWaiting, strangers::addresses));
+        }
+        ChannelFuture bound = server.option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what is slow in handshakes on one thread: 1.6 ms with Java 17, half of it to check the client's signature, and 1 ms with
- * Java 25. Handshakes that have begun go first, then the newest connection.
+ * Does what is slow in handshakes on one thread: a millisecond or two of each. Handshakes that have begun go first, then the
+ * newest connection.
  *
  * <p>After a fail-over thousands of clients come at once, and each gives up after two seconds. If they had their turns, all would
  * leave before they are through, and come again, for ever (seen with 2,500). For those who have left nothing is done.
@@ -57,6 +57,11 @@ final class HandshakeSteps implements AutoCloseable {
             last.set(step);
             thread.execute(step);
         };
+    }
+
+    /** Handshakes that wait for their turn. */
+    int waiting() {
+        return waiting.size();
     }
 
     @Override

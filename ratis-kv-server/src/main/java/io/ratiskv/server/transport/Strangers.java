@@ -65,6 +65,11 @@ final class Strangers {
         return true;
     }
 
+    /** How many machines they are on. */
+    synchronized int addresses() {
+        return present.size();
+    }
+
     /** One is known now, or gone. */
     synchronized void leave(Stranger one) {
         Set<Stranger> same = present.get(one.address());

@@ -15,7 +15,9 @@ import org.apache.ratis.thirdparty.io.netty.bootstrap.Bootstrap;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
 import org.apache.ratis.thirdparty.io.netty.buffer.Unpooled;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelFuture;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInitializer;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.SimpleChannelInboundHandler;
@@ -97,14 +99,14 @@ public final class ReturningClients implements AutoCloseable {
         void connect() {
             List<InetSocketAddress> all = members;
             InetSocketAddress next = all.get(tried++ % all.size());
-            new Bootstrap()
+            ChannelFuture connected = new Bootstrap()
                     .group(loop)
                     .channel(NioSocketChannel.class)
                     .handler(new ChannelInitializer<>() {
                         @Override
                         protected void initChannel(Channel channel) {
                             channel.pipeline()
-                                    .addLast(tls.newHandler(channel.alloc()))
+                                    .addLast(new TlsOnceConnected())
                                     .addLast(new LengthFieldBasedFrameDecoder(
                                             Protocol.FRAME_BYTES_MAX,
                                             0,
@@ -115,12 +117,17 @@ public final class ReturningClients implements AutoCloseable {
                                     .addLast(new Conversation(Client.this));
                         }
                     })
-                    .connect(next, from)
-                    .addListener(made -> {
-                        if (!made.isSuccess()) {
-                            lost();
+                    .connect(next, from);
+            Channel channel = connected.channel();
+            channel.closeFuture().addListener(closed -> lost());
+            loop.schedule(
+                    () -> {
+                        if (!isServed()) {
+                            channel.close();
                         }
-                    });
+                    },
+                    ANSWERED_MILLIS,
+                    TimeUnit.MILLISECONDS);
         }
 
         void lost() {
@@ -141,6 +148,15 @@ public final class ReturningClients implements AutoCloseable {
         }
     }
 
+    /** An attempt that no member accepts needs no engine. */
+    private final class TlsOnceConnected extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            context.pipeline().addFirst(tls.newHandler(context.alloc()));
+            context.fireChannelActive();
+        }
+    }
+
     private final class Conversation extends SimpleChannelInboundHandler<ByteBuf> {
         private final Client client;
 
@@ -155,15 +171,6 @@ public final class ReturningClients implements AutoCloseable {
                     .setVersionMin(Protocol.VERSION_MIN)
                     .build();
             send(context, Request.newBuilder().setRequestId(1).setHello(hello));
-            context.executor()
-                    .schedule(
-                            () -> {
-                                if (!client.isServed()) {
-                                    context.close();
-                                }
-                            },
-                            ANSWERED_MILLIS,
-                            TimeUnit.MILLISECONDS);
         }
 
         @Override
@@ -180,11 +187,6 @@ public final class ReturningClients implements AutoCloseable {
 
         private void send(ChannelHandlerContext context, Request.Builder request) {
             context.writeAndFlush(Unpooled.wrappedBuffer(request.build().toByteArray()));
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext context) {
-            client.lost();
         }
 
         /** The member has refused it. */

@@ -1,0 +1,57 @@
+package io.ratiskv.server.transport;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+
+/**
+ * Backpressure at the listening socket: accepts no connections while handshakes of many machines wait for their turn.
+ * Further callers wait in the operating system, which costs neither side anything. Refused ones would be back at once, each
+ * with a new handshake, and take the processors from those who are nearly through.
+ *
+ * <p>Thread: the listening channel's loop.
+ */
+final class AcceptPause extends ChannelInboundHandlerAdapter {
+    /** For the listening socket: a few tenths of a second of handshakes. In a longer line callers give up before their turn. */
+    static final int BACKLOG = 128;
+
+    /** More than a member does between two looks. */
+    static final int HANDSHAKES_MIN = 64;
+
+    /** Fewer machines must not hold up all others, for whom {@link Strangers} finds a place. */
+    static final int ADDRESSES_MIN = 128;
+
+    private static final long LOOK_MILLIS = 10;
+
+    private final IntSupplier handshakes;
+    private final IntSupplier addresses;
+
+    /**
+     * @param handshakes how many wait for their turn
+     * @param addresses from how many there are connections that have not logged in
+     */
+    AcceptPause(IntSupplier handshakes, IntSupplier addresses) {
+        this.handshakes = handshakes;
+        this.addresses = addresses;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object accepted) {
+        ctx.fireChannelRead(accepted);
+        if (ctx.channel().config().isAutoRead()) {
+            look(ctx);
+        }
+    }
+
+    private void look(ChannelHandlerContext ctx) {
+        if (!ctx.channel().isOpen()) {
+            return;
+        }
+        boolean pause = handshakes.getAsInt() >= HANDSHAKES_MIN && addresses.getAsInt() >= ADDRESSES_MIN;
+        ctx.channel().config().setAutoRead(!pause);
+        if (pause) {
+            ctx.executor().schedule(() -> look(ctx), LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+}
