@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kvctl up --secure} as it is shipped. */
@@ -52,6 +53,9 @@ final class UpSecureIT {
         assertThat(note).contains(".certificates(Path.of(\"" + administrator + "\"))");
 
         kvctl.run("put", "greeting", "hello").expect(0);
+        if (OS.LINUX.isCurrentOs() && System.getProperty("os.arch").equals("amd64")) {
+            assertThat(kvctl.cluster().resolve("n1/server.log")).content().contains("Handshakes use ECDSA of");
+        }
         await("figures of all members")
                 .atMost(Duration.ofMinutes(2))
                 .untilAsserted(() -> assertThat(

@@ -16,6 +16,7 @@ import io.ratiskv.server.runtime.FatalFaultHandler;
 import io.ratiskv.server.runtime.UncaughtFaults;
 import io.ratiskv.server.runtime.Version;
 import io.ratiskv.server.storage.NativeCode;
+import io.ratiskv.server.tls.NativeSignatures;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -103,6 +104,9 @@ public final class KvServerMain {
     private static void serve(ServerConfig config, ServerParts parts, Optional<ClassArchive> classes)
             throws InterruptedException {
         GrpcNames.lookUpAtEachConnect();
+        if (config.security().certificates().isPresent()) {
+            NativeSignatures.install();
+        }
         HaltOnFault faults = new HaltOnFault();
         Thread.setDefaultUncaughtExceptionHandler(new UncaughtFaults(faults));
         KvServer server;

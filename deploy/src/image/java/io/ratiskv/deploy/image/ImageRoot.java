@@ -60,8 +60,8 @@ final class ImageRoot {
 
     private static final Pattern NEEDED = Pattern.compile("\\S+ => (/\\S+)|^\\s*(/\\S+ld-\\S+)", Pattern.MULTILINE);
     private static final Pattern NATIVE = Pattern.compile(".*\\.(so|dll|jnilib)");
-    private static final String ROCKSDB = "librocksdbjni-linux64.so";
-    private static final Pattern OURS = Pattern.compile(".*/lib\\w+_x86_64\\.so");
+    private static final Pattern OURS = Pattern.compile(
+            "librocksdbjni-linux64\\.so|.*/libamazonCorrettoCryptoProvider\\.so|.*/lib\\w+_x86_64\\.so");
 
     // The earliest that a zip can hold, in every time zone.
     private static final FileTime ZIP_TIME = FileTime.fromMillis(315_705_600_000L);
@@ -184,7 +184,7 @@ final class ImageRoot {
                         out.putNextEntry(copy);
                         bytes.transferTo(out);
                         out.closeEntry();
-                    } else if (name.equals(ROCKSDB) || OURS.matcher(name).matches()) {
+                    } else if (OURS.matcher(name).matches()) {
                         Files.copy(
                                 bytes,
                                 natives.resolve(Path.of(name).getFileName()),

@@ -1,0 +1,71 @@
+package io.ratiskv.server.tls;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.Provider;
+import java.security.Security;
+import java.security.Signature;
+import java.security.spec.ECGenParameterSpec;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NativeSignaturesTest {
+    private static final byte[] HANDSHAKE = "a handshake".getBytes(UTF_8);
+
+    @ParameterizedTest
+    @CsvSource({"secp256r1, SHA256withECDSA", "secp384r1, SHA384withECDSA", "secp521r1, SHA512withECDSA"})
+    @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+    void java_and_the_library_accept_each_others_signatures_and_none_of_another_key(String curve, String algorithm)
+            throws GeneralSecurityException {
+        Provider library = NativeSignatures.load("Linux", "amd64").orElseThrow();
+        Provider java = Security.getProvider("SunEC");
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec(curve));
+        KeyPair keys = generator.generateKeyPair();
+
+        assertThat(accepts(java, algorithm, keys, sign(library, algorithm, keys)))
+                .isTrue();
+        assertThat(accepts(library, algorithm, keys, sign(java, algorithm, keys)))
+                .isTrue();
+        assertThat(accepts(library, algorithm, keys, sign(java, algorithm, generator.generateKeyPair())))
+                .isFalse();
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+    void the_signed_jar_is_not_run_by_the_loader_whose_lambdas_java_archives() throws GeneralSecurityException {
+        Provider.Service service =
+                NativeSignatures.load("Linux", "amd64").orElseThrow().getService("Signature", "SHA256withECDSA");
+
+        assertThat(service.newInstance(null).getClass().getClassLoader())
+                .isNotSameAs(ClassLoader.getSystemClassLoader());
+    }
+
+    @Test
+    void other_machines_do_without_the_library() {
+        assertThat(NativeSignatures.load("Linux", "aarch64")).isEmpty();
+        assertThat(NativeSignatures.load("Mac OS X", "x86_64")).isEmpty();
+    }
+
+    private static byte[] sign(Provider by, String algorithm, KeyPair keys) throws GeneralSecurityException {
+        Signature signature = Signature.getInstance(algorithm, by);
+        signature.initSign(keys.getPrivate());
+        signature.update(HANDSHAKE);
+        return signature.sign();
+    }
+
+    private static boolean accepts(Provider by, String algorithm, KeyPair keys, byte[] signed)
+            throws GeneralSecurityException {
+        Signature signature = Signature.getInstance(algorithm, by);
+        signature.initVerify(keys.getPublic());
+        signature.update(HANDSHAKE);
+        return signature.verify(signed);
+    }
+}
