@@ -46,10 +46,14 @@ final class KnownKey extends OverwrittenRow implements Comparable<KnownKey> {
     /** As {@link #state}, and counts as a use. */
     @Nullable
     KeyVersion use() {
+        noteUse();
+        return state();
+    }
+
+    void noteUse() {
         if (!used) {
             used = true;
         }
-        return state();
     }
 
     /** Whether it was used since this was asked last. */

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Bounded in bytes, about. Evicts in turn, and passes over what was used since it was looked at last (the CLOCK
  * algorithm): a use then costs no more than finding the key. What waits to be written stays, and is bounded by the store.
+ * Keys that were just created are on probation, as in S3-FIFO: they have a small part of the memory, and go unless they are used
+ * meanwhile. So a large load neither drives out what is in use, nor makes the heap grow.
  *
  * <p>Thread: {@link #written} and what {@link DeferredRows} has whoever holds the store's backlog, the others any.
  */
@@ -35,11 +37,18 @@ final class NewestStates implements DeferredRows {
     /** Keys that are looked at for one that goes; the last of them goes even if it was used. */
     private static final int LOOKS_MAX = 16;
 
+    /** Of the memory, for keys on probation. */
+    static final int PROBATION_PART = 16;
+
+    private record OnProbation(KnownKey key, long bytes) {}
+
     private final long bytesMax;
     private final ConcurrentHashMap<KnownKey, KnownKey> known = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
-    // Every known key once, longest ago looked at first. Guarded by itself.
+    // Every known key that is not on probation once, longest ago looked at first. Guarded by itself.
     private final Deque<KnownKey> turn = new ArrayDeque<>();
+    private final Deque<OnProbation> probation = new ArrayDeque<>();
+    private long probationBytes;
     private final List<KnownKey> waiting = new ArrayList<>();
     private long waitingBytes;
     /** What is being written. */
@@ -98,7 +107,14 @@ final class NewestStates implements DeferredRows {
             Renewed renewed = new Renewed(state, write);
             key = known.compute(new KnownKey(state.key()), renewed);
             renewal = renewed.renewal;
-            takesTurn(key);
+            if (state.version() != 1) {
+                takesTurn(key);
+            } else if (key.takesTurn()) {
+                probation.addLast(new OnProbation(key, key.sizeBytes()));
+                probationBytes += key.sizeBytes();
+            }
+        } else if (!state.isTombstone()) {
+            key.noteUse();
         }
         long growth = key.growthBytes();
         bytes.addAndGet(growth);
@@ -141,6 +157,23 @@ final class NewestStates implements DeferredRows {
             key.writtenBefore(write);
         }
         added.clear();
+        endProbations();
+    }
+
+    private void endProbations() {
+        while (probationBytes > bytesMax / PROBATION_PART) {
+            KnownKey oldest = probation.getFirst().key();
+            if (oldest.forgetUse()) {
+                synchronized (turn) {
+                    turn.addLast(oldest);
+                }
+            } else if (isDropped(oldest)) {
+                bytes.addAndGet(oldest.growthBytes());
+            } else {
+                return; // It waits for the next write.
+            }
+            probationBytes -= probation.removeFirst().bytes();
+        }
     }
 
     @Override

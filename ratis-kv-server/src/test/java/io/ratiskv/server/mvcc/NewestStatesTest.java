@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NewestStatesTest {
     private static final long ROOM_FOR_TWO = 2 * (NewestStates.ENTRY_BYTES + 100);
 
-    private final NewestStates newest = new NewestStates(ROOM_FOR_TWO);
+    private NewestStates newest = new NewestStates(ROOM_FOR_TWO);
 
     @TempDir
     Path directory;
@@ -150,6 +150,52 @@ class NewestStatesTest {
         assertThat(newest.find(key("a"))).isNull();
     }
 
+    @Test
+    void a_load_of_new_keys_takes_a_small_part_of_the_space_and_drives_out_nothing() {
+        newest = new NewestStates(NewestStates.PROBATION_PART * ROOM_FOR_TWO);
+        write(alive("old", 2));
+
+        load(100);
+
+        assertThat(known(100)).isEqualTo(2);
+        assertThat(revisionOf("k99")).isPositive();
+        assertThat(revisionOf("old")).isEqualTo(2);
+    }
+
+    @Test
+    void a_new_key_that_is_read_or_written_again_stays() {
+        newest = new NewestStates(NewestStates.PROBATION_PART * ROOM_FOR_TWO);
+        write(created("read", 2));
+        write(created("written", 3));
+        newest.find(key("read"));
+        write(alive("written", 4));
+
+        load(100);
+
+        assertThat(revisionOf("read")).isEqualTo(2);
+        assertThat(revisionOf("written")).isEqualTo(4);
+    }
+
+    @Test
+    void a_new_key_stays_until_the_store_has_it() {
+        write(created("a", 2));
+        newest.addTo(store.newBatch());
+        write(created("k0", 3));
+
+        newest.written();
+
+        assertThat(newest.peek(key("a"))).isNull();
+        assertThat(known(1)).isOne();
+    }
+
+    private void load(int keys) {
+        for (int i = 0; i < keys; i++) {
+            write(created("k" + i, i + 10));
+            reachTheStore();
+            newest.evictOldest();
+        }
+    }
+
     private void reachTheStore() {
         newest.addTo(store.newBatch());
         newest.written();
@@ -171,6 +217,10 @@ class NewestStatesTest {
     }
 
     private static KeyVersion alive(String key, long revision) {
+        return RowCodec.alive(key(key), 1, revision, 2, 0, ByteBuffer.allocate(60));
+    }
+
+    private static KeyVersion created(String key, long revision) {
         return RowCodec.alive(key(key), revision, revision, 1, 0, ByteBuffer.allocate(60));
     }
 
