@@ -31,6 +31,15 @@ final class StoreOptions implements AutoCloseable {
     private static final long LEVEL_BUFFERS = 4;
 
     /**
+     * Two families are large, and each fills one memtable while another is flushed. What they hold is applied again after a
+     * crash, by code that is not compiled yet.
+     */
+    private static final long MEMTABLES_PER_BUFFER = 4;
+
+    /** Flushed tables that are merged at once: twice the write buffer, see {@link StoreConfig#compactionBytes()}. */
+    private static final int FIRST_LEVEL_TABLES = 8;
+
+    /**
      * A table meets ten of the next level: with smaller ones a compaction takes less disk in addition to what it
      * replaces.
      */
@@ -127,7 +136,8 @@ final class StoreOptions implements AutoCloseable {
             options.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO);
         }
         return options.setTableFormatConfig(table)
-                .setWriteBufferSize(Math.max(1, config.writeBufferBytes() / 2))
+                .setWriteBufferSize(Math.max(1, config.writeBufferBytes() / MEMTABLES_PER_BUFFER))
+                .setLevel0FileNumCompactionTrigger(FIRST_LEVEL_TABLES)
                 .setTargetFileSizeBase(Math.max(1, config.writeBufferBytes() / TABLES_PER_BUFFER))
                 .setMaxCompactionBytes(config.compactionBytes() / 2)
                 .setMaxBytesForLevelBase(LEVEL_BUFFERS * config.writeBufferBytes())
