@@ -250,8 +250,8 @@ final class ImageRoot {
     }
 
     /**
-     * The classes that a member loads, as Java keeps them for later starts, which then cost half the CPU: made by one that is started
-     * and stopped here. Java uses them only with jars of the same place, size and time. From {@code /tmp}, where the image's programs
+     * The classes that a member loads, as Java keeps them for later starts, which then cost half the CPU: made by one that leads another
+     * here, hands over to it, and stops. Java uses them only with jars of the same place, size and time. From {@code /tmp}, where the image's programs
      * begin, {@code ../app} is the same place here and there. Without them the image is whole, and only starts more slowly.
      */
     private void classes() throws IOException, InterruptedException {
@@ -270,30 +270,12 @@ final class ImageRoot {
             }
         }
         Path data = Files.createTempDirectory("member");
-        int raft = freePort();
-        int client = freePort();
-        String classPath = Files.readString(root.resolve("app/class-path"))
-                .lines()
-                .skip(1)
-                .findFirst()
-                .orElseThrow();
-        Process member = new ProcessBuilder(
-                        java,
-                        "@../app/member.options",
-                        SMALL_HEAP,
-                        "-Djava.library.path=../app/native",
-                        "-XX:ArchiveClassesAtExit=../app/member.jsa",
-                        "-cp",
-                        classPath.replace("/app/", "../app/"),
-                        "io.ratiskv.server.KvServerMain",
-                        "--member.id=kv-0",
-                        "--cluster.id=kv",
-                        "--member.data-directory=" + data,
-                        "--cluster.peers=kv-0=127.0.0.1:" + raft + "/127.0.0.1:" + client,
-                        "--client.listen=127.0.0.1:" + client,
-                        "--http.listen=127.0.0.1:" + freePort())
-                .directory(root.resolve("tmp").toFile())
-                .redirectErrorStream(true)
+        String peers = "kv-0=" + freeAddresses() + ",kv-1=" + freeAddresses();
+        Process follower = member(
+                        1, data, peers, List.of(), "--raft.election-timeout-min=1m", "--raft.election-timeout-max=2m")
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        Process member = member(0, data, peers, List.of("-XX:ArchiveClassesAtExit=../app/member.jsa"))
                 .start();
         CompletableFuture.delayedExecutor(MEMBER_SECONDS_MAX, TimeUnit.SECONDS).execute(member::destroyForcibly);
         try (BufferedReader log = member.inputReader(StandardCharsets.UTF_8)) {
@@ -313,9 +295,38 @@ final class ImageRoot {
                                 + String.join("\n", lines));
             }
         } finally {
-            member.destroyForcibly();
+            member.destroyForcibly().waitFor();
+            follower.destroyForcibly().waitFor();
             delete(data);
         }
+    }
+
+    private ProcessBuilder member(int number, Path data, String peers, List<String> options, String... settings)
+            throws IOException {
+        String classPath = Files.readAllLines(root.resolve("app/class-path")).get(1);
+        List<String> line = new ArrayList<>(List.of(
+                root.resolve("opt/java/bin/java").toAbsolutePath().toString(),
+                "@../app/member.options",
+                SMALL_HEAP,
+                "-Djava.library.path=../app/native"));
+        line.addAll(options);
+        line.addAll(List.of(
+                "-cp",
+                classPath.replace("/app/", "../app/"),
+                "io.ratiskv.server.KvServerMain",
+                "--member.id=kv-" + number,
+                "--cluster.id=kv",
+                "--member.data-directory=" + data.resolve("kv-" + number),
+                "--cluster.peers=" + peers,
+                "--client.listen=" + peers.split(",", -1)[number].split("/", -1)[1],
+                "--http.listen=127.0.0.1:" + freePort()));
+        line.addAll(List.of(settings));
+        return new ProcessBuilder(line).directory(root.resolve("tmp").toFile()).redirectErrorStream(true);
+    }
+
+    /** For Raft and for clients. */
+    private static String freeAddresses() throws IOException {
+        return "127.0.0.1:" + freePort() + "/127.0.0.1:" + freePort();
     }
 
     private static int freePort() throws IOException {

@@ -47,7 +47,7 @@ final class ClassArchive {
                 : classPath;
     }
 
-    /** Flags that make use of the archive of this class path; made by one start and stop of a member if there is none. */
+    /** Flags that make use of the archive of this class path; made by a member that leads, follows and stops if there is none. */
     static synchronized List<String> flags(Path directory, ServerCommand typical) {
         if (Arrays.stream(typical.classPath().split(File.pathSeparator)).anyMatch(entry -> !entry.endsWith(".jar"))) {
             return List.of();
@@ -96,16 +96,18 @@ final class ClassArchive {
         Path draft = home.resolve("draft.jsa");
         List<String> flags = new ArrayList<>(typical.jvmFlags());
         flags.add("-XX:ArchiveClassesAtExit=" + draft);
-        List<Integer> ports = Ports.free(2);
-        List<String> arguments = List.of(
-                "--member.id=n1",
-                "--cluster.id=class-archive",
-                "--member.data-directory=" + home.resolve("data"),
-                "--client.listen=127.0.0.1:" + ports.get(0),
-                "--cluster.peers=n1=127.0.0.1:" + ports.get(1) + "/127.0.0.1:" + ports.get(0));
-        ServerCommand command = new ServerCommand(ServerCommand.SERVER_MAIN, flags, arguments, typical.classPath());
-        try (ServerProcess process = new ServerProcess("class-archive", home)) {
-            process.start(command);
+        List<Integer> ports = Ports.free(4);
+        try (ServerProcess process = new ServerProcess("class-archive", home);
+                ServerProcess follower = new ServerProcess("class-archive-follower", home.resolve("follower"))) {
+            process.start(new ServerCommand(
+                    ServerCommand.SERVER_MAIN, flags, arguments(0, ports, home), typical.classPath()));
+            follower.start(new ServerCommand(
+                            ServerCommand.SERVER_MAIN,
+                            typical.jvmFlags(),
+                            arguments(1, ports, home),
+                            typical.classPath())
+                    // It leads only when the other one hands over, at its stop.
+                    .with("--raft.election-timeout-min=1m", "--raft.election-timeout-max=2m"));
             Poll.until("a member whose classes are archived", MAKE_TIMEOUT, () -> serves(process, ports.get(0)));
             process.terminate();
             process.awaitExit(MAKE_TIMEOUT);
@@ -119,12 +121,25 @@ final class ClassArchive {
         }
     }
 
+    /** @param ports for clients of the two members, then for Raft */
+    private static List<String> arguments(int member, List<Integer> ports, Path home) {
+        return List.of(
+                "--member.id=n" + member,
+                "--cluster.id=class-archive",
+                "--member.data-directory=" + home.resolve("data-" + member),
+                "--client.listen=127.0.0.1:" + ports.get(member),
+                "--cluster.peers=n0=127.0.0.1:" + ports.get(2) + "/127.0.0.1:" + ports.get(0) + ",n1=127.0.0.1:"
+                        + ports.get(3) + "/127.0.0.1:" + ports.get(1));
+    }
+
     private static Optional<Boolean> serves(ServerProcess process, int port) {
         if (!process.isAlive()) {
             throw new IllegalStateException("the member ended; its log: " + process.log());
         }
         try (WireConnection connection = WireConnection.openPlain(port, ASK_TIMEOUT)) {
-            return connection.get("any", Consistency.LINEARIZABLE).hasRange() ? Optional.of(true) : Optional.empty();
+            boolean serves = connection.put("any", "value").hasPut()
+                    && connection.get("any", Consistency.LINEARIZABLE).hasRange();
+            return serves ? Optional.of(true) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();
         }
