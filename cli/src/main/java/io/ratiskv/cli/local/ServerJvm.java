@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +35,10 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
     }
 
     private static final String MAIN_CLASS = "io.ratiskv.server.KvServerMain";
+
+    private static final int FIRST_HEAP_MIB = 192;
+
+    private static final Pattern SIZE = Pattern.compile("(\\d{1,9})([kmg])");
 
     /** Long for a start of Java that runs nothing, on any machine. */
     private static final Duration TRIAL_TIME = Duration.ofSeconds(30);
@@ -98,6 +105,9 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         line.add("-XX:MaxDirectMemorySize=256m");
         line.add("-XX:+UseParallelGC");
         line.add("-XX:MaxNewSize=96m");
+        if (!isSmallerThan(heap, FIRST_HEAP_MIB)) {
+            line.add("-Xms" + FIRST_HEAP_MIB + "m");
+        }
         line.add("-XX:+ExitOnOutOfMemoryError");
         // Members look names up often by themselves; an agent may look one up before them, and Java asks for this only
         // once.
@@ -111,5 +121,12 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         line.add("-cp");
         line.add(classPath);
         return line;
+    }
+
+    /** What is no size is not: Java says what is wrong with it. */
+    private static boolean isSmallerThan(String size, long mebibytes) {
+        Matcher parts = SIZE.matcher(size.toLowerCase(Locale.ROOT));
+        return parts.matches()
+                && Long.parseLong(parts.group(1)) << (10 * "kmg".indexOf(parts.group(2))) < mebibytes << 10;
     }
 }

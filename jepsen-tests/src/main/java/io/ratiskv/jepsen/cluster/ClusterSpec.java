@@ -210,6 +210,7 @@ public final class ClusterSpec {
         jvmFlags.add("-Xmx" + heap);
         jvmFlags.add("-XX:+UseParallelGC");
         jvmFlags.add("-XX:MaxNewSize=96m");
+        jvmFlags.add("-Xms192m");
         return this;
     }
 

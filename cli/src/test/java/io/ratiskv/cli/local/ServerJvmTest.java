@@ -1,0 +1,17 @@
+package io.ratiskv.cli.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ServerJvmTest {
+    @ParameterizedTest
+    @CsvSource({"128m, false", "191M, false", "196607k, false", "192m, true", "196608K, true", "2g, true"})
+    void a_heap_never_begins_larger_than_it_may_become(String heap, boolean hasFirstSize) {
+        List<String> line = new ServerJvm("server.jar", heap, List.of(), List.of()).java(List.of());
+
+        assertThat(line.contains("-Xms192m")).isEqualTo(hasFirstSize);
+    }
+}
