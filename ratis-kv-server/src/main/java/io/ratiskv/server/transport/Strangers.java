@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * The connections of which nobody knows yet who is at the other end. They may have a tenth of all, so that those who are known
- * always find a place. When that is full, the oldest one of the address that has most is closed for a new one from elsewhere:
+ * always find a place, and one address {@link #OF_ADDRESS_MAX}. When that is full, the oldest one of the address that has most is closed for a new one from elsewhere:
  * whoever takes all places keeps nobody out but its own machine. Where all have as many, as when thousands of clients come back at
  * once, new ones are refused: else nobody would ever be through with logging in.
  *
@@ -19,6 +19,9 @@ final class Strangers {
 
     /** For members that serve few connections. */
     private static final int LEAST = 16;
+
+    /** Enough to keep a member busy with clients behind one address. Each costs a handshake, which it need not finish. */
+    static final int OF_ADDRESS_MAX = 128;
 
     /** Who may have to make place. */
     interface Stranger {
@@ -42,6 +45,10 @@ final class Strangers {
     boolean enter(Stranger one) {
         Stranger last = null;
         synchronized (this) {
+            int its = present.getOrDefault(one.address(), Set.of()).size();
+            if (its == OF_ADDRESS_MAX) {
+                return false;
+            }
             if (count == max) {
                 if (present.size() == count) { // All have one. Thousands may ask in a second then: no search for each.
                     return false;
@@ -49,7 +56,7 @@ final class Strangers {
                 Set<Stranger> most = present.values().stream()
                         .max(Comparator.comparingInt(Set::size))
                         .orElseThrow();
-                if (present.getOrDefault(one.address(), Set.of()).size() + 1 >= most.size()) {
+                if (its + 1 >= most.size()) {
                     return false;
                 }
                 last = most.iterator().next();

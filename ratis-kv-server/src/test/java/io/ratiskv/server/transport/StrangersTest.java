@@ -1,0 +1,86 @@
+package io.ratiskv.server.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class StrangersTest {
+    @Test
+    void strangers_have_a_tenth_of_the_places() {
+        Strangers strangers = new Strangers(1_000);
+        Stranger first = new Stranger("10.0.0.7");
+        assertThat(strangers.enter(first)).isTrue();
+        for (int i = 1; i < 100; i++) {
+            assertThat(strangers.enter(new Stranger("10.0.0.7"))).isTrue();
+        }
+        assertThat(strangers.enter(new Stranger("10.0.0.7"))).isFalse();
+        strangers.leave(first);
+        assertThat(strangers.enter(new Stranger("10.0.0.7"))).isTrue();
+        assertThat(strangers.enter(new Stranger("10.0.0.7"))).isFalse();
+        assertThat(first.closed).isFalse();
+    }
+
+    @Test
+    void whoever_takes_all_places_of_strangers_makes_place_for_others() {
+        Strangers strangers = new Strangers(1_000);
+        List<Stranger> many = Stream.generate(() -> new Stranger("10.0.0.7"))
+                .limit(100)
+                .peek(strangers::enter)
+                .toList();
+        Stranger client = new Stranger("10.0.0.8");
+        assertThat(strangers.enter(client)).isTrue();
+        assertThat(strangers.enter(new Stranger("10.0.0.7")))
+                .as("one more of the many")
+                .isFalse();
+        assertThat(strangers.enter(new Stranger("10.0.0.9"))).isTrue();
+        assertThat(many.stream().filter(one -> one.closed)).containsExactly(many.get(0), many.get(1));
+        many.forEach(strangers::leave);
+        assertThat(client.closed).isFalse();
+        for (int i = 0; i < 98; i++) {
+            assertThat(strangers.enter(new Stranger("10.0.0.7"))).isTrue();
+        }
+        assertThat(strangers.enter(new Stranger("10.0.0.7"))).isFalse();
+    }
+
+    @Test
+    void where_each_has_one_place_nobody_who_is_logging_in_has_to_make_place() {
+        Strangers strangers = new Strangers(1_000);
+        List<Stranger> clients = IntStream.range(0, 200)
+                .mapToObj(i -> new Stranger("10.0.0." + i))
+                .toList();
+        assertThat(clients.stream().filter(strangers::enter)).hasSize(100);
+        assertThat(clients).noneMatch(one -> one.closed);
+    }
+
+    @Test
+    void one_address_gets_few_of_many_free_places() {
+        Strangers strangers = new Strangers(10_000);
+
+        assertThat(Stream.generate(() -> new Stranger("10.0.0.7")).limit(500).filter(strangers::enter))
+                .hasSize(Strangers.OF_ADDRESS_MAX);
+        assertThat(strangers.enter(new Stranger("10.0.0.8"))).isTrue();
+        assertThat(strangers.addresses()).isEqualTo(2);
+    }
+
+    private static final class Stranger implements Strangers.Stranger {
+        private final String address;
+        private boolean closed;
+
+        Stranger(String address) {
+            this.address = address;
+        }
+
+        @Override
+        public String address() {
+            return address;
+        }
+
+        @Override
+        public void close() {
+            closed = true;
+        }
+    }
+}
