@@ -39,7 +39,7 @@ public record StorageConfig(
             0,
             1L << 36,
             "Memory on the Java heap for the newest states of keys that were written or read lately: writing and reading"
-                    + " them needs no look into the store.");
+                    + " them needs no look into the store. New keys have a sixteenth of it until they are used again.");
 
     static final Setting<Long> QUOTA_BYTES = Setting.bytes(
             "storage.quota-bytes",

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A key in {@link NewestStates} with its newest state, or a question for one. Equal to every other of the same key;
  * keys compare, so that many that were chosen to collide are still found in logarithmic time.
  *
- * <p>Thread: {@link #renew} and {@link #writtenBefore} whoever holds the store's backlog, the others any.
+ * <p>Thread: {@link #renew}, {@link #writtenBefore} and probation whoever holds the store's backlog, the others any.
  */
 final class KnownKey extends OverwrittenRow implements Comparable<KnownKey> {
     private static final long WRITTEN = 0;
@@ -15,6 +15,7 @@ final class KnownKey extends OverwrittenRow implements Comparable<KnownKey> {
     private final byte[] key;
     private final int hash;
     private volatile boolean used;
+    private boolean onProbation;
 
     // These are decided under the object's lock: what waits is never dropped, what was dropped never waits.
     /** Number of the write that it waits for, {@link #WRITTEN} if for none. */
@@ -46,14 +47,18 @@ final class KnownKey extends OverwrittenRow implements Comparable<KnownKey> {
     /** As {@link #state}, and counts as a use. */
     @Nullable
     KeyVersion use() {
-        noteUse();
-        return state();
-    }
-
-    void noteUse() {
         if (!used) {
             used = true;
         }
+        return state();
+    }
+
+    boolean isOnProbation() {
+        return onProbation;
+    }
+
+    void setOnProbation(boolean now) {
+        onProbation = now;
     }
 
     /** Whether it was used since this was asked last. */

@@ -6,7 +6,10 @@ import io.ratiskv.server.storage.StoreBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -40,14 +43,14 @@ final class NewestStates implements DeferredRows {
     /** Of the memory, for keys on probation. */
     static final int PROBATION_PART = 16;
 
-    private record OnProbation(KnownKey key, long bytes) {}
-
     private final long bytesMax;
     private final ConcurrentHashMap<KnownKey, KnownKey> known = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
     // Every known key that is not on probation once, longest ago looked at first. Guarded by itself.
     private final Deque<KnownKey> turn = new ArrayDeque<>();
-    private final Deque<OnProbation> probation = new ArrayDeque<>();
+    /** Oldest first, with their sizes; these do not change, since writing a key again ends its probation. */
+    private final Map<KnownKey, Long> probation = new LinkedHashMap<>();
+
     private long probationBytes;
     private final List<KnownKey> waiting = new ArrayList<>();
     private long waitingBytes;
@@ -102,19 +105,19 @@ final class NewestStates implements DeferredRows {
     void written(KeyVersion state, @Nullable KnownKey at) {
         KnownKey key = at;
         KnownKey.Renewal renewal = key == null ? KnownKey.Renewal.DROPPED : key.renew(state, write);
+        boolean isFirst = false;
         if (key == null || renewal == KnownKey.Renewal.DROPPED) {
             // Only within the table's lock of the key is it sure that what is there is not being dropped.
             Renewed renewed = new Renewed(state, write);
             key = known.compute(new KnownKey(state.key()), renewed);
             renewal = renewed.renewal;
-            if (state.version() != 1) {
-                takesTurn(key);
-            } else if (key.takesTurn()) {
-                probation.addLast(new OnProbation(key, key.sizeBytes()));
-                probationBytes += key.sizeBytes();
-            }
-        } else if (!state.isTombstone()) {
-            key.noteUse();
+            isFirst = key.takesTurn();
+        }
+        if (isFirst) {
+            admit(key, state);
+        } else if (key.isOnProbation()) {
+            endProbation(key);
+            enqueue(key);
         }
         long growth = key.growthBytes();
         bytes.addAndGet(growth);
@@ -124,6 +127,21 @@ final class NewestStates implements DeferredRows {
         } else {
             waitingBytes += growth;
         }
+    }
+
+    private void admit(KnownKey key, KeyVersion state) {
+        if (state.version() == 1) {
+            key.setOnProbation(true);
+            probation.put(key, key.sizeBytes());
+            probationBytes += key.sizeBytes();
+        } else {
+            enqueue(key);
+        }
+    }
+
+    private void endProbation(KnownKey key) {
+        key.setOnProbation(false);
+        probationBytes -= Objects.requireNonNull(probation.remove(key), "it is on probation");
     }
 
     /** Lets go of what is more than there is memory for. */
@@ -157,22 +175,20 @@ final class NewestStates implements DeferredRows {
             key.writtenBefore(write);
         }
         added.clear();
-        endProbations();
+        shortenProbation();
     }
 
-    private void endProbations() {
+    private void shortenProbation() {
         while (probationBytes > bytesMax / PROBATION_PART) {
-            KnownKey oldest = probation.getFirst().key();
+            KnownKey oldest = probation.keySet().iterator().next();
             if (oldest.forgetUse()) {
-                synchronized (turn) {
-                    turn.addLast(oldest);
-                }
+                enqueue(oldest);
             } else if (isDropped(oldest)) {
                 bytes.addAndGet(oldest.growthBytes());
             } else {
-                return; // It waits for the next write.
+                return; // It waits for the next write, as do all behind it.
             }
-            probationBytes -= probation.removeFirst().bytes();
+            endProbation(oldest);
         }
     }
 
@@ -183,9 +199,13 @@ final class NewestStates implements DeferredRows {
 
     private void takesTurn(KnownKey key) {
         if (key.takesTurn()) {
-            synchronized (turn) {
-                turn.addLast(key);
-            }
+            enqueue(key);
+        }
+    }
+
+    private void enqueue(KnownKey key) {
+        synchronized (turn) {
+            turn.addLast(key);
         }
     }
 
@@ -203,9 +223,7 @@ final class NewestStates implements DeferredRows {
                 bytes.addAndGet(next.growthBytes());
                 return true;
             }
-            synchronized (turn) {
-                turn.addLast(next);
-            }
+            enqueue(next);
         }
         return false;
     }

@@ -188,6 +188,22 @@ class NewestStatesTest {
         assertThat(known(1)).isOne();
     }
 
+    @Test
+    void new_keys_that_grow_take_no_more_than_there_is_space_for() {
+        int bytesMax = 1 << 20;
+        newest = new NewestStates(bytesMax);
+        load(100);
+        assertThat(known(100)).isEqualTo(100);
+
+        for (int i = 0; i < 100; i++) {
+            write(RowCodec.alive(key("k" + i), i + 10, i + 200, 2, 0, ByteBuffer.allocate(bytesMax / 10)));
+            reachTheStore();
+            newest.evictOldest();
+        }
+
+        assertThat(known(100)).isBetween(1L, 10L);
+    }
+
     private void load(int keys) {
         for (int i = 0; i < keys; i++) {
             write(created("k" + i, i + 10));
