@@ -105,7 +105,8 @@ public final class KvServerMain {
             throws InterruptedException {
         GrpcNames.lookUpAtEachConnect();
         if (config.security().certificates().isPresent()) {
-            NativeSignatures.install();
+            NativeSignatures.install(
+                    Optional.ofNullable(System.getProperty(NATIVE_CODE)).map(Path::of));
         }
         HaltOnFault faults = new HaltOnFault();
         Thread.setDefaultUncaughtExceptionHandler(new UncaughtFaults(faults));

@@ -5,18 +5,28 @@ import java.io.IOException;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.AlgorithmParameters;
+import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;
 import java.security.Provider;
 import java.security.Security;
+import java.security.interfaces.ECKey;
+import java.security.spec.ECGenParameterSpec;
+import java.security.spec.ECParameterSpec;
+import java.security.spec.EllipticCurve;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Has native code (AWS-LC) make and check the ECDSA signatures of this process. With Java 17's own they are two thirds of a
- * handshake. Everything else, TLS and the check of certificates included, stays Java's.
+ * handshake. TLS itself, and whom it trusts, stays Java's.
  *
  * <p>Thread: any.
  */
@@ -26,10 +36,16 @@ public final class NativeSignatures extends Provider {
 
     private static final String LIBRARY = "com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider";
 
+    private static final String PROPERTY = "com.amazon.corretto.crypto.provider.";
+    private static final String NATIVE_CODE = "/com/amazon/corretto/crypto/provider/libamazonCorrettoCryptoProvider.so";
+
+    /** All that TLS 1.3 has. Keys on others are left to Java, which refuses them: so does the check of a member's files. */
+    private static final List<String> CURVES = List.of("secp256r1", "secp384r1", "secp521r1");
+
     /** All that TLS 1.3 has. */
     private static final List<String> ALGORITHMS = List.of("SHA256withECDSA", "SHA384withECDSA", "SHA512withECDSA");
 
-    private NativeSignatures(Provider library) {
+    private NativeSignatures(Provider library, Set<EllipticCurve> curves) {
         super(NativeSignatures.class.getSimpleName(), "1", "ECDSA of " + library.getInfo());
         for (String algorithm : ALGORITHMS) {
             Service its = library.getService("Signature", algorithm);
@@ -38,12 +54,27 @@ public final class NativeSignatures extends Provider {
                 public Object newInstance(@Nullable Object parameter) throws NoSuchAlgorithmException {
                     return its.newInstance(parameter);
                 }
+
+                @Override
+                public boolean supportsParameter(Object key) {
+                    return key instanceof ECKey ec
+                            && curves.contains(ec.getParams().getCurve());
+                }
             });
         }
     }
 
-    /** Puts it before Java's own, if this machine can load it. */
-    public static void install() {
+    /**
+     * Puts it before Java's own, if this machine can load it.
+     *
+     * @param unpackIn a directory that allows execution; empty: that for temporary files
+     */
+    public static void install(Optional<Path> unpackIn) {
+        if (NativeSignatures.class.getResource(NATIVE_CODE) == null) {
+            System.setProperty(PROPERTY + "useExternalLib", "true"); // The image has it in java.library.path.
+        }
+        unpackIn.filter(Files::isWritable)
+                .ifPresent(directory -> System.setProperty(PROPERTY + "tmpdir", directory.toString()));
         load(System.getProperty("os.name"), System.getProperty("os.arch")).ifPresent(signatures -> {
             Security.insertProviderAt(signatures, 1);
             LOG.info("Handshakes use {}.", signatures.getInfo());
@@ -59,8 +90,8 @@ public final class NativeSignatures extends Provider {
             Class<?> type = ownLoader().loadClass(LIBRARY);
             Provider library = (Provider) type.getField("INSTANCE").get(null);
             type.getMethod("assertHealthy").invoke(library);
-            return Optional.of(new NativeSignatures(library));
-        } catch (ReflectiveOperationException | IOException e) {
+            return Optional.of(new NativeSignatures(library, curves()));
+        } catch (ReflectiveOperationException | IOException | GeneralSecurityException e) {
             Throwable reason = e;
             while (reason.getCause() != null) {
                 reason = reason.getCause();
@@ -71,6 +102,16 @@ public final class NativeSignatures extends Provider {
                     reason.toString());
             return Optional.empty();
         }
+    }
+
+    private static Set<EllipticCurve> curves() throws GeneralSecurityException {
+        Set<EllipticCurve> curves = new HashSet<>();
+        for (String name : CURVES) {
+            AlgorithmParameters named = AlgorithmParameters.getInstance("EC");
+            named.init(new ECGenParameterSpec(name));
+            curves.add(named.getParameterSpec(ECParameterSpec.class).getCurve());
+        }
+        return curves;
     }
 
     /**

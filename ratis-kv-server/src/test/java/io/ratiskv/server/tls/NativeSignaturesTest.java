@@ -3,13 +3,19 @@ package io.ratiskv.server.tls;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.math.BigInteger;
+import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
 import java.security.Provider;
 import java.security.Security;
 import java.security.Signature;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.ECParameterSpec;
+import java.security.spec.ECPrivateKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -46,6 +52,21 @@ class NativeSignaturesTest {
 
         assertThat(service.newInstance(null).getClass().getClassLoader())
                 .isNotSameAs(ClassLoader.getSystemClassLoader());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"secp256r1, true", "secp384r1, true", "secp521r1, true", "secp256k1, false", "secp224r1, false"})
+    @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+    void keys_that_tls_cannot_use_are_left_to_java_which_refuses_them(String curve, boolean taken)
+            throws GeneralSecurityException {
+        AlgorithmParameters named = AlgorithmParameters.getInstance("EC");
+        named.init(new ECGenParameterSpec(curve));
+        PrivateKey key = KeyFactory.getInstance("EC")
+                .generatePrivate(new ECPrivateKeySpec(BigInteger.TEN, named.getParameterSpec(ECParameterSpec.class)));
+        Provider library = NativeSignatures.load("Linux", "amd64").orElseThrow();
+
+        assertThat(library.getService("Signature", "SHA256withECDSA").supportsParameter(key))
+                .isEqualTo(taken);
     }
 
     @Test
