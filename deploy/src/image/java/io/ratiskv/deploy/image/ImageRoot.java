@@ -270,14 +270,15 @@ final class ImageRoot {
             }
         }
         Path data = Files.createTempDirectory("member");
-        String peers = "kv-0=" + freeAddresses() + ",kv-1=" + freeAddresses();
+        String peers = freePeers();
         Process follower = member(
                         1, data, peers, List.of(), "--raft.election-timeout-min=1m", "--raft.election-timeout-max=2m")
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectOutput(data.resolve("follower.log").toFile())
                 .start();
         Process member = member(0, data, peers, List.of("-XX:ArchiveClassesAtExit=../app/member.jsa"))
                 .start();
         CompletableFuture.delayedExecutor(MEMBER_SECONDS_MAX, TimeUnit.SECONDS).execute(member::destroyForcibly);
+        follower.onExit().thenRun(member.toHandle()::destroyForcibly);
         try (BufferedReader log = member.inputReader(StandardCharsets.UTF_8)) {
             List<String> lines = new ArrayList<>();
             for (String line = log.readLine(); line != null; line = log.readLine()) {
@@ -292,7 +293,8 @@ final class ImageRoot {
                 Files.deleteIfExists(root.resolve("app/member.jsa"));
                 System.err.println(
                         "WARNING: the image's members will start slowly: no classes were kept by one that printed:\n"
-                                + String.join("\n", lines));
+                                + String.join("\n", lines) + "\nIts follower printed:\n"
+                                + Files.readString(data.resolve("follower.log")));
             }
         } finally {
             member.destroyForcibly().waitFor();
@@ -319,19 +321,20 @@ final class ImageRoot {
                 "--member.data-directory=" + data.resolve("kv-" + number),
                 "--cluster.peers=" + peers,
                 "--client.listen=" + peers.split(",", -1)[number].split("/", -1)[1],
-                "--http.listen=127.0.0.1:" + freePort()));
+                "--http.listen=127.0.0.1:0"));
         line.addAll(List.of(settings));
         return new ProcessBuilder(line).directory(root.resolve("tmp").toFile()).redirectErrorStream(true);
     }
 
-    /** For Raft and for clients. */
-    private static String freeAddresses() throws IOException {
-        return "127.0.0.1:" + freePort() + "/127.0.0.1:" + freePort();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+    /** Two members, each with a port for Raft and one for clients. */
+    private static String freePeers() throws IOException {
+        InetAddress here = InetAddress.getLoopbackAddress();
+        try (ServerSocket a = new ServerSocket(0, 1, here);
+                ServerSocket b = new ServerSocket(0, 1, here);
+                ServerSocket c = new ServerSocket(0, 1, here);
+                ServerSocket d = new ServerSocket(0, 1, here)) {
+            return "kv-0=127.0.0.1:" + a.getLocalPort() + "/127.0.0.1:" + b.getLocalPort() + ",kv-1=127.0.0.1:"
+                    + c.getLocalPort() + "/127.0.0.1:" + d.getLocalPort();
         }
     }
 }

@@ -107,8 +107,11 @@ final class ClassArchive {
                             arguments(1, ports, home),
                             typical.classPath())
                     // It leads only when the other one hands over, at its stop.
-                    .with("--raft.election-timeout-min=1m", "--raft.election-timeout-max=2m"));
-            Poll.until("a member whose classes are archived", MAKE_TIMEOUT, () -> serves(process, ports.get(0)));
+                    .with("--raft.election-timeout-min=20s", "--raft.election-timeout-max=40s"));
+            Poll.until(
+                    "a member whose classes are archived",
+                    MAKE_TIMEOUT,
+                    () -> serves(List.of(process, follower), ports.get(0)));
             process.terminate();
             process.awaitExit(MAKE_TIMEOUT);
             // One that a power cut has cut off would end each later member with a signal.
@@ -132,9 +135,11 @@ final class ClassArchive {
                         + ports.get(3) + "/127.0.0.1:" + ports.get(1));
     }
 
-    private static Optional<Boolean> serves(ServerProcess process, int port) {
-        if (!process.isAlive()) {
-            throw new IllegalStateException("the member ended; its log: " + process.log());
+    private static Optional<Boolean> serves(List<ServerProcess> members, int port) {
+        for (ServerProcess member : members) {
+            if (!member.isAlive()) {
+                throw new IllegalStateException("the member ended; its log: " + member.log());
+            }
         }
         try (WireConnection connection = WireConnection.openPlain(port, ASK_TIMEOUT)) {
             boolean serves = connection.put("any", "value").hasPut()
