@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CompactionGateTest {
     private static final StoreConfig SMALL = new StoreConfig(1 << 20, 1 << 20, 64, 1, Duration.ofSeconds(10));
-    private static final int TABLES = 8;
+    private static final int TABLES = 16;
     private static final int TABLE_BYTES = 100_000;
 
     @TempDir
