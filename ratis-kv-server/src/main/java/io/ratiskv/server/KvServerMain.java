@@ -106,6 +106,8 @@ public final class KvServerMain {
         GrpcNames.lookUpAtEachConnect();
         if (config.security().certificates().isPresent()) {
             NativeSignatures.install(
+                    System.getProperty("os.name"),
+                    System.getProperty("os.arch"),
                     Optional.ofNullable(System.getProperty(NATIVE_CODE)).map(Path::of));
         }
         HaltOnFault faults = new HaltOnFault();

@@ -67,15 +67,16 @@ public final class NativeSignatures extends Provider {
     /**
      * Puts it before Java's own, if this machine can load it.
      *
+     * @param system as Java names it, like the architecture
      * @param unpackIn a directory that allows execution; empty: that for temporary files
      */
-    public static void install(Optional<Path> unpackIn) {
+    public static void install(String system, String architecture, Optional<Path> unpackIn) {
         if (NativeSignatures.class.getResource(NATIVE_CODE) == null) {
             System.setProperty(PROPERTY + "useExternalLib", "true"); // The image has it in java.library.path.
         }
         unpackIn.filter(Files::isWritable)
                 .ifPresent(directory -> System.setProperty(PROPERTY + "tmpdir", directory.toString()));
-        load(System.getProperty("os.name"), System.getProperty("os.arch")).ifPresent(signatures -> {
+        load(system, architecture).ifPresent(signatures -> {
             Security.insertProviderAt(signatures, 1);
             LOG.info("Handshakes use {}.", signatures.getInfo());
         });
