@@ -16,13 +16,13 @@ final class AcceptPause extends ChannelInboundHandlerAdapter {
     /** For the listening socket: a few tenths of a second of handshakes. In a longer line callers give up before their turn. */
     static final int BACKLOG = 128;
 
-    /** More than a member does between two looks. */
-    static final int HANDSHAKES_MIN = 64;
+    /** Work until the next look. With 64, so many were under way that more gave up before they were through. */
+    static final int HANDSHAKES_MIN = 4;
 
     /** Fewer machines must not hold up all others, for whom {@link Strangers} finds a place. */
     static final int ADDRESSES_MIN = 128;
 
-    private static final long LOOK_MILLIS = 10;
+    private static final long LOOK_MILLIS = 5;
 
     private final IntSupplier handshakes;
     private final IntSupplier addresses;
