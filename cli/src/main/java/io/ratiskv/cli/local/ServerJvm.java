@@ -105,7 +105,8 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         line.add("-XX:MaxDirectMemorySize=256m");
         line.add("-XX:+UseParallelGC");
         line.add("-XX:MaxNewSize=96m");
-        if (!isSmallerThan(heap, FIRST_HEAP_MIB)) {
+        // As bin/ratis-kv-server of a release. Java does not start if that is more than its heap may be.
+        if (!isSmallerThan(heap, FIRST_HEAP_MIB) && javaOptions.stream().noneMatch(ServerJvm::boundsHeap)) {
             line.add("-Xms" + FIRST_HEAP_MIB + "m");
         }
         line.add("-XX:+ExitOnOutOfMemoryError");
@@ -123,7 +124,11 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         return line;
     }
 
-    /** What is no size is not: Java says what is wrong with it. */
+    private static boolean boundsHeap(String option) {
+        return option.startsWith("-Xmx") || option.startsWith("-XX:MaxHeapSize=");
+    }
+
+    /** False for text that is no size: Java says what is wrong with it. */
     private static boolean isSmallerThan(String size, long mebibytes) {
         Matcher parts = SIZE.matcher(size.toLowerCase(Locale.ROOT));
         return parts.matches()

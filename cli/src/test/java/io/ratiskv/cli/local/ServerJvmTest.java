@@ -14,4 +14,12 @@ final class ServerJvmTest {
 
         assertThat(line.contains("-Xms192m")).isEqualTo(hasFirstSize);
     }
+
+    @ParameterizedTest
+    @CsvSource({"-Xmx128m", "-XX:MaxHeapSize=128m"})
+    void a_heap_that_is_given_as_an_option_of_java_begins_as_java_likes(String option) {
+        List<String> line = new ServerJvm("server.jar", "512m", List.of(option), List.of()).java(List.of());
+
+        assertThat(line).noneMatch(word -> word.startsWith("-Xms"));
+    }
 }
