@@ -93,8 +93,8 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Time for a connection to be made and greeted before it is given up and made anew. Calls do not wait for it so
-     * long: {@link #attemptTimeout}. Default 2 s.
+     * Time for a connection to be made and greeted before it is given up and made anew; with TLS it begins again
+     * when the member has answered the handshake. Calls do not wait for it so long: {@link #attemptTimeout}. Default 2 s.
      */
     public KvClientBuilder connectTimeout(Duration newConnectTimeout) {
         connectTimeout = newConnectTimeout;

@@ -11,11 +11,15 @@ import io.ratiskv.protocol.tls.LiveCertificates;
 import io.ratiskv.protocol.tls.LiveCertificates.Callers;
 import io.ratiskv.protocol.tls.TestCertificates;
 import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +59,57 @@ class TlsTest {
         assertRefused(started(FakeMember.start(store)), "speaks without TLS: set security.certificates");
         assertRefused(member(Duration.ofDays(30), "kv-1.example"), "for another host", "127.0.0.1");
         assertRefused(member(Duration.ofDays(-1), "127.0.0.1"), "has expired");
+    }
+
+    @Test
+    void a_member_that_has_answered_the_handshake_late_gets_the_whole_timeout_for_its_greeting() throws Exception {
+        Duration timeout = Duration.ofSeconds(2);
+        SSLContext context = MEMBERS.localMember("n1").ordinaryContext(MEMBERS);
+        try (ServerSocket port = context.getServerSocketFactory().createServerSocket(0);
+                KvClient db = caller(port, timeout)) {
+            Duration waited = await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions() // On a busy machine a handshake does not get through in the time that is left.
+                    .until(() -> waitedAfterLateHandshake(port, timeout.dividedBy(2)), any -> true);
+
+            assertThat(waited).isGreaterThanOrEqualTo(timeout);
+        }
+    }
+
+    /** From before the answer to the handshake until the client leaves. */
+    private static Duration waitedAfterLateHandshake(ServerSocket port, Duration late) throws Exception {
+        try (SSLSocket socket = (SSLSocket) port.accept()) {
+            Thread.sleep(late.toMillis());
+            long answered = System.nanoTime();
+            socket.startHandshake();
+            try {
+                socket.getInputStream().readAllBytes();
+            } catch (IOException reset) {
+                assertThat(reset).hasMessageContaining("reset");
+            }
+            return Duration.ofNanos(System.nanoTime() - answered);
+        }
+    }
+
+    @Test
+    void a_connection_that_is_given_up_is_reset_so_that_a_busy_member_is_not_sent_its_handshake_later()
+            throws Exception {
+        try (ServerSocket port = new ServerSocket(0);
+                KvClient db = caller(port, Duration.ofSeconds(1));
+                Socket silent = port.accept()) {
+            assertThatThrownBy(() -> silent.getInputStream().readAllBytes()).hasMessageContaining("reset");
+        }
+    }
+
+    /** A client that tries to reach this port until it is closed. */
+    private KvClient caller(ServerSocket port, Duration connectTimeout) throws IOException {
+        KvClient db = KvClient.builder()
+                .endpoints("127.0.0.1:" + port.getLocalPort())
+                .certificates(user("ann"))
+                .connectTimeout(connectTimeout)
+                .deadline(Duration.ofMinutes(2))
+                .build();
+        db.async().get("a");
+        return db;
     }
 
     private void assertRefused(FakeMember member, String... reason) throws IOException {

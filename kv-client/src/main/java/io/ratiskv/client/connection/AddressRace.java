@@ -1,6 +1,7 @@
 package io.ratiskv.client.connection;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.ratiskv.client.KvException;
@@ -133,7 +134,15 @@ final class AddressRace implements Greeting.Observer {
         List<Channel> channels = new ArrayList<>(running.values());
         running.clear();
         left.clear();
-        channels.forEach(Channel::close);
+        channels.forEach(AddressRace::reset);
+    }
+
+    /** After an orderly close the system would go on to deliver what was written, to a member that has no time for it. */
+    private static void reset(Channel channel) {
+        if (channel.isActive()) {
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+        }
+        channel.close();
     }
 
     private void cancelHeadStart() {

@@ -101,6 +101,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
         loggingIn = now;
     }
 
+    /** The member has answered the handshake, and is yet to greet. */
+    void secured() {
+        receivedNanos = System.nanoTime();
+    }
+
     /** Takes the exchange; its end is reported later, never from within this call. */
     void send(Exchange exchange) {
         if (exchange.isUrgent()) {

@@ -55,7 +55,7 @@ final class Dialer {
     /** A connection that is being made; usable at once, and closed if it is not established in time. */
     Connection dial(Endpoint endpoint, Connection.Observer observer) {
         Connection connection = new Connection(endpoint, observer);
-        // One limit for look-up, connect and greeting together.
+        // One limit for look-up, connect and greeting together; it begins anew after a handshake.
         loop.schedule(() -> giveUp(connection), timeout.toNanos(), TimeUnit.NANOSECONDS);
         byte @Nullable [] literal = NetUtil.createByteArrayFromIpAddressString(endpoint.host());
         if (literal != null) {
@@ -70,9 +70,13 @@ final class Dialer {
         if (connection.wasWelcomed() || connection.isClosed()) {
             return;
         }
+        long leftNanos = timeout.toNanos() - connection.silentNanos();
         if (connection.isLoggingIn()) {
             // It is this process that takes long, and the member has its own limit.
             loop.schedule(() -> giveUp(connection), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } else if (leftNanos > 0) {
+            // The member has done what costs it most. If thousands left now and began again, none would get through.
+            loop.schedule(() -> giveUp(connection), leftNanos, TimeUnit.NANOSECONDS);
         } else {
             connection.close("no greeting within " + timeout.toMillis() + " ms", null);
         }
@@ -116,7 +120,7 @@ final class Dialer {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         if (tls != null) {
-                            channel.pipeline().addLast(tls.handler(greeting.member()));
+                            channel.pipeline().addLast(tls.handler(greeting.member(), connection::secured));
                         }
                         channel.pipeline().addLast(new ResponseDecoder());
                         if (tls != null) {

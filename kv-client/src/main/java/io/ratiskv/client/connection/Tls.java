@@ -41,11 +41,20 @@ final class Tls {
         }
     }
 
-    /** First in the pipeline of a connection to this member, whose certificate must be for its host. */
-    SslHandler handler(Endpoint member) {
+    /**
+     * First in the pipeline of a connection to this member, whose certificate must be for its host.
+     *
+     * @param secured runs when this side's part of the handshake is done
+     */
+    SslHandler handler(Endpoint member, Runnable secured) {
         SslHandler handler = new SslHandler(certificates.engineTo(member.host(), member.port()));
-        // Whoever dials has one limit for everything until the greeting is answered.
+        // Whoever dials has a limit of its own.
         handler.setHandshakeTimeout(0, TimeUnit.MILLISECONDS);
+        handler.handshakeFuture().addListener(done -> {
+            if (done.isSuccess()) {
+                secured.run();
+            }
+        });
         return handler;
     }
 

@@ -19,6 +19,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelFuture;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInitializer;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.SimpleChannelInboundHandler;
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
@@ -27,12 +28,14 @@ import org.apache.ratis.thirdparty.io.netty.handler.codec.LengthFieldBasedFrameD
 import org.apache.ratis.thirdparty.io.netty.handler.codec.LengthFieldPrepender;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 
 /**
- * Very many clients, each at an address of its own, that all want an answer at once. As the published client does, each gives a
- * connection up after two seconds, and tries the next member after a pause of 25 to 400 ms.
+ * Very many clients, each at an address of its own, that all want an answer at once. As the published client does, each resets a
+ * connection two seconds after it was begun or its handshake was answered, and tries the next member after a pause of 25 to
+ * 400 ms.
  *
  * <p>BoringSSL, which Ratis brings along, makes their handshakes for a tenth of what they cost the member: with Java's they would
  * come no faster than they are served.
@@ -40,7 +43,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.util.InsecureTrustManage
  * <p>Thread: any.
  */
 public final class ReturningClients implements AutoCloseable {
-    private static final long ANSWERED_MILLIS = 2_000;
+    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long PAUSE_FIRST_MILLIS = 25;
     private static final long PAUSE_MAX_MILLIS = 400;
 
@@ -91,6 +94,7 @@ public final class ReturningClients implements AutoCloseable {
         private final InetSocketAddress from;
         private int tried;
         private int failures;
+        private long heardNanos;
 
         Client(String address) {
             this.from = new InetSocketAddress(address, 0);
@@ -120,14 +124,25 @@ public final class ReturningClients implements AutoCloseable {
                     .connect(next, from);
             Channel channel = connected.channel();
             channel.closeFuture().addListener(closed -> lost());
-            loop.schedule(
-                    () -> {
-                        if (!isServed()) {
-                            channel.close();
-                        }
-                    },
-                    ANSWERED_MILLIS,
-                    TimeUnit.MILLISECONDS);
+            heardNanos = System.nanoTime();
+            loop.schedule(() -> giveUp(channel), SILENCE_NANOS, TimeUnit.NANOSECONDS);
+        }
+
+        private void giveUp(Channel channel) {
+            if (isServed() || !channel.isOpen()) {
+                return;
+            }
+            long leftNanos = heardNanos + SILENCE_NANOS - System.nanoTime();
+            if (leftNanos > 0) {
+                loop.schedule(() -> giveUp(channel), leftNanos, TimeUnit.NANOSECONDS);
+            } else {
+                channel.config().setOption(ChannelOption.SO_LINGER, 0);
+                channel.close();
+            }
+        }
+
+        void secured() {
+            heardNanos = System.nanoTime();
         }
 
         void lost() {
@@ -171,6 +186,13 @@ public final class ReturningClients implements AutoCloseable {
                     .setVersionMin(Protocol.VERSION_MIN)
                     .build();
             send(context, Request.newBuilder().setRequestId(1).setHello(hello));
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
+                client.secured();
+            }
         }
 
         @Override
