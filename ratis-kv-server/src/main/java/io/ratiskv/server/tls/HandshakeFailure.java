@@ -35,6 +35,9 @@ public enum HandshakeFailure {
         if (message.contains("timed out") || message.contains("Insufficient buffer remaining for AEAD")) {
             return UNFINISHED;
         }
+        if (message.contains("failure when writing")) { // Its caller has reset the connection.
+            return UNFINISHED;
+        }
         return cause.getCause() instanceof CertificateException || message.contains("certificate")
                 ? CERTIFICATE
                 : PROTOCOL;

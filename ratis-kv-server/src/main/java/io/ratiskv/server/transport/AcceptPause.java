@@ -14,7 +14,7 @@ import java.util.function.IntSupplier;
  */
 final class AcceptPause extends ChannelInboundHandlerAdapter {
     /** For the listening socket: a few tenths of a second of handshakes. In a longer line callers give up before their turn. */
-    static final int BACKLOG = 128;
+    static final int BACKLOG = 64;
 
     /** Work until the next look. With 64, so many were under way that more gave up before they were through. */
     static final int HANDSHAKES_MIN = 4;

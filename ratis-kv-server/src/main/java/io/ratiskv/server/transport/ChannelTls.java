@@ -49,6 +49,11 @@ public final class ChannelTls implements AutoCloseable {
         return handler;
     }
 
+    /** Its caller has left before a handshake could begin. */
+    void abandoned(Channel channel) {
+        tls.refused(HandshakeFailure.UNFINISHED, address(channel), "it gave up while others were served");
+    }
+
     int handshakesWaiting() {
         return steps.waiting();
     }

@@ -3,6 +3,8 @@ package io.ratiskv.server.transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.ratiskv.server.access.Permissions;
@@ -69,7 +71,7 @@ public final class FrontEnd implements AutoCloseable {
         ServerBootstrap server =
                 loops.server().option(ChannelOption.SO_BACKLOG, tls == null ? BACKLOG : AcceptPause.BACKLOG);
         if (tls != null) {
-            server.handler(new AcceptPause(tls::handshakesWaiting, strangers::addresses));
+            server.handler(beforeHandshakes(tls));
         }
         ChannelFuture bound = server.option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
@@ -84,6 +86,19 @@ public final class FrontEnd implements AutoCloseable {
                     .initCause(bound.cause());
         }
         this.listening = bound.channel();
+    }
+
+    /** What the listening socket does when more callers come than it can make handshakes with. */
+    private ChannelHandler beforeHandshakes(ChannelTls with) {
+        return new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel port) {
+                port.pipeline()
+                        .addLast(new AbandonedConnections(
+                                () -> strangers.addresses() >= AcceptPause.ADDRESSES_MIN, with::abandoned))
+                        .addLast(new AcceptPause(with::handshakesWaiting, strangers::addresses));
+            }
+        };
     }
 
     /**

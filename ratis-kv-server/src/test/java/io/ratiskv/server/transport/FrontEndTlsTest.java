@@ -3,8 +3,10 @@ package io.ratiskv.server.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.netty.channel.epoll.Epoll;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.IdentifyRequest;
@@ -27,9 +29,12 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -149,6 +154,42 @@ class FrontEndTlsTest {
         assertThat(next(refused)).isEqualTo(HandshakeFailure.UNFINISHED);
         assertThat(HandshakeFailure.of(new SSLException("Insufficient buffer remaining for AEAD cipher fragment (2).")))
                 .isEqualTo(HandshakeFailure.UNFINISHED);
+        assertThat(HandshakeFailure.of(new SSLException("failure when writing TLS control frames")))
+                .isEqualTo(HandshakeFailure.UNFINISHED);
+    }
+
+    @Test
+    void in_a_crowd_no_handshake_is_begun_with_a_caller_that_has_left() throws IOException {
+        assumeTrue(Epoll.isAvailable(), "only Linux tells");
+        InetSocketAddress port = frontEnd.address();
+        List<Socket> crowd = new ArrayList<>();
+        CompletableFuture<Void> left = new CompletableFuture<>();
+        try {
+            for (int i = 1; i <= AcceptPause.ADDRESSES_MIN; i++) {
+                crowd.add(new Socket(port.getAddress(), port.getPort(), InetAddress.getByName("127.7.7." + i), 0));
+                await().pollDelay(Duration.ZERO)
+                        .pollInterval(Duration.ofMillis(1))
+                        .until(() -> frontEnd.strangers().addresses() == crowd.size());
+            }
+            CompletableFuture<Void> busy = new CompletableFuture<>();
+            loops.group().execute(() -> {
+                busy.complete(null);
+                left.join();
+            });
+            busy.join();
+            try (Socket leaving = new Socket(port.getAddress(), port.getPort())) {
+                leaving.getOutputStream().write(0x16);
+            }
+            left.complete(null);
+
+            await().until(() -> !refusals.all().isEmpty());
+            assertThat(refusals.all().get(0).getFormattedMessage()).contains("it gave up while others were served");
+        } finally {
+            left.complete(null);
+            for (Socket socket : crowd) {
+                socket.close();
+            }
+        }
     }
 
     private static HandshakeFailure next(BlockingQueue<HandshakeFailure> refused) {
