@@ -108,6 +108,12 @@ final class OneMemberIT {
                         .out())
                 .contains("\"workload\":\"put@4\"", "\"workload\":\"get:200/s\"", "serverCpuMicrosPerOp")
                 .contains("\"failed\":0", "\"notFound\":0");
+
+        String itself = "bench put@4 --warmup 0 --seconds 0.5 --rounds 2 -o json --versus cluster";
+        assertThat(kvctl.here(itself.split(" ")).expect(0).out())
+                .contains("\"rounds\":2", "\"failed\":0", "standardError", "versusServerCpuMicrosPerOp");
+        assertThat(kvctl.here("bench", "put", "--versus", "nowhere").err())
+                .contains("there is no cluster in", "--versus names another place");
     }
 
     @Test

@@ -1,9 +1,12 @@
 package io.ratiskv.cli.command;
 
 import io.ratiskv.cli.bench.load.BenchRun;
+import io.ratiskv.cli.bench.load.Comparison;
+import io.ratiskv.cli.bench.load.Comparison.Side;
 import io.ratiskv.cli.bench.load.Result;
 import io.ratiskv.cli.bench.load.Settings;
 import io.ratiskv.cli.bench.load.Workload;
+import io.ratiskv.cli.bench.report.ComparisonRows;
 import io.ratiskv.cli.bench.report.HtmlReport;
 import io.ratiskv.cli.bench.report.ResultRows;
 import io.ratiskv.cli.bench.store.RatisKvTarget;
@@ -25,6 +28,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,6 +53,7 @@ import picocli.CommandLine.Parameters;
             "  kvctl bench put:5000/s --seconds 30 --html put.html",
             "  kvctl bench mixed@256 --reads 50 --distribution zipf -o json",
             "  kvctl bench watch:200/s --watchers 1000",
+            "  kvctl bench put@256 --versus other-cluster --seconds 2",
             "  kvctl bench put --endpoints 10.0.0.5:7101 --value-size 4096"
         })
 final class BenchCommand implements Callable<Integer> {
@@ -64,6 +69,9 @@ final class BenchCommand implements Callable<Integer> {
     private static final int IN_FLIGHT_SPARE = 512;
 
     private static final int IN_FLIGHT_MAX = 1 << 20;
+
+    private static final int ROUNDS = 10;
+    private static final int ROUNDS_MAX = 1_000;
 
     private final Session session;
 
@@ -96,6 +104,16 @@ final class BenchCommand implements Callable<Integer> {
     @Option(names = "--html", paramLabel = "FILE", description = "Write a page with plots, too.")
     private @Nullable Path html;
 
+    @Option(
+            names = "--versus",
+            paramLabel = "DIRECTORY",
+            description = "Compare throughput with a second cluster that 'kvctl up --dir' has made there: both are"
+                    + " measured in turns.")
+    private @Nullable Path versus;
+
+    @Option(names = "--rounds", paramLabel = "N", description = "Turns that each has with --versus. Default: 10.")
+    private @Nullable Integer rounds;
+
     BenchCommand(Session session) {
         this.session = session;
     }
@@ -105,25 +123,76 @@ final class BenchCommand implements Callable<Integer> {
         List<Workload> workloads = workloads();
         Settings settings = options.settings(pids());
         workloads.forEach(workload -> check(workload, settings));
-        List<Result> results = new ArrayList<>();
         BenchProgress progress = new BenchProgress(session.console());
-        try (RatisKvTarget target = target(workloads, settings)) {
-            if (!noLoad
-                    && workloads.stream().anyMatch(workload -> workload.kind().needsKeys())) {
-                progress.begin("keys");
-                BenchRun.load(target, settings, progress);
-            }
+        try {
+            return versus == null
+                    ? measure(workloads, settings, progress)
+                    : compare(workloads, settings, versus, progress);
+        } catch (CompletionException wrapped) {
+            throw wrapped.getCause() instanceof RuntimeException cause ? cause : wrapped;
+        }
+    }
+
+    private int measure(List<Workload> workloads, Settings settings, BenchProgress progress)
+            throws IOException, InterruptedException {
+        if (rounds != null) {
+            throw new UsageException("--rounds needs --versus");
+        }
+        List<Result> results = new ArrayList<>();
+        try (RatisKvTarget target = target(workloads, settings, session::connectBusy)) {
+            load(target, workloads, settings, progress);
             for (Workload workload : workloads) {
                 progress.begin(workload.typed());
                 results.add(BenchRun.run(target, workload, settings, progress));
             }
-        } catch (CompletionException wrapped) {
-            throw wrapped.getCause() instanceof RuntimeException cause ? cause : wrapped;
         } finally {
             progress.end();
         }
         show(results, settings);
         return results.stream().anyMatch(Result::everythingFailed) ? ExitCode.NO : ExitCode.OK;
+    }
+
+    private int compare(List<Workload> workloads, Settings settings, Path directory, BenchProgress progress)
+            throws InterruptedException {
+        int count = rounds == null ? ROUNDS : rounds;
+        if (count < 1 || count > ROUNDS_MAX) {
+            throw new UsageException("--rounds must be 1 to " + ROUNDS_MAX + ", is " + count);
+        }
+        if (html != null) {
+            throw new UsageException("--html has no plots for --versus");
+        }
+        ClusterProcesses cluster = ClusterOptions.clusterIn(session.clusterDirectory(directory), "--versus");
+        Settings itsSettings = options.settings(pids(cluster));
+        List<Comparison> results = new ArrayList<>();
+        try (RatisKvTarget one = target(workloads, settings, session::connectBusy);
+                RatisKvTarget other = target(workloads, itsSettings, max -> session.connectBusy(cluster, max))) {
+            load(one, workloads, settings, progress);
+            load(other, workloads, itsSettings, progress);
+            for (Workload workload : workloads) {
+                progress.begin(workload.typed());
+                results.add(Comparison.run(
+                        workload, new Side(one, settings), new Side(other, itsSettings), count, progress));
+            }
+        } finally {
+            progress.end();
+        }
+        Output output = session.output(Format.TABLE);
+        output.all(
+                "results",
+                results.stream()
+                        .map(output.format() == Format.JSON ? ComparisonRows::json : ComparisonRows::table)
+                        .toList(),
+                about(settings));
+        results.forEach(result -> ComparisonRows.notes(result).forEach(session.console()::note));
+        return results.stream().allMatch(result -> result.ratio().orElse(0) > 0) ? ExitCode.OK : ExitCode.NO;
+    }
+
+    private void load(RatisKvTarget target, List<Workload> workloads, Settings settings, BenchProgress progress)
+            throws InterruptedException {
+        if (!noLoad && workloads.stream().anyMatch(workload -> workload.kind().needsKeys())) {
+            progress.begin("keys");
+            BenchRun.load(target, settings, progress);
+        }
     }
 
     private List<Workload> workloads() {
@@ -144,7 +213,8 @@ final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    private RatisKvTarget target(List<Workload> workloads, Settings settings) {
+    /** @param connect makes a client that may have so many calls open */
+    private RatisKvTarget target(List<Workload> workloads, Settings settings, IntFunction<KvClient> connect) {
         int lanes = workloads.stream()
                 .mapToInt(workload -> BenchRun.lanes(workload, settings.mix()))
                 .max()
@@ -158,7 +228,7 @@ final class BenchCommand implements Callable<Integer> {
         int inFlightMax = Math.min(IN_FLIGHT_MAX, 2 * (lanes / count + 1) + IN_FLIGHT_SPARE);
         List<KvClient> clients = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            clients.add(session.connectBusy(inFlightMax));
+            clients.add(connect.apply(inFlightMax));
         }
         return new RatisKvTarget(clients, settings.data());
     }
@@ -173,8 +243,11 @@ final class BenchCommand implements Callable<Integer> {
                 .read()
                 .filter(layout -> layout.endpoints().containsAll(endpoints))
                 .map(layout -> new ClusterProcesses(where.directory(session), layout));
-        return local.stream()
-                .flatMap(cluster -> cluster.members().stream())
+        return local.map(BenchCommand::pids).orElse(List.of());
+    }
+
+    private static List<Long> pids(ClusterProcesses cluster) {
+        return cluster.members().stream()
                 .map(LocalMember::process)
                 .flatMap(Optional::stream)
                 .map(ProcessHandle::pid)

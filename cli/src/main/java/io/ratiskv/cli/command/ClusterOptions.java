@@ -33,10 +33,14 @@ final class ClusterOptions {
 
     /** The cluster that was made there. */
     ClusterProcesses cluster(Session session) {
-        ClusterDirectory place = directory(session);
+        return clusterIn(directory(session), "--dir");
+    }
+
+    /** @param option names the place */
+    static ClusterProcesses clusterIn(ClusterDirectory place, String option) {
         return place.read()
                 .map(layout -> new ClusterProcesses(place, layout))
                 .orElseThrow(() -> new LocalClusterException("there is no cluster in " + place.path()
-                        + "; 'kvctl up' makes one, --dir names another place"));
+                        + "; 'kvctl up' makes one, " + option + " names another place"));
     }
 }

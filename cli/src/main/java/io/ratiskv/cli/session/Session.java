@@ -57,12 +57,21 @@ public final class Session {
 
     /** A client of the cluster in this directory, whichever one is named otherwise. */
     public KvClient connect(ClusterProcesses cluster, Duration timeout) {
-        return clients.connect(new Access(
+        return clients.connect(access(cluster, timeout, configuration().clusterId()));
+    }
+
+    /** As {@link #connectBusy(int)}, of a second cluster in this directory. */
+    public KvClient connectBusy(ClusterProcesses other, int inFlightMax) {
+        return clients.connectBusy(access(other, timeout(), Optional.empty()), inFlightMax);
+    }
+
+    private static Access access(ClusterProcesses cluster, Duration timeout, Optional<String> clusterId) {
+        return new Access(
                 cluster.layout().endpoints(),
                 timeout,
-                configuration().clusterId(),
+                clusterId,
                 cluster.directory().certificates(),
-                Optional.empty()));
+                Optional.empty());
     }
 
     /** A client of the cluster that was named that may have so many calls open at a time; the caller closes it. */

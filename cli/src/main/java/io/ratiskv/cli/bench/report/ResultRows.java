@@ -137,7 +137,7 @@ public final class ResultRows {
         return result.latency().getTotalCount() == 0 ? UNKNOWN : time(result.micros(percentile));
     }
 
-    private static String shown(OptionalDouble value, DoubleFunction<String> form) {
+    static String shown(OptionalDouble value, DoubleFunction<String> form) {
         return value.isPresent() ? form.apply(value.getAsDouble()) : UNKNOWN;
     }
 
