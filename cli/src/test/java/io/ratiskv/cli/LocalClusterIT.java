@@ -44,7 +44,9 @@ final class LocalClusterIT {
         }
     }
 
+    // A minute of commands that other tests run one by one.
     @Test
+    @Tag("soak")
     void the_demo_on_real_data_loses_nothing_when_the_leader_is_killed() throws Exception {
         Path data = directory.resolve("latest.json");
         try (InputStream in = LocalClusterIT.class.getResourceAsStream(ZONES)) {

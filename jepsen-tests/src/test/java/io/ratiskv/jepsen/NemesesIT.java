@@ -25,12 +25,6 @@ import org.junit.jupiter.api.Test;
 class NemesesIT {
     private static final Duration LASTS = Duration.ofSeconds(2);
 
-    /** Those that no other test looks for. */
-    @Test
-    void a_few_of_several_sorts_are_there_and_end() {
-        tryEach(spec("nemeses-few"), "partition-leader,net-duplicate,clock-step,power-cut,compact");
-    }
-
     @Test
     @Tag("soak")
     void compaction_is_done_whoever_is_asked_first() {

@@ -26,7 +26,9 @@ class RaisedFormatIT {
     private static final Duration TTL = Duration.ofMinutes(3);
     private static final int EXIT_OTHER_FORMAT = 4;
 
+    // RecordedClusterIT starts on the disks of the release; FormatGateTest finds the rest without processes.
     @Test
+    @Tag("soak")
     void an_upgraded_cluster_keeps_its_way_back_until_the_operator_says_that_it_stays() throws IOException {
         try (LocalCluster cluster = LocalCluster.prepare(Scenario.spec("raised-format")
                         .setting("raft.log-segment-bytes", "8MiB")

@@ -36,7 +36,9 @@ class SpaceIT {
     private static final int DISK_MIB = 128;
     private static final long MIB = 1 << 20;
 
+    // SpacePolicyTest and WriteAdmissionTest of the server have its rules.
     @Test
+    @Tag("soak")
     void a_quota_that_is_reached_is_left_by_client_deletes_alone_and_nothing_is_lost() {
         ClusterSpec spec = small(SpaceStory.spec("space-quota")).members(1).setting("storage.quota-bytes", "40MiB");
         assertThat(story(spec)).isEmpty();

@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Only reads after the last write show that it was kept. Workloads that compare by other means at their end are not here. */
+@Tag("soak") // Checks the workloads, not the store; SmokeIT runs them all.
 class FinalReadsIT {
     private static final long CALLS = 250;
     private static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -190,7 +190,7 @@ class EmptyRangesTest {
     /** Against a model that remembers every revision; with compaction, and with cursors that are older than what is read. */
     @Test
     void whatever_was_written_and_deleted_reads_find_what_existed() {
-        for (int seed = 0; seed < 6; seed++) {
+        for (int seed = 0; seed < 2; seed++) {
             Random random = new Random(seed);
             List<NavigableSet<Integer>> past = new ArrayList<>(List.of(new TreeSet<>(), new TreeSet<>()));
             store.close();

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.Logger;
@@ -66,7 +67,9 @@ class ShopIT {
         }
     }
 
+    // Starts both services twice more; the test above has the same faults once.
     @Test
+    @Tag("soak")
     void no_order_fails_while_the_leader_dies_and_every_process_of_both_services_is_replaced(KvClient client)
             throws Exception {
         for (int i = 0; i < ITEMS; i++) {
