@@ -66,7 +66,7 @@ class TlsTest {
         Duration timeout = Duration.ofSeconds(2);
         SSLContext context = MEMBERS.localMember("n1").ordinaryContext(MEMBERS);
         try (ServerSocket port = context.getServerSocketFactory().createServerSocket(0);
-                KvClient db = caller(port, timeout)) {
+                AutoCloseable client = caller(port, timeout)) {
             Duration waited = await().atMost(Duration.ofMinutes(1))
                     .ignoreExceptions() // On a busy machine a handshake does not get through in the time that is left.
                     .until(() -> waitedAfterLateHandshake(port, timeout.dividedBy(2)), any -> true);
@@ -94,14 +94,14 @@ class TlsTest {
     void a_connection_that_is_given_up_is_reset_so_that_a_busy_member_is_not_sent_its_handshake_later()
             throws Exception {
         try (ServerSocket port = new ServerSocket(0);
-                KvClient db = caller(port, Duration.ofSeconds(1));
+                AutoCloseable client = caller(port, Duration.ofSeconds(1));
                 Socket silent = port.accept()) {
             assertThatThrownBy(() -> silent.getInputStream().readAllBytes()).hasMessageContaining("reset");
         }
     }
 
     /** A client that tries to reach this port until it is closed. */
-    private KvClient caller(ServerSocket port, Duration connectTimeout) throws IOException {
+    private AutoCloseable caller(ServerSocket port, Duration connectTimeout) throws IOException {
         KvClient db = KvClient.builder()
                 .endpoints("127.0.0.1:" + port.getLocalPort())
                 .certificates(user("ann"))
@@ -109,7 +109,7 @@ class TlsTest {
                 .deadline(Duration.ofMinutes(2))
                 .build();
         db.async().get("a");
-        return db;
+        return () -> db.close(Duration.ZERO);
     }
 
     private void assertRefused(FakeMember member, String... reason) throws IOException {

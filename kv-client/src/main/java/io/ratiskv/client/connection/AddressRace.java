@@ -1,6 +1,7 @@
 package io.ratiskv.client.connection;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: network.
  */
 final class AddressRace implements Greeting.Observer {
+    private static final System.Logger LOG = System.getLogger("io.ratiskv.client");
+
     /** The delay that RFC 8305 recommends. */
     static final Duration HEAD_START = Duration.ofMillis(250);
 
@@ -139,8 +142,13 @@ final class AddressRace implements Greeting.Observer {
 
     /** After an orderly close the system would go on to deliver what was written, to a member that has no time for it. */
     private static void reset(Channel channel) {
-        if (channel.isActive()) {
-            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+        try {
+            if (channel.isActive()) {
+                channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            }
+        } catch (ChannelException refused) {
+            // As macOS does once the other side has reset it.
+            LOG.log(System.Logger.Level.DEBUG, "A connection is closed without a reset", refused);
         }
         channel.close();
     }

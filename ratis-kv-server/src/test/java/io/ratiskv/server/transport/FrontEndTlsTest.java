@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The client port of a member with certificates: who is served, and who is refused with which answer. */
 class FrontEndTlsTest {
-    private static final FrontEndLimits LIMITS = FrontEndLimits.defaults();
+    private static final FrontEndLimits LIMITS = FrontEndStories.limits(1_024, 10_000, Duration.ofMinutes(5));
     private static final long PATIENCE_SECONDS = 60;
 
     @RegisterExtension
@@ -184,6 +184,10 @@ class FrontEndTlsTest {
 
             await().until(() -> !refusals.all().isEmpty());
             assertThat(refusals.all().get(0).getFormattedMessage()).contains("it gave up while others were served");
+            assertThat(identify(files.client(CertificateDirectory.USERS.user("ann")))
+                            .hasIdentify())
+                    .as("one that stays is served")
+                    .isTrue();
         } finally {
             left.complete(null);
             for (Socket socket : crowd) {
