@@ -112,7 +112,7 @@ final class OneMemberIT {
         String itself = "bench put@4 --warmup 0 --seconds 0.5 --rounds 2 -o json --versus cluster";
         assertThat(kvctl.here(itself.split(" ")).expect(0).out())
                 .contains("\"rounds\":2", "\"failed\":0", "standardError", "versusServerCpuMicrosPerOp");
-        assertThat(kvctl.here("bench", "put", "--versus", "nowhere").err())
+        assertThat(kvctl.here("bench", "put", "--versus", "nowhere").expect(6).err())
                 .contains("there is no cluster in", "--versus names another place");
     }
 

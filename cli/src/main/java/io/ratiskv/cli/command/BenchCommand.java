@@ -158,6 +158,9 @@ final class BenchCommand implements Callable<Integer> {
         if (count < 1 || count > ROUNDS_MAX) {
             throw new UsageException("--rounds must be 1 to " + ROUNDS_MAX + ", is " + count);
         }
+        if (workloads.stream().anyMatch(workload -> workload.offer() instanceof Workload.Open)) {
+            throw new UsageException("--versus compares throughput, which needs closed loops such as put@64");
+        }
         if (html != null) {
             throw new UsageException("--html has no plots for --versus");
         }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
+import java.util.SplittableRandom;
 
 /**
  * One workload on two targets, in many short turns. A machine's speed changes by more than a tenth from minute to minute,
@@ -23,14 +24,15 @@ public record Comparison(List<Result> first, List<Result> second) {
 
     /** A target, and how it is measured. */
     public record Side(Target target, Settings settings) {
-        private Result turn(Workload workload, boolean isWarm, Progress progress) throws InterruptedException {
+        private Result turn(Workload workload, long seed, boolean isWarm, Progress progress)
+                throws InterruptedException {
             Settings.Window whole = settings.window();
             Duration warmup = isWarm && whole.warmup().compareTo(SETTLE_MAX) > 0 ? SETTLE_MAX : whole.warmup();
             Settings.Window window = new Settings.Window(warmup, whole.measured(), whole.drain());
             return BenchRun.run(
                     target,
                     workload,
-                    new Settings(settings.data(), window, settings.mix(), settings.serverPids(), settings.seed()),
+                    new Settings(settings.data(), window, settings.mix(), settings.serverPids(), seed),
                     progress);
         }
     }
@@ -38,17 +40,20 @@ public record Comparison(List<Result> first, List<Result> second) {
     /** Warms both up, then gives each a turn in every round; who begins changes. */
     public static Comparison run(Workload workload, Side one, Side other, int rounds, Progress progress)
             throws InterruptedException {
-        one.turn(workload, false, progress);
-        other.turn(workload, false, progress);
+        one.turn(workload, one.settings().seed(), false, progress);
+        other.turn(workload, one.settings().seed(), false, progress);
+        // Other keys in each round, the same for both: those of the turn before would still be cached.
+        SplittableRandom seeds = new SplittableRandom(one.settings().seed());
         List<Result> first = new ArrayList<>();
         List<Result> second = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
+            long seed = seeds.nextLong();
             if (round % 2 == 0) {
-                first.add(one.turn(workload, true, progress));
+                first.add(one.turn(workload, seed, true, progress));
             }
-            second.add(other.turn(workload, true, progress));
+            second.add(other.turn(workload, seed, true, progress));
             if (round % 2 == 1) {
-                first.add(one.turn(workload, true, progress));
+                first.add(one.turn(workload, seed, true, progress));
             }
         }
         return new Comparison(first, second);

@@ -2,6 +2,7 @@ package io.ratiskv.cli.bench.report;
 
 import io.ratiskv.cli.bench.load.Comparison;
 import io.ratiskv.cli.bench.load.Result;
+import io.ratiskv.cli.bench.load.Totals;
 import io.ratiskv.cli.output.Row;
 import java.util.List;
 import java.util.Locale;
@@ -40,33 +41,21 @@ public final class ComparisonRows {
         return row;
     }
 
-    /** What one must know in addition to the row: about the first turn with errors, else the first that has notes. */
+    /** What one must know in addition to the row, about either cluster. */
     public static List<String> notes(Comparison both) {
-        return turns(both)
-                .filter(turn -> turn.counts().failed() > 0)
-                .findFirst()
-                .or(() -> turns(both)
-                        .filter(turn -> !ResultRows.notes(turn).isEmpty())
-                        .findFirst())
-                .map(ResultRows::notes)
-                .orElse(List.of())
-                .stream()
-                .map(note -> "in one turn of " + note)
+        return Stream.concat(
+                        ResultRows.notes(Totals.of(both.first())).stream(),
+                        ResultRows.notes(Totals.of(both.second())).stream().map(note -> "versus, " + note))
                 .toList();
     }
 
-    private static Stream<Result> turns(Comparison both) {
-        return Stream.concat(both.first().stream(), both.second().stream());
-    }
-
     private static long failed(Comparison both) {
-        return turns(both).mapToLong(turn -> turn.counts().failed()).sum();
+        return Totals.of(both.first()).counts().failed()
+                + Totals.of(both.second()).counts().failed();
     }
 
     private static OptionalDouble serverCpuMicros(List<Result> turns) {
-        return turns.stream()
-                .flatMapToDouble(turn -> PerOperation.of(turn).serverCpuMicros().stream())
-                .average();
+        return PerOperation.of(Totals.of(turns)).serverCpuMicros();
     }
 
     private static String thousandths(double value) {

@@ -21,7 +21,7 @@ class ComparisonTest {
         Comparison both = new Comparison(turns(1_000, 2_000, 500), turns(900, 1_800, 450));
 
         assertThat(both.ratio()).hasValueCloseTo(0.9, within(1e-9));
-        assertThat(both.standardError()).hasValueCloseTo(0, within(1e-9));
+        assertThat(both.standardError()).hasValueCloseTo(0.0, within(1e-9));
     }
 
     @Test
@@ -36,6 +36,15 @@ class ComparisonTest {
     void what_cannot_be_known_is_left_out() {
         assertThat(new Comparison(turns(10), turns(20)).standardError()).isEmpty();
         assertThat(new Comparison(turns(0, 0), turns(1, 2)).ratio()).isEmpty();
+    }
+
+    @Test
+    void the_turns_of_a_target_add_up() {
+        Result total = Totals.of(turns(100, 300));
+
+        assertThat(total.counts().operations()).isEqualTo(400);
+        assertThat(total.perSecond()).isEqualTo(200);
+        assertThat(total.usage().serverCpuSeconds()).isEmpty();
     }
 
     @Test
