@@ -44,7 +44,7 @@ final class LocalClusterIT {
         }
     }
 
-    // A minute of commands that other tests run one by one.
+    // Over a minute. Run it when bin/demo changes: no other test runs that script.
     @Test
     @Tag("soak")
     void the_demo_on_real_data_loses_nothing_when_the_leader_is_killed() throws Exception {

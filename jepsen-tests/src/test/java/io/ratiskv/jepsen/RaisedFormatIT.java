@@ -26,7 +26,7 @@ class RaisedFormatIT {
     private static final Duration TTL = Duration.ofMinutes(3);
     private static final int EXIT_OTHER_FORMAT = 4;
 
-    // RecordedClusterIT starts on the disks of the release; FormatGateTest finds the rest without processes.
+    // Over a minute. Run it when a format changes: no other test goes back to an earlier build.
     @Test
     @Tag("soak")
     void an_upgraded_cluster_keeps_its_way_back_until_the_operator_says_that_it_stays() throws IOException {

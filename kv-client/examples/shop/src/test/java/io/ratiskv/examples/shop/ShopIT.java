@@ -67,7 +67,7 @@ class ShopIT {
         }
     }
 
-    // Starts both services twice more; the test above has the same faults once.
+    // Many starts of Spring applications; the test above kills a leader and restarts a service, without load.
     @Test
     @Tag("soak")
     void no_order_fails_while_the_leader_dies_and_every_process_of_both_services_is_replaced(KvClient client)
