@@ -41,13 +41,16 @@ final class ToDoDeleter {
 
     /** Deletes what waits. Does not wait for the store. */
     void flush() {
-        List<Op> next = new ArrayList<>();
-        while (waiting.drainTo(next, AT_ONCE) > 0) {
+        // Not those that come meanwhile: each would get a write of its own.
+        for (int left = waiting.size(); left > 0; left -= AT_ONCE) {
+            List<Op> next = new ArrayList<>();
+            if (waiting.drainTo(next, AT_ONCE) == 0) {
+                return;
+            }
             store.async().txn(new Txn(List.of(), next, List.of())).exceptionally(e -> {
                 Transactions.LOG.log(Level.DEBUG, "keepers delete what is done", e);
                 return null;
             });
-            next = new ArrayList<>();
         }
     }
 }
