@@ -64,7 +64,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <forkCount>2</forkCount>
+                    <forkCount>3</forkCount>
                     <systemPropertyVariables>
                         <server.fork>0${surefire.forkNumber}</server.fork>
                     </systemPropertyVariables>
