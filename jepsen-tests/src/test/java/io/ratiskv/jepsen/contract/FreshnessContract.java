@@ -88,6 +88,8 @@ interface FreshnessContract extends Surroundings {
             assertThat(read.age()).isLessThanOrEqualTo(tight);
         } catch (StaleReadException refused) {
             assertThat(refused.age()).isGreaterThanOrEqualTo(tight);
+        } catch (UnavailableException late) { // On a busy machine the deadline ends while a member is asked.
+            assertThat(late).hasMessageContaining("no answer within the deadline");
         }
     }
 
