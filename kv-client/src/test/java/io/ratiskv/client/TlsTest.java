@@ -78,7 +78,7 @@ class TlsTest {
     /** From before the answer to the handshake until the client leaves. */
     private static Duration waitedAfterLateHandshake(ServerSocket port, Duration late) throws Exception {
         try (SSLSocket socket = (SSLSocket) port.accept()) {
-            Thread.sleep(late.toMillis());
+            Thread.sleep(late.toMillis()); // The delay is what is tested; nothing is waited for.
             long answered = System.nanoTime();
             socket.startHandshake();
             try {

@@ -143,7 +143,7 @@ final class AddressRace implements Greeting.Observer {
     /** After an orderly close the system would go on to deliver what was written, to a member that has no time for it. */
     private static void reset(Channel channel) {
         try {
-            if (channel.isActive()) {
+            if (channel.isOpen()) { // The system may have connected it before this thread knows.
                 channel.config().setOption(ChannelOption.SO_LINGER, 0);
             }
         } catch (ChannelException refused) {
