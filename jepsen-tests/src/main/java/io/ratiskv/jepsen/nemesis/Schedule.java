@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * machine that is slow only moves the times: the sequence of choices stays that of the seed, and so do the pauses
  * between their begins. What came late moves all that follows; made up for, it would be a wave of faults, and a cluster
  * that serves nobody until the plan has caught up. A fault whose turn has come waits while its own kind is at work,
- * while too many are, and, if it wants to be alone, while any is.
+ * while too many are, while the schedule is {@linkplain #hold held}, and, if it wants to be alone, while any is.
  *
  * <p>A fault can meet nothing because another one is at work: no disk is synced while nobody leads. So kinds that have left
  * no evidence by the end are tried again before the healing, one at a time and each time for longer: stop it while workloads
@@ -37,12 +37,13 @@ public final class Schedule implements AutoCloseable {
     private final Runnable healEverything;
     private final List<Running> running = new ArrayList<>();
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition stopAsked = lock.newCondition();
+    private final Condition changed = lock.newCondition();
     private final long beganNanos = System.nanoTime();
     private final Thread thread;
     // How far the times of the plan have moved. Of our own thread.
     private long behindNanos;
     private boolean stopping;
+    private boolean held;
 
     private record Running(Nemesis nemesis, Timeline.Entry entry, long endsNanos) {}
 
@@ -70,12 +71,23 @@ public final class Schedule implements AutoCloseable {
         return schedule;
     }
 
+    /** While it is held no fault begins; those at work end in their time. */
+    public void hold(boolean now) {
+        lock.lock();
+        try {
+            held = now;
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Ends every fault, heals everything and returns when that is done; what did not work is in the timeline. */
     public void stop() {
         lock.lock();
         try {
             stopping = true;
-            stopAsked.signalAll();
+            changed.signalAll();
         } finally {
             lock.unlock();
         }
@@ -97,14 +109,15 @@ public final class Schedule implements AutoCloseable {
             Plan.Step next = plan.next();
             while (!isStopping()) {
                 long now = System.nanoTime();
+                boolean wasHeld = isHeld();
                 Running due = firstDue(now);
                 if (due != null) {
                     end(due);
-                } else if (now - dueNanos(next) >= 0 && mayBegin(next)) {
+                } else if (now - dueNanos(next) >= 0 && !wasHeld && mayBegin(next)) {
                     begin(next);
                     next = plan.next();
                 } else {
-                    await(nextEvent(next, now) - now);
+                    await(nextEvent(next, now) - now, wasHeld);
                 }
             }
         } finally {
@@ -196,12 +209,21 @@ public final class Schedule implements AutoCloseable {
         }
     }
 
-    private void await(long nanos) {
+    private boolean isHeld() {
+        lock.lock();
+        try {
+            return held;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void await(long nanos, boolean wasHeld) {
         lock.lock();
         try {
             long left = nanos;
-            while (!stopping && left > 0) {
-                left = stopAsked.awaitNanos(left);
+            while (!stopping && held == wasHeld && left > 0) {
+                left = changed.awaitNanos(left);
             }
         } catch (InterruptedException e) {
             // Nobody interrupts this thread; if somebody does, it is to end.

@@ -66,6 +66,13 @@ final class Faults implements AutoCloseable {
         return new Pace(plan.faultInterval(), LASTS_MIN, longest, AT_ONCE_MAX);
     }
 
+    /** See {@link Schedule#hold}. */
+    void hold(boolean now) {
+        if (schedule != null) {
+            schedule.hold(now);
+        }
+    }
+
     /** Ends all faults and heals. */
     @Override
     public void close() {

@@ -235,12 +235,16 @@ public final class Runner {
     private Duration watch(SideBySide workloads, Faults faults, long beganNanos) {
         Meter.Counts before = new Meter.Counts(0, 0, 0);
         Duration since = Duration.ZERO;
+        Uptime uptime = new Uptime();
         while (Enough.goesOn(plan, since, least -> workloads.didEnough(least) && faults.didEnough())) {
             long left = plan.duration().minus(since).toNanos();
             LockSupport.parkNanos(left > 0 ? Math.min(left, REPORT_EVERY.toNanos()) : REPORT_EVERY.toNanos());
             Meter.Counts now = workloads.counts();
             since = Duration.ofNanos(System.nanoTime() - beganNanos);
             progress.accept(new Progress(since, now, now.minus(before), faults.underWay()));
+            uptime.add(now.minus(before));
+            // What is sabotaged may never serve, and has to show under faults in time.
+            faults.hold(plan.sabotage().isEmpty() && uptime.isShort());
             before = now;
         }
         return since;

@@ -89,7 +89,7 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseAnswer> {
             return;
         }
         List<Held> mine = held.get(session.number());
-        if (session.random().nextInt(100) == 0) {
+        if (session.random().nextInt(40) == 0) {
             session.call("read", new LeaseRequest.ReadAll(), () -> keys(session));
         } else if (mine.size() < LEASES_PER_THREAD && session.random().nextInt(4) == 0) {
             grant(session, mine);
@@ -140,26 +140,29 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseAnswer> {
             if (session.random().nextInt(4) == 0) {
                 return timeToLive(session, lease);
             }
-            if (session.random().nextInt(4) == 0) {
-                session.call(
-                        "revoke",
-                        new LeaseRequest.Revoke(lease.id),
-                        () -> found(() -> {
-                            session.client().leases().revoke(lease.id);
-                            return new LeaseAnswer.At(0);
-                        }));
-            }
-            return false;
+            return session.random().nextInt(4) == 0 && revoke(session, lease);
         }
         if (now - lease.nextKeepNanos >= 0) {
             return keepAlive(session, lease);
         }
-        return switch (session.random().nextInt(8)) {
-            case 0 -> timeToLive(session, lease);
-            case 1 -> detach(session, lease);
-            case 2 -> delete(session, lease);
+        return switch (session.random().nextInt(20)) {
+            case 0, 1 -> timeToLive(session, lease);
+            case 2 -> detach(session, lease);
+            case 3, 4, 5, 6 -> delete(session, lease);
+            case 7 -> revoke(session, lease);
             default -> attach(session, lease);
         };
+    }
+
+    private boolean revoke(Session session, Held lease) {
+        session.call(
+                "revoke",
+                new LeaseRequest.Revoke(lease.id),
+                () -> found(() -> {
+                    session.client().leases().revoke(lease.id);
+                    return new LeaseAnswer.At(0);
+                }));
+        return false;
     }
 
     private boolean keepAlive(Session session, Held lease) {
@@ -202,7 +205,7 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseAnswer> {
     }
 
     private boolean delete(Session session, Held lease) {
-        if (lease.keys.size() > 1) {
+        if (!lease.keys.isEmpty()) {
             String key = lease.keys.remove(0);
             session.call("delete", new LeaseRequest.Delete(key), () -> {
                 var result = session.client().delete(Delete.key(key));

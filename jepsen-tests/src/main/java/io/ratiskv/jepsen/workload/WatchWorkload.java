@@ -84,7 +84,7 @@ final class WatchWorkload extends RecordedWorkload<WatchRequest, WatchAnswer> {
             openWatchers();
         }
         compactions.compactIfDue(session, newest.get());
-        if (session.random().nextInt(60) == 0) {
+        if (session.random().nextInt(25) == 0) {
             readAll(session);
         } else {
             write(session);

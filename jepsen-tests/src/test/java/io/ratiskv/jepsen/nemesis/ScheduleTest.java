@@ -76,6 +76,23 @@ class ScheduleTest {
     }
 
     @Test
+    void while_it_is_held_faults_end_and_none_begins() {
+        try (Schedule schedule = start(all, 5)) {
+            await().atMost(PATIENCE).until(() -> begins().size() >= 3);
+            schedule.hold(true);
+            // One may have been on its way.
+            int most = begins().size() + 1;
+
+            await().atMost(PATIENCE)
+                    .during(QUICK.interval().multipliedBy(50))
+                    .until(() -> timeline.underWay().isEmpty() && begins().size() <= most);
+
+            schedule.hold(false);
+            await().atMost(PATIENCE).until(() -> begins().size() > most + 3);
+        }
+    }
+
+    @Test
     void several_faults_are_at_work_at_once() {
         runUntil(60);
         int open = 0;

@@ -1,0 +1,34 @@
+package io.ratiskv.jepsen.run;
+
+import io.ratiskv.jepsen.workload.Meter;
+
+/**
+ * For how much of a run the cluster has served its workloads. Members that are killed sooner than a slow machine starts them
+ * answer nothing, and an empty history proves nothing.
+ *
+ * <p>Thread: one.
+ */
+final class Uptime {
+    /** Local reads succeed without a majority: a second counts with such a part of the successes of the best one. */
+    private static final int PART_OF_BEST = 10;
+
+    private long seconds;
+    private long served;
+    private long best;
+    private boolean isShort;
+
+    /** @param second how calls ended in it */
+    void add(Meter.Counts second) {
+        best = Math.max(best, second.ok());
+        seconds++;
+        if (second.ok() > 0 && second.ok() * PART_OF_BEST >= best) {
+            served++;
+        }
+        isShort = served * (isShort ? 2 : 3) < seconds;
+    }
+
+    /** From when it falls below a third until it is half again: so faults still come in series, and meet starting members. */
+    boolean isShort() {
+        return isShort;
+    }
+}
