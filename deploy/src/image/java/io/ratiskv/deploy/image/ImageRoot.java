@@ -251,7 +251,7 @@ final class ImageRoot {
 
     /**
      * The classes that a member loads, as Java keeps them for later starts, which then cost half the CPU: made by one that leads another
-     * here, hands over to it, and stops. Java uses them only with jars of the same place, size and time. From {@code /tmp}, where the image's programs
+     * here over TLS, hands over to it, and stops. Java uses them only with jars of the same place, size and time. From {@code /tmp}, where the image's programs
      * begin, {@code ../app} is the same place here and there. Without them the image is whole, and only starts more slowly.
      */
     private void classes() throws IOException, InterruptedException {
@@ -271,6 +271,9 @@ final class ImageRoot {
         }
         Path data = Files.createTempDirectory("member");
         String peers = freePeers();
+        cert(data, "init");
+        cert(data, "issue", "member", "kv-0", "--host", "127.0.0.1");
+        cert(data, "issue", "member", "kv-1", "--host", "127.0.0.1");
         Process follower = member(
                         1, data, peers, List.of(), "--raft.election-timeout-min=1m", "--raft.election-timeout-max=2m")
                 .redirectOutput(data.resolve("follower.log").toFile())
@@ -303,8 +306,20 @@ final class ImageRoot {
         }
     }
 
-    private ProcessBuilder member(int number, Path data, String peers, List<String> options, String... settings)
-            throws IOException {
+    /** Runs {@code kvctl cert}, for certificates that never reach the image. */
+    private void cert(Path data, String... words) throws IOException, InterruptedException {
+        List<String> line = java(List.of(), "io.ratiskv.cli.Kvctl");
+        line.add("cert");
+        line.addAll(List.of(words));
+        line.add("--directory=" + data.resolve("certificates"));
+        Process kvctl = inImage(line).start();
+        String output = new String(kvctl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (kvctl.waitFor() != 0) {
+            throw new IllegalStateException("kvctl cert " + words[0] + " printed: " + output);
+        }
+    }
+
+    private List<String> java(List<String> options, String mainClass) throws IOException {
         String classPath = Files.readAllLines(root.resolve("app/class-path")).get(1);
         List<String> line = new ArrayList<>(List.of(
                 root.resolve("opt/java/bin/java").toAbsolutePath().toString(),
@@ -312,10 +327,15 @@ final class ImageRoot {
                 SMALL_HEAP,
                 "-Djava.library.path=../app/native"));
         line.addAll(options);
+        line.addAll(List.of("-cp", classPath.replace("/app/", "../app/"), mainClass));
+        return line;
+    }
+
+    private ProcessBuilder member(int number, Path data, String peers, List<String> options, String... settings)
+            throws IOException {
+        List<String> line = java(options, "io.ratiskv.server.KvServerMain");
         line.addAll(List.of(
-                "-cp",
-                classPath.replace("/app/", "../app/"),
-                "io.ratiskv.server.KvServerMain",
+                "--security.certificates=" + data.resolve("certificates/members/kv-" + number),
                 "--member.id=kv-" + number,
                 "--cluster.id=kv",
                 "--member.data-directory=" + data.resolve("kv-" + number),
@@ -323,6 +343,10 @@ final class ImageRoot {
                 "--client.listen=" + peers.split(",", -1)[number].split("/", -1)[1],
                 "--http.listen=127.0.0.1:0"));
         line.addAll(List.of(settings));
+        return inImage(line);
+    }
+
+    private ProcessBuilder inImage(List<String> line) {
         return new ProcessBuilder(line).directory(root.resolve("tmp").toFile()).redirectErrorStream(true);
     }
 

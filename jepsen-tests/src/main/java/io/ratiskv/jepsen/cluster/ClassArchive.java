@@ -47,7 +47,7 @@ final class ClassArchive {
                 : classPath;
     }
 
-    /** Flags that make use of the archive of this class path; made by a member that leads, follows and stops if there is none. */
+    /** Flags that make use of the archive of this class path; made by a member with certificates that leads, follows and stops if there is none. */
     static synchronized List<String> flags(Path directory, ServerCommand typical) {
         if (Arrays.stream(typical.classPath().split(File.pathSeparator)).anyMatch(entry -> !entry.endsWith(".jar"))) {
             return List.of();
@@ -97,14 +97,15 @@ final class ClassArchive {
         List<String> flags = new ArrayList<>(typical.jvmFlags());
         flags.add("-XX:ArchiveClassesAtExit=" + draft);
         List<Integer> ports = Ports.free(4);
+        Certificates certificates = Certificates.ofOthers(home.resolve("certificates"));
         try (ServerProcess process = new ServerProcess("class-archive", home);
                 ServerProcess follower = new ServerProcess("class-archive-follower", home.resolve("follower"))) {
             process.start(new ServerCommand(
-                    ServerCommand.SERVER_MAIN, flags, arguments(0, ports, home), typical.classPath()));
+                    ServerCommand.SERVER_MAIN, flags, arguments(0, ports, home, certificates), typical.classPath()));
             follower.start(new ServerCommand(
                             ServerCommand.SERVER_MAIN,
                             typical.jvmFlags(),
-                            arguments(1, ports, home),
+                            arguments(1, ports, home, certificates),
                             typical.classPath())
                     // It leads only when the other one hands over, at its stop.
                     .with("--raft.election-timeout-min=20s", "--raft.election-timeout-max=40s"));
@@ -125,11 +126,13 @@ final class ClassArchive {
     }
 
     /** @param ports for clients of the two members, then for Raft */
-    private static List<String> arguments(int member, List<Integer> ports, Path home) {
+    private static List<String> arguments(int member, List<Integer> ports, Path home, Certificates certificates) {
         return List.of(
                 "--member.id=n" + member,
                 "--cluster.id=class-archive",
                 "--member.data-directory=" + home.resolve("data-" + member),
+                "--security.certificates=" + certificates.of("n" + member),
+                "--security.accept-plaintext=true",
                 "--client.listen=127.0.0.1:" + ports.get(member),
                 "--cluster.peers=n0=127.0.0.1:" + ports.get(2) + "/127.0.0.1:" + ports.get(0) + ",n1=127.0.0.1:"
                         + ports.get(3) + "/127.0.0.1:" + ports.get(1));
