@@ -97,7 +97,7 @@ final class LocalClusterIT {
                     .as("native code in the memory of %s", member)
                     .content()
                     .contains("/native-code/");
-            // None were kept if the machine was busy when the members were stopped.
+            // Not every Java can keep any.
             Matcher classes = KEPT_CLASSES.matcher(Files.readString(process.resolve("cmdline")));
             if (classes.find()) {
                 assertThat(process.resolve("maps"))

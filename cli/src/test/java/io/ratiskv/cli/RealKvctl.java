@@ -42,6 +42,7 @@ final class RealKvctl {
 
     private final Path directory;
     private final int basePort;
+    private final String membersJava;
     private Map<String, String> locale = Map.of();
 
     /** The output and exit code of a run. */
@@ -53,13 +54,19 @@ final class RealKvctl {
     }
 
     RealKvctl(Path directory) throws IOException {
+        this(directory, MEMBERS_JAVA + " " + MemberClasses.options(MEMBERS_JAVA));
+    }
+
+    /** @param membersJava options of the members' Java */
+    RealKvctl(Path directory, String membersJava) throws IOException {
         this.directory = directory;
         this.basePort = freePorts();
+        this.membersJava = membersJava;
     }
 
     /** As under cron, systemd and ssh. */
     RealKvctl withoutLocale() throws IOException {
-        RealKvctl other = new RealKvctl(directory);
+        RealKvctl other = new RealKvctl(directory, membersJava);
         other.locale = Map.of("LC_ALL", "C");
         return other;
     }
@@ -91,7 +98,7 @@ final class RealKvctl {
     /** Runs a command in this JVM: much faster, for tests of what it does with real members and files. */
     Run here(String... arguments) throws IOException {
         System.setProperty("kvctl.server.classpath", membersClassPath());
-        System.setProperty("kvctl.server.java-opts", MEMBERS_JAVA);
+        System.setProperty("kvctl.server.java-opts", membersJava);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Console console = TestConsole.of(directory, environment(), "", out, err);
@@ -107,7 +114,7 @@ final class RealKvctl {
     }
 
     /** As the script finds it: the build lists the jars. */
-    private static String membersClassPath() throws IOException {
+    static String membersClassPath() throws IOException {
         Path jars = ROOT.resolve("cli/target");
         String names = Files.readAllLines(jars.resolve("member.classpath")).get(0);
         return Arrays.stream(names.split(":"))
@@ -122,7 +129,7 @@ final class RealKvctl {
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile());
         builder.environment().putAll(environment());
-        builder.environment().put("KVCTL_SERVER_JAVA_OPTS", MEMBERS_JAVA);
+        builder.environment().put("KVCTL_SERVER_JAVA_OPTS", membersJava);
         builder.environment().put("DEMO_BASE_PORT", Integer.toString(basePort));
         builder.environment().remove("KVCTL_ENDPOINTS");
         builder.environment().putAll(locale);
