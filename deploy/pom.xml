@@ -113,6 +113,9 @@
                                 <entrypoint>
                                     <arg>java</arg>
                                     <arg>@/app/member.options</arg>
+                                    <!-- Not in member.options: only Java on Linux knows it. Nodes without huge pages are no reason to warn. -->
+                                    <arg>-XX:+UseTransparentHugePages</arg>
+                                    <arg>-Xlog:pagesize=off</arg>
                                     <arg>-Djava.library.path=/app/native</arg>
                                     <!-- Loaded classes, which halve the work of a start (ImageRoot). -->
                                     <arg>-XX:SharedArchiveFile=/app/member.jsa</arg>

@@ -38,6 +38,8 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
 
     private static final int FIRST_HEAP_MIB = 192;
 
+    private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+
     private static final Pattern SIZE = Pattern.compile("(\\d{1,9})([kmg])");
 
     /** Long for a start of Java that runs nothing, on any machine. */
@@ -109,6 +111,7 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         if (!isSmallerThan(heap, FIRST_HEAP_MIB) && javaOptions.stream().noneMatch(ServerJvm::boundsHeap)) {
             line.add("-Xms" + FIRST_HEAP_MIB + "m");
         }
+        line.addAll(hugePages(HUGE_PAGES));
         line.add("-XX:+ExitOnOutOfMemoryError");
         // Members look names up often by themselves; an agent may look one up before them, and Java asks for this only
         // once.
@@ -122,6 +125,17 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         line.add("-cp");
         line.add(classPath);
         return line;
+    }
+
+    /** Asks for them where Linux gives them only to those who ask. Java of other systems does not start with that option. */
+    static List<String> hugePages(Path setting) {
+        try {
+            return Files.readString(setting).contains("[madvise]")
+                    ? List.of("-XX:+UseTransparentHugePages")
+                    : List.of();
+        } catch (IOException hasNone) {
+            return List.of();
+        }
     }
 
     private static boolean boundsHeap(String option) {

@@ -2,7 +2,12 @@ package io.ratiskv.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,5 +26,19 @@ final class ServerJvmTest {
         List<String> line = new ServerJvm("server.jar", "512m", List.of(option), List.of()).java(List.of());
 
         assertThat(line).noneMatch(word -> word.startsWith("-Xms"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"always [madvise] never, 1", "[always] madvise never, 0", "always madvise [never], 0"})
+    void huge_pages_are_asked_for_only_where_asking_helps(String setting, int options, @TempDir Path directory)
+            throws IOException {
+        Path file = Files.writeString(directory.resolve("enabled"), setting + "\n");
+
+        assertThat(ServerJvm.hugePages(file)).hasSize(options);
+    }
+
+    @Test
+    void a_system_without_huge_pages_is_not_asked_for_them(@TempDir Path directory) {
+        assertThat(ServerJvm.hugePages(directory.resolve("missing"))).isEmpty();
     }
 }

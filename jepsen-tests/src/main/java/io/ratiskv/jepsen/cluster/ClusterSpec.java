@@ -211,6 +211,8 @@ public final class ClusterSpec {
         jvmFlags.add("-XX:+UseParallelGC");
         jvmFlags.add("-XX:MaxNewSize=96m");
         jvmFlags.add("-Xms192m");
+        jvmFlags.add("-XX:+UseTransparentHugePages");
+        jvmFlags.add("-Xlog:pagesize=off");
         return this;
     }
 
