@@ -54,7 +54,7 @@ final class UpSecureIT {
 
         kvctl.run("put", "greeting", "hello").expect(0);
         if (OS.LINUX.isCurrentOs() && System.getProperty("os.arch").equals("amd64")) {
-            assertThat(kvctl.cluster().resolve("n1/server.log")).content().contains("Handshakes use ECDSA of");
+            assertThat(kvctl.cluster().resolve("n1/server.log")).content().contains("TLS uses ECDSA and AES-GCM of");
         }
         await("figures of all members")
                 .atMost(Duration.ofMinutes(2))

@@ -16,7 +16,7 @@ import io.ratiskv.server.runtime.FatalFaultHandler;
 import io.ratiskv.server.runtime.UncaughtFaults;
 import io.ratiskv.server.runtime.Version;
 import io.ratiskv.server.storage.NativeCode;
-import io.ratiskv.server.tls.NativeSignatures;
+import io.ratiskv.server.tls.NativeCryptography;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -105,7 +105,7 @@ public final class KvServerMain {
             throws InterruptedException {
         GrpcNames.lookUpAtEachConnect();
         if (config.security().certificates().isPresent()) {
-            NativeSignatures.install(
+            NativeCryptography.install(
                     System.getProperty("os.name"),
                     System.getProperty("os.arch"),
                     Optional.ofNullable(System.getProperty(NATIVE_CODE)).map(Path::of));

@@ -2,8 +2,10 @@ package io.ratiskv.server.tls;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -16,13 +18,18 @@ import java.security.Signature;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.ECParameterSpec;
 import java.security.spec.ECPrivateKeySpec;
+import java.util.Random;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class NativeSignaturesTest {
+class NativeCryptographyTest {
     private static final byte[] HANDSHAKE = "a handshake".getBytes(UTF_8);
 
     @ParameterizedTest
@@ -30,7 +37,7 @@ class NativeSignaturesTest {
     @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
     void java_and_the_library_accept_each_others_signatures_and_none_of_another_key(String curve, String algorithm)
             throws GeneralSecurityException {
-        Provider library = NativeSignatures.load("Linux", "amd64").orElseThrow();
+        Provider library = NativeCryptography.load("Linux", "amd64").orElseThrow();
         Provider java = Security.getProvider("SunEC");
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec(curve));
@@ -44,11 +51,31 @@ class NativeSignaturesTest {
                 .isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({"16, 1, false", "16, 16385, false", "16, 16385, true", "32, 300, true"})
+    @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+    void java_and_the_library_read_each_others_records_and_none_that_was_changed(
+            int keyBytes, int bytes, boolean direct) throws GeneralSecurityException {
+        Provider library = NativeCryptography.load("Linux", "amd64").orElseThrow();
+        Provider java = Security.getProvider("SunJCE");
+        byte[] text = new byte[bytes];
+        new Random(bytes).nextBytes(text);
+
+        byte[] record = crypt(library, Cipher.ENCRYPT_MODE, keyBytes, text, direct);
+
+        assertThat(record).isEqualTo(crypt(java, Cipher.ENCRYPT_MODE, keyBytes, text, direct));
+        assertThat(crypt(library, Cipher.DECRYPT_MODE, keyBytes, record, direct))
+                .isEqualTo(text);
+        record[0] ^= 1;
+        assertThatThrownBy(() -> crypt(library, Cipher.DECRYPT_MODE, keyBytes, record, direct))
+                .isInstanceOf(AEADBadTagException.class);
+    }
+
     @Test
     @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
     void the_signed_jar_is_not_run_by_the_loader_whose_lambdas_java_archives() throws GeneralSecurityException {
         Provider.Service service =
-                NativeSignatures.load("Linux", "amd64").orElseThrow().getService("Signature", "SHA256withECDSA");
+                NativeCryptography.load("Linux", "amd64").orElseThrow().getService("Signature", "SHA256withECDSA");
 
         assertThat(service.newInstance(null).getClass().getClassLoader())
                 .isNotSameAs(ClassLoader.getSystemClassLoader());
@@ -63,7 +90,7 @@ class NativeSignaturesTest {
         named.init(new ECGenParameterSpec(curve));
         PrivateKey key = KeyFactory.getInstance("EC")
                 .generatePrivate(new ECPrivateKeySpec(BigInteger.TEN, named.getParameterSpec(ECParameterSpec.class)));
-        Provider library = NativeSignatures.load("Linux", "amd64").orElseThrow();
+        Provider library = NativeCryptography.load("Linux", "amd64").orElseThrow();
 
         assertThat(library.getService("Signature", "SHA256withECDSA").supportsParameter(key))
                 .isEqualTo(taken);
@@ -71,8 +98,22 @@ class NativeSignaturesTest {
 
     @Test
     void other_machines_do_without_the_library() {
-        assertThat(NativeSignatures.load("Linux", "aarch64")).isEmpty();
-        assertThat(NativeSignatures.load("Mac OS X", "x86_64")).isEmpty();
+        assertThat(NativeCryptography.load("Linux", "aarch64")).isEmpty();
+        assertThat(NativeCryptography.load("Mac OS X", "x86_64")).isEmpty();
+    }
+
+    /** In place, as Java's TLS does it. */
+    private static byte[] crypt(Provider by, int mode, int keyBytes, byte[] input, boolean direct)
+            throws GeneralSecurityException {
+        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding", by);
+        cipher.init(mode, new SecretKeySpec(new byte[keyBytes], "AES"), new GCMParameterSpec(128, new byte[12]));
+        cipher.updateAAD(HANDSHAKE);
+        int room = input.length + 16;
+        ByteBuffer buffer = direct ? ByteBuffer.allocateDirect(room) : ByteBuffer.allocate(room);
+        buffer.put(0, input);
+        byte[] output = new byte[cipher.doFinal(buffer.duplicate().limit(input.length), buffer)];
+        buffer.get(0, output);
+        return output;
     }
 
     private static byte[] sign(Provider by, String algorithm, KeyPair keys) throws GeneralSecurityException {

@@ -20,19 +20,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has native code (AWS-LC) make and check the ECDSA signatures of this process. With Java 17's own they are two thirds of a
- * handshake. TLS itself, and whom it trusts, stays Java's.
+ * Has native code (AWS-LC) do the ECDSA signatures and the AES-GCM of this process. With Java 17's own, signatures are two thirds of a
+ * handshake, and encryption a sixth of a read. TLS itself, and whom it trusts, stays Java's. A Java that takes ciphers from signed
+ * providers only, as Oracle's does, goes on with its own.
  *
  * <p>Thread: any.
  */
-public final class NativeSignatures extends Provider {
+public final class NativeCryptography extends Provider {
     private static final long serialVersionUID = 1;
-    private static final Logger LOG = LoggerFactory.getLogger(NativeSignatures.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NativeCryptography.class);
 
     private static final String LIBRARY = "com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider";
 
@@ -45,23 +47,33 @@ public final class NativeSignatures extends Provider {
     /** All that TLS 1.3 has. */
     private static final List<String> ALGORITHMS = List.of("SHA256withECDSA", "SHA384withECDSA", "SHA512withECDSA");
 
-    private NativeSignatures(Provider library, Set<EllipticCurve> curves) {
-        super(NativeSignatures.class.getSimpleName(), "1", "ECDSA of " + library.getInfo());
-        for (String algorithm : ALGORITHMS) {
-            Service its = library.getService("Signature", algorithm);
-            putService(new Service(this, its.getType(), algorithm, its.getClassName(), null, null) {
-                @Override
-                public Object newInstance(@Nullable Object parameter) throws NoSuchAlgorithmException {
-                    return its.newInstance(parameter);
-                }
+    /** Of the suites that members and clients prefer. */
+    private static final String CIPHER = "AES/GCM/NoPadding";
 
-                @Override
-                public boolean supportsParameter(Object key) {
-                    return key instanceof ECKey ec
-                            && curves.contains(ec.getParams().getCurve());
-                }
-            });
+    private NativeCryptography(Provider library, Set<EllipticCurve> curves) {
+        super(NativeCryptography.class.getSimpleName(), "1", "ECDSA and AES-GCM of " + library.getInfo());
+        for (String algorithm : ALGORITHMS) {
+            offer(
+                    library.getService("Signature", algorithm),
+                    key -> key instanceof ECKey ec
+                            && curves.contains(ec.getParams().getCurve()));
         }
+        offer(library.getService("Cipher", CIPHER), key -> true);
+    }
+
+    /** @param keys those that it is for; others are left to Java */
+    private void offer(Service its, Predicate<Object> keys) {
+        putService(new Service(this, its.getType(), its.getAlgorithm(), its.getClassName(), null, null) {
+            @Override
+            public Object newInstance(@Nullable Object parameter) throws NoSuchAlgorithmException {
+                return its.newInstance(parameter);
+            }
+
+            @Override
+            public boolean supportsParameter(Object key) {
+                return keys.test(key);
+            }
+        });
     }
 
     /**
@@ -71,14 +83,14 @@ public final class NativeSignatures extends Provider {
      * @param unpackIn a directory that allows execution; empty: that for temporary files
      */
     public static void install(String system, String architecture, Optional<Path> unpackIn) {
-        if (NativeSignatures.class.getResource(NATIVE_CODE) == null) {
+        if (NativeCryptography.class.getResource(NATIVE_CODE) == null) {
             System.setProperty(PROPERTY + "useExternalLib", "true"); // The image has it in java.library.path.
         }
         unpackIn.filter(Files::isWritable)
                 .ifPresent(directory -> System.setProperty(PROPERTY + "tmpdir", directory.toString()));
-        load(system, architecture).ifPresent(signatures -> {
-            Security.insertProviderAt(signatures, 1);
-            LOG.info("Handshakes use {}.", signatures.getInfo());
+        load(system, architecture).ifPresent(provider -> {
+            Security.insertProviderAt(provider, 1);
+            LOG.info("TLS uses {}.", provider.getInfo());
         });
     }
 
@@ -91,14 +103,14 @@ public final class NativeSignatures extends Provider {
             Class<?> type = ownLoader().loadClass(LIBRARY);
             Provider library = (Provider) type.getField("INSTANCE").get(null);
             type.getMethod("assertHealthy").invoke(library);
-            return Optional.of(new NativeSignatures(library, curves()));
+            return Optional.of(new NativeCryptography(library, curves()));
         } catch (ReflectiveOperationException | IOException | GeneralSecurityException e) {
             Throwable reason = e;
             while (reason.getCause() != null) {
                 reason = reason.getCause();
             }
             LOG.warn(
-                    "Handshakes take twice as long as they could. Their native code needs glibc, and a java.io.tmpdir"
+                    "Handshakes take twice as long as they could, and encryption is slower. The native code needs glibc, and a java.io.tmpdir"
                             + " that allows execution: {}",
                     reason.toString());
             return Optional.empty();
@@ -120,7 +132,7 @@ public final class NativeSignatures extends Provider {
      * class path's loader has run a lambda of such a jar (JDK-8276184).
      */
     private static ClassLoader ownLoader() throws IOException {
-        URL file = NativeSignatures.class.getResource("/" + LIBRARY.replace('.', '/') + ".class");
+        URL file = NativeCryptography.class.getResource("/" + LIBRARY.replace('.', '/') + ".class");
         if (file == null || !(file.openConnection() instanceof JarURLConnection jar)) {
             throw new FileNotFoundException("no jar of the class path has " + LIBRARY);
         }
