@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Has native code (AWS-LC) do the ECDSA signatures and the AES-GCM of this process. With Java 17's own, signatures are two thirds of a
- * handshake, and encryption a sixth of a read. TLS itself, and whom it trusts, stays Java's. A Java that takes ciphers from signed
+ * handshake. TLS itself, and whom it trusts, stays Java's. A Java that takes ciphers from signed
  * providers only, as Oracle's does, goes on with its own.
  *
  * <p>Thread: any.
