@@ -46,6 +46,8 @@ public final class Permissions {
     private final NavigableMap<String, Role> roles;
     private final NavigableMap<ByteString, RevokedCertificate> certificates;
     private final Map<Long, User> byId = new LinkedHashMap<>();
+    /** Each request of a user asks it. */
+    private final Map<String, User> byName = new LinkedHashMap<>();
 
     /** The maps are its own from now on. */
     Permissions(
@@ -58,6 +60,7 @@ public final class Permissions {
         this.roles = Collections.unmodifiableNavigableMap(roles);
         this.certificates = Collections.unmodifiableNavigableMap(certificates);
         users.values().forEach(user -> byId.put(user.id(), user));
+        byName.putAll(users);
     }
 
     /** Whether only what roles allow may be done; else everybody may do everything but administer access. */
@@ -80,8 +83,13 @@ public final class Permissions {
         if (caller.isMember()) {
             return MEMBER;
         }
-        User user = caller.isUser() ? users.get(caller.name()) : null;
-        return user == null || user.isDisabled() ? NOBODY : user.id();
+        User user = enabledUser(caller);
+        return user == null ? NOBODY : user.id();
+    }
+
+    private @Nullable User enabledUser(Caller caller) {
+        User user = caller.isUser() ? byName.get(caller.name()) : null;
+        return user == null || user.isDisabled() ? null : user;
     }
 
     /**
@@ -144,6 +152,12 @@ public final class Permissions {
     /** As {@link #allowAll(long)}. */
     public boolean allowAll(Caller caller) {
         return caller.isMember() || !areRequired();
+    }
+
+    /** Whether a role of the caller grants {@link RequestNeeds#read}: for the most frequent request, without a list of needs. */
+    public boolean grantRead(Caller caller, ByteString key, ByteString rangeEnd) {
+        User user = enabledUser(caller);
+        return user != null && user.reads(key, rangeEnd);
     }
 
     /** Whether a user may do this with a queue or topic. */

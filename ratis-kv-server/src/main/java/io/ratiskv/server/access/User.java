@@ -1,5 +1,6 @@
 package io.ratiskv.server.access;
 
+import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.Grant;
 import io.ratiskv.protocol.Grant.Verb;
 import io.ratiskv.protocol.PasswordVerifier;
@@ -57,15 +58,25 @@ public final class User {
 
     /** The first key or name of what is needed that no role grants; null if all of it is granted. */
     byte @Nullable [] firstNotCovered(Need need) {
+        Map<Verb, KeyRanges> granted = granted();
+        if (granted.containsKey(Verb.ADMIN)) {
+            return null;
+        }
+        return granted.getOrDefault(need.verb(), KeyRanges.NONE).firstNotCovered(need.range());
+    }
+
+    /** Whether all of these keys are granted for reading. */
+    boolean reads(ByteString key, ByteString rangeEnd) {
+        return granted().containsKey(Verb.ADMIN) || firstNotCovered(Need.of(Verb.READ, key, rangeEnd)) == null;
+    }
+
+    private Map<Verb, KeyRanges> granted() {
         Map<Verb, KeyRanges> granted = allowed;
         if (granted == null) {
             granted = together();
             allowed = granted;
         }
-        if (granted.containsKey(Verb.ADMIN)) {
-            return null;
-        }
-        return granted.getOrDefault(need.verb(), KeyRanges.NONE).firstNotCovered(need.range());
+        return granted;
     }
 
     private Map<Verb, KeyRanges> together() {

@@ -47,6 +47,11 @@ public final class AccessAnswers implements StateFacts {
         if (now.allowAll(caller) && !request.hasAccessQuery()) {
             return null;
         }
+        if (request.hasRange()
+                && now.grantRead(
+                        caller, request.getRange().getKey(), request.getRange().getRangeEnd())) {
+            return null;
+        }
         long user = now.idOf(caller);
         // First: what a request needs may be the keys of a lease, and a refusal names them.
         Error notOwned = user == Permissions.NOBODY ? null : notOwned(now, user, request);

@@ -51,9 +51,13 @@ class GrantsPropertyTest {
 
             ByteString key = RandomGrants.key(random);
             ByteString end = RandomGrants.end(random, key);
+            String ofRead = expected(grants, List.of(new Touch(Verb.READ, key, end)));
             assertThat(verdict(grants, RequestNeeds.read(key, end)))
                     .as("seed %d, read or watch %d", seed, i)
-                    .isEqualTo(expected(grants, List.of(new Touch(Verb.READ, key, end))));
+                    .isEqualTo(ofRead);
+            assertThat(grants.permissions.grantRead(Caller.certificate(RandomGrants.USER), key, end))
+                    .as("seed %d, read %d", seed, i)
+                    .isEqualTo(ofRead.equals("allowed"));
         }
         return denied;
     }
