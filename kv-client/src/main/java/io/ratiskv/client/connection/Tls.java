@@ -1,5 +1,7 @@
 package io.ratiskv.client.connection;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.Login;
@@ -48,6 +50,7 @@ final class Tls {
      */
     SslHandler handler(Endpoint member, Runnable secured) {
         SslHandler handler = new SslHandler(certificates.engineTo(member.host(), member.port()));
+        handler.setCumulator(Tls::gatherOnHeap);
         // Whoever dials has a limit of its own.
         handler.setHandshakeTimeout(0, TimeUnit.MILLISECONDS);
         handler.handshakeFuture().addListener(done -> {
@@ -56,6 +59,20 @@ final class Tls {
             }
         });
         return handler;
+    }
+
+    /** Java decrypts an array at once, but a direct buffer a kilobyte at a time, which it copies three times. */
+    private static ByteBuf gatherOnHeap(ByteBufAllocator buffers, ByteBuf before, ByteBuf received) {
+        try {
+            if (before.isReadable()) {
+                return before.writeBytes(received);
+            }
+            ByteBuf first = buffers.heapBuffer(received.readableBytes()).writeBytes(received);
+            before.release();
+            return first;
+        } finally {
+            received.release();
+        }
     }
 
     Optional<Login> login() {
