@@ -107,6 +107,7 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         line.add("-XX:MaxDirectMemorySize=256m");
         line.add("-XX:+UseParallelGC");
         line.add("-XX:MaxNewSize=96m");
+        line.addAll(List.of("-XX:MaxInlineLevel=6", "-XX:InlineSmallCode=1000", "-XX:FreqInlineSize=150"));
         // As bin/ratis-kv-server of a release. Java does not start if that is more than its heap may be.
         if (!isSmallerThan(heap, FIRST_HEAP_MIB) && javaOptions.stream().noneMatch(ServerJvm::boundsHeap)) {
             line.add("-Xms" + FIRST_HEAP_MIB + "m");

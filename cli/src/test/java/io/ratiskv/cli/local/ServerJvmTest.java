@@ -38,6 +38,16 @@ final class ServerJvmTest {
     }
 
     @Test
+    void members_are_compiled_as_those_of_the_image() throws IOException {
+        List<String> ofImage = Files.readAllLines(Path.of("../deploy/src/image/app/member.options")).stream()
+                .filter(option -> option.matches("-XX:.*Inline.*"))
+                .toList();
+
+        assertThat(new ServerJvm("server.jar", "512m", List.of(), List.of()).java(List.of()))
+                .containsAll(ofImage);
+    }
+
+    @Test
     void a_system_without_huge_pages_is_not_asked_for_them(@TempDir Path directory) {
         assertThat(ServerJvm.hugePages(directory.resolve("missing"))).isEmpty();
     }

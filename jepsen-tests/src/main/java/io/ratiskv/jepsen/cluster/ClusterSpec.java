@@ -211,6 +211,7 @@ public final class ClusterSpec {
         jvmFlags.add("-XX:+UseParallelGC");
         jvmFlags.add("-XX:MaxNewSize=96m");
         jvmFlags.add("-Xms192m");
+        jvmFlags.addAll(List.of("-XX:MaxInlineLevel=6", "-XX:InlineSmallCode=1000", "-XX:FreqInlineSize=150"));
         jvmFlags.add("-XX:+UseTransparentHugePages");
         jvmFlags.add("-Xlog:pagesize=off");
         return this;
