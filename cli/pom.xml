@@ -118,6 +118,8 @@
                         <goals><goal>build-classpath</goal></goals>
                         <configuration>
                             <includeScope>runtime</includeScope>
+                            <!-- Only 'kvctl cert' needs it. Netty would load all its curves at a member's first handshake. -->
+                            <excludeGroupIds>org.bouncycastle</excludeGroupIds>
                             <prefix>lib</prefix>
                             <pathSeparator>:</pathSeparator>
                             <fileSeparator>/</fileSeparator>

@@ -35,9 +35,10 @@ class ImageFilesIT {
     @BeforeEach
     void lay_out() throws Exception {
         cluster = directory.resolve("cluster");
-        String classPath = Stream.of(Files.readString(TARGET.resolve("member.classpath"))
-                        .strip()
-                        .split(":"))
+        String jars = Files.readString(TARGET.resolve("member.classpath")).strip() + ":"
+                + Files.readString(TARGET.resolve("kvctl.classpath")).strip();
+        String classPath = Stream.of(jars.split(":"))
+                .distinct()
                 .map(jar -> TARGET.resolve(jar).toString())
                 .collect(Collectors.joining(":"));
         Path root = directory.resolve("root");
@@ -74,6 +75,14 @@ class ImageFilesIT {
         String data = "--data-dir=" + directory.resolve("restored");
         assertThat(kvctl("snapshot", "restore", backup, data, "--member=kv-0", "--new-cluster-id=kv-2"))
                 .contains("restored");
+    }
+
+    @Test
+    void only_kvctl_has_bouncy_castle() throws Exception {
+        assertThat(directory.resolve("root/app/kvctl")).content().contains("bcprov", "bcpkix", "bcutil");
+        for (Path ofMembers : List.of(directory.resolve("root/app/class-path"), TARGET.resolve("member.classpath"))) {
+            assertThat(ofMembers).content().contains("ratis-kv-server").doesNotContain("bcprov");
+        }
     }
 
     private String kvctl(String... words) throws IOException, InterruptedException {

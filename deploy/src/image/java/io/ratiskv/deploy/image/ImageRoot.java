@@ -63,6 +63,9 @@ final class ImageRoot {
     private static final Pattern OURS = Pattern.compile(
             "librocksdbjni-linux64\\.so|.*/libamazonCorrettoCryptoProvider\\.so|.*/lib\\w+_x86_64\\.so");
 
+    /** Only {@code kvctl cert} needs it. Netty would load all its curves at a member's first handshake. */
+    private static final Pattern BOUNCY_CASTLE = Pattern.compile(".*/bc[a-z]+-jdk18on-.*");
+
     // The earliest that a zip can hold, in every time zone.
     private static final FileTime ZIP_TIME = FileTime.fromMillis(315_705_600_000L);
 
@@ -160,11 +163,17 @@ final class ImageRoot {
                 classPath.add("/app/lib/" + name);
             }
         }
-        String option = "-cp\n" + String.join(":", classPath) + "\n";
-        Files.writeString(root.resolve("app/class-path"), option);
+        List<String> ofMembers = classPath.stream()
+                .filter(jar -> !BOUNCY_CASTLE.matcher(jar).matches())
+                .toList();
+        Files.writeString(root.resolve("app/class-path"), option(ofMembers));
         // Such a file cannot name another one.
         Path kvctl = root.resolve("app/kvctl");
-        Files.writeString(kvctl, Files.readString(source).replace("@/app/class-path\n", option));
+        Files.writeString(kvctl, Files.readString(source).replace("@/app/class-path\n", option(classPath)));
+    }
+
+    private static String option(List<String> classPath) {
+        return "-cp\n" + String.join(":", classPath) + "\n";
     }
 
     /**
@@ -308,7 +317,7 @@ final class ImageRoot {
 
     /** Runs {@code kvctl cert}, for certificates that never reach the image. */
     private void cert(Path data, String... words) throws IOException, InterruptedException {
-        List<String> line = java(List.of(), "io.ratiskv.cli.Kvctl");
+        List<String> line = java("app/kvctl", List.of(), "io.ratiskv.cli.Kvctl");
         line.add("cert");
         line.addAll(List.of(words));
         line.add("--directory=" + data.resolve("certificates"));
@@ -319,8 +328,10 @@ final class ImageRoot {
         }
     }
 
-    private List<String> java(List<String> options, String mainClass) throws IOException {
-        String classPath = Files.readAllLines(root.resolve("app/class-path")).get(1);
+    /** @param file has the class path */
+    private List<String> java(String file, List<String> options, String mainClass) throws IOException {
+        List<String> words = Files.readAllLines(root.resolve(file));
+        String classPath = words.get(words.indexOf("-cp") + 1);
         List<String> line = new ArrayList<>(List.of(
                 root.resolve("opt/java/bin/java").toAbsolutePath().toString(),
                 "@../app/member.options",
@@ -333,7 +344,7 @@ final class ImageRoot {
 
     private ProcessBuilder member(int number, Path data, String peers, List<String> options, String... settings)
             throws IOException {
-        List<String> line = java(options, "io.ratiskv.server.KvServerMain");
+        List<String> line = java("app/class-path", options, "io.ratiskv.server.KvServerMain");
         line.addAll(List.of(
                 "--security.certificates=" + data.resolve("certificates/members/kv-" + number),
                 "--member.id=kv-" + number,

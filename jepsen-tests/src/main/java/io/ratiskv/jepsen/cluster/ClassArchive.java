@@ -42,6 +42,8 @@ final class ClassArchive {
         boolean hasServer = jars.stream().anyMatch(jar -> name(jar).matches("ratis-kv-server-.*(?<!tests)\\.jar"));
         return hasServer
                 ? jars.stream()
+                        // Members are shipped without Bouncy Castle: Netty would load all its curves.
+                        .filter(jar -> !name(jar).matches("bc[a-z]+-jdk18on-.*"))
                         .map(jar -> Path.of(jar).toAbsolutePath().toString())
                         .collect(Collectors.joining(File.pathSeparator))
                 : classPath;
