@@ -11,6 +11,7 @@ import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.wire.Identity;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Request;
+import io.ratiskv.protocol.tls.LiveCertificates;
 import io.ratiskv.server.fakes.FreePorts;
 import io.ratiskv.server.transport.ReturningClients;
 import java.io.IOException;
@@ -36,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -67,7 +69,7 @@ class SecuredLoadIT {
 
     /**
      * A third of them say nothing at all, a third the first byte of a handshake, and a third its whole first message, for which
-     * a member has to sign. There are far more than members have places for: who comes from elsewhere finds one all the same.
+     * a member has to sign, in turns with either of its TLS libraries. There are far more than members have places for: who comes from elsewhere finds one all the same.
      */
     @Test
     void silent_connections_hold_up_nobody_who_is_known() throws Exception {
@@ -175,7 +177,9 @@ class SecuredLoadIT {
     }
 
     private static Void open(List<Member> members, InetAddress machine) throws Exception {
-        byte[][] beginnings = {{}, {TLS_HANDSHAKE}, clientHello()};
+        byte[][] beginnings = {
+            {}, {TLS_HANDSHAKE}, clientHello(), {}, {TLS_HANDSHAKE}, clientHello(LiveCertificates.COMMON_KEY_PROTOCOL)
+        };
         Deque<Socket> silent = new ArrayDeque<>();
         long begun = System.nanoTime();
         try {
@@ -208,9 +212,12 @@ class SecuredLoadIT {
         return socket;
     }
 
-    private static byte[] clientHello() throws Exception {
+    private static byte[] clientHello(String... offered) throws Exception {
         SSLEngine engine = SSLContext.getDefault().createSSLEngine();
         engine.setUseClientMode(true);
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setApplicationProtocols(offered);
+        engine.setSSLParameters(parameters);
         ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
         engine.wrap(ByteBuffer.allocate(0), hello);
         return Arrays.copyOf(hello.array(), hello.position());

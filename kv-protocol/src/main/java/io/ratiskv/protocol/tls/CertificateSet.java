@@ -5,6 +5,8 @@ import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.RSAKey;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Certificates, key and authorities that were read together and checked against each other. Immutable. */
 public final class CertificateSet {
+    /** TLS 1.3 has one curve of each size. */
+    private static final List<Integer> COMMON_CURVE_BITS = List.of(256, 384);
+
     private final List<X509Certificate> chain;
     private final @Nullable PrivateKey key;
     private final Issuers members;
@@ -43,6 +48,15 @@ public final class CertificateSet {
     /** The own certificate; empty if this side has none. */
     public Optional<X509Certificate> certificate() {
         return chain.stream().findFirst();
+    }
+
+    /** Whether the own key is of a kind that every TLS library takes (RSA, P-256 or P-384), or this side has none. */
+    public boolean hasCommonKey() {
+        if (key instanceof ECKey ec) {
+            return COMMON_CURVE_BITS.contains(
+                    ec.getParams().getCurve().getField().getFieldSize());
+        }
+        return key == null || key instanceof RSAKey;
     }
 
     /** Whose certificate this is, if one of the authorities signed it and it is valid now. */

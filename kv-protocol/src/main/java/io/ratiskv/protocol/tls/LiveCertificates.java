@@ -16,6 +16,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,15 @@ import org.jspecify.annotations.Nullable;
 public final class LiveCertificates {
     /** So that changed files, which must be the same twice, are in use within ten seconds. */
     public static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+
+    /**
+     * The application protocol (ALPN) that a caller offers if it {@linkplain CertificateSet#hasCommonKey has a common key}. The
+     * member never selects it, but may answer with a TLS library that is faster and knows no other keys.
+     */
+    public static final String COMMON_KEY_PROTOCOL = "ratis-kv/common-key";
+
+    /** Java's system property: with it a process may offer only such curves as that library lacks. */
+    private static final String CHOSEN_CURVES = "jdk.tls.namedGroups";
 
     private static final String[] PROTOCOLS = {"TLSv1.3"};
 
@@ -74,8 +84,8 @@ public final class LiveCertificates {
         this.seen = known;
         this.current = reader.read(known);
         this.keys = new LiveKeyManager(current);
-        this.members = context(new LiveTrustManager(this::current, this::isRevoked, Callers.MEMBERS));
-        this.anybody = context(new LiveTrustManager(this::current, this::isRevoked, Callers.ANYBODY));
+        this.members = context(trustManager(Callers.MEMBERS));
+        this.anybody = context(trustManager(Callers.ANYBODY));
     }
 
     /**
@@ -150,15 +160,19 @@ public final class LiveCertificates {
         renewed.accept(next);
     }
 
-    /** For a connection to a member, whose certificate must be valid for this host. */
+    /** For a connection to a member's client port; its certificate must be valid for this host. */
     public SSLEngine engineTo(String host, int port) {
         SSLEngine engine = members.createSSLEngine(host, port);
         engine.setUseClientMode(true);
-        engine.setSSLParameters(parametersTo());
+        SSLParameters parameters = parametersTo();
+        if (current.hasCommonKey() && System.getProperty(CHOSEN_CURVES) == null) {
+            parameters.setApplicationProtocols(new String[] {COMMON_KEY_PROTOCOL});
+        }
+        engine.setSSLParameters(parameters);
         return engine;
     }
 
-    /** The same over a connection that is there; returns after the handshake. Does not close that connection. */
+    /** The same to any port, over a connection that is there; returns after the handshake. Does not close that connection. */
     public Socket socketTo(String host, int port, Socket connected) throws IOException {
         SSLSocket socket = (SSLSocket) members.getSocketFactory().createSocket(connected, host, port, false);
         socket.setSSLParameters(parametersTo());
@@ -197,6 +211,16 @@ public final class LiveCertificates {
         };
     }
 
+    /** For libraries with a TLS of their own: shows the certificate that is in use at each handshake. */
+    public KeyManager keyManager() {
+        return keys;
+    }
+
+    /** For libraries with a TLS of their own: asks the authorities that are in use at each handshake. */
+    public X509ExtendedTrustManager trustManager(Callers callers) {
+        return new LiveTrustManager(this::current, this::isRevoked, callers);
+    }
+
     public static List<String> protocols() {
         return List.of(PROTOCOLS);
     }
@@ -205,7 +229,7 @@ public final class LiveCertificates {
         return List.of(CIPHERS);
     }
 
-    private SSLContext context(LiveTrustManager trust) {
+    private SSLContext context(TrustManager trust) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, new SecureRandom());

@@ -22,13 +22,13 @@ public enum HandshakeFailure {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** @param cause as the handshake ended. Java and Netty tell some reasons by their messages alone. */
+    /** @param cause as the handshake ended. Java, BoringSSL and Netty tell some reasons by their messages alone. */
     public static HandshakeFailure of(Throwable cause) {
         if (!(cause instanceof SSLException)) {
             return UNFINISHED;
         }
         String message = String.valueOf(cause.getMessage());
-        if (message.contains("Received fatal alert")) {
+        if (message.contains("Received fatal alert") || message.contains("_ALERT_")) {
             return ALERT;
         }
         // Whoever gives up in the middle says so unencrypted, which Java takes for a broken fragment.

@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.ratiskv.protocol.tls.Authority;
@@ -10,7 +11,9 @@ import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.tls.HandshakeFailure;
 import io.ratiskv.server.tls.MemberTls;
 import io.ratiskv.server.tls.RefusalLog;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
@@ -24,9 +27,11 @@ public final class ChannelTls implements AutoCloseable {
     private final MemberTls tls;
     private volatile Permissions permissions = Permissions.UNUSED;
     private final HandshakeSteps steps = new HandshakeSteps();
+    private final Optional<NativeTls> faster;
 
     public ChannelTls(MemberTls tls) {
         this.tls = tls;
+        this.faster = NativeTls.load(tls.certificates());
     }
 
     /** Whether connections without TLS are served, and made where the other member knows no other. */
@@ -36,8 +41,19 @@ public final class ChannelTls implements AutoCloseable {
 
     /** For a connection that was accepted. */
     SslHandler accepted(Channel channel) {
+        return counted(channel, new SslHandler(tls.certificates().engineFrom(Callers.ANYBODY), steps.of(channel)));
+    }
+
+    /** The same, by {@link NativeTls} if that can serve a caller that began with these bytes. */
+    SslHandler accepted(Channel channel, ByteBuf firstBytes) {
+        return faster.filter(library -> library.serves(firstBytes))
+                .map(library -> counted(channel, library.handler(channel.alloc(), steps.of(channel))))
+                .orElseGet(() -> accepted(channel));
+    }
+
+    /** Reports it if its handshake fails. */
+    private SslHandler counted(Channel channel, SslHandler handler) {
         String address = address(channel); // Nobody knows it any more once it is closed.
-        SslHandler handler = new SslHandler(tls.certificates().engineFrom(Callers.ANYBODY), steps.of(channel));
         handler.handshakeFuture().addListener(done -> {
             if (!done.isSuccess()) {
                 tls.refused(
@@ -122,7 +138,8 @@ public final class ChannelTls implements AutoCloseable {
 
     private static X509Certificate[] shown(SslHandler handler) {
         try {
-            return (X509Certificate[]) handler.engine().getSession().getPeerCertificates();
+            Certificate[] chain = handler.engine().getSession().getPeerCertificates();
+            return Arrays.copyOf(chain, chain.length, X509Certificate[].class);
         } catch (SSLPeerUnverifiedException none) {
             return new X509Certificate[0];
         }

@@ -22,7 +22,7 @@ final class FirstByte extends ChannelInboundHandlerAdapter {
         ByteBuf bytes = (ByteBuf) message;
         if (bytes.isReadable()) {
             if (bytes.getUnsignedByte(bytes.readerIndex()) == TLS_HANDSHAKE) {
-                ctx.pipeline().addAfter(ctx.name(), null, tls.accepted(ctx.channel()));
+                ctx.pipeline().addAfter(ctx.name(), null, tls.accepted(ctx.channel(), bytes));
             }
             ctx.pipeline().remove(this);
         }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /** A client of bytes and blocking sockets, which can also send what no client should. */
@@ -46,14 +47,19 @@ final class RawClient implements AutoCloseable {
         socket.connect(address, PATIENCE_MS);
         socket.setSoTimeout(PATIENCE_MS);
         socket.setTcpNoDelay(true);
-        Socket talking = certificates == null
-                ? socket
-                : certificates
-                        .context(LiveCertificates.Callers.MEMBERS)
-                        .getSocketFactory()
-                        .createSocket(socket, "localhost", address.getPort(), true);
+        Socket talking = certificates == null ? socket : secured(certificates, address.getPort());
         out = new DataOutputStream(talking.getOutputStream());
         in = new DataInputStream(talking.getInputStream());
+    }
+
+    /** It offers what the published client does. */
+    private Socket secured(LiveCertificates certificates, int port) throws IOException {
+        SSLSocket tls = (SSLSocket) certificates
+                .context(LiveCertificates.Callers.MEMBERS)
+                .getSocketFactory()
+                .createSocket(socket, "localhost", port, true);
+        tls.setSSLParameters(certificates.engineTo("localhost", port).getSSLParameters());
+        return tls;
     }
 
     static Hello.Builder hello() {

@@ -4,6 +4,7 @@ import io.ratiskv.protocol.Hello;
 import io.ratiskv.protocol.Protocol;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
+import io.ratiskv.protocol.tls.LiveCertificates;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +27,10 @@ import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.LengthFieldPrepender;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolConfig;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSslContextOption;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -37,8 +42,8 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.util.InsecureTrustManage
  * connection two seconds after it was begun or its handshake was answered, and tries the next member after a pause of 25 to
  * 400 ms.
  *
- * <p>BoringSSL, which Ratis brings along, makes their handshakes for a tenth of what they cost the member: with Java's they would
- * come no faster than they are served.
+ * <p>BoringSSL, which Ratis brings along, makes their handshakes as cheaply as the member does: with Java's they would
+ * come more slowly than they are served.
  *
  * <p>Thread: any.
  */
@@ -68,6 +73,13 @@ public final class ReturningClients implements AutoCloseable {
                         files.resolve("tls.key").toFile())
                 .trustManager(InsecureTrustManagerFactory.INSTANCE)
                 .protocols("TLSv1.3")
+                // What the published client offers. BoringSSL would add a post-quantum key.
+                .option(OpenSslContextOption.GROUPS, new String[] {"x25519"})
+                .applicationProtocolConfig(new ApplicationProtocolConfig(
+                        ApplicationProtocolConfig.Protocol.ALPN,
+                        SelectorFailureBehavior.NO_ADVERTISE,
+                        SelectedListenerFailureBehavior.ACCEPT,
+                        LiveCertificates.COMMON_KEY_PROTOCOL))
                 .build();
         for (int i = 0; i < count; i++) {
             Client client = new Client("127.1." + i / 250 + "." + (1 + i % 250));

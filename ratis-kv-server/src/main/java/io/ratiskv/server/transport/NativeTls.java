@@ -1,0 +1,91 @@
+package io.ratiskv.server.transport;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
+import io.netty.handler.ssl.OpenSslContextOption;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
+import io.netty.internal.tcnative.SSL;
+import io.ratiskv.protocol.tls.LiveCertificates;
+import io.ratiskv.protocol.tls.LiveCertificates.Callers;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * BoringSSL for connections accepted at the client port. It shows the same certificates and trusts the same callers as Java's
+ * TLS, and resumes no session either.
+ *
+ * <p>It knows no Ed25519 or P-521 keys, and would take a caller with one for a caller without a certificate. That shows only
+ * after the first message is answered. So it serves only those who offer {@link LiveCertificates#COMMON_KEY_PROTOCOL}.
+ *
+ * <p>Thread: any.
+ */
+final class NativeTls {
+    private static final Logger LOG = LoggerFactory.getLogger(NativeTls.class);
+
+    private static final byte[] OFFER = LiveCertificates.COMMON_KEY_PROTOCOL.getBytes(StandardCharsets.US_ASCII);
+
+    /** Of a caller's chain, as in Java's TLS. The library passes ten certificates at most on to be checked. */
+    private static final int CHAIN_BYTES_MAX = 32 * 1024;
+
+    private final LiveCertificates certificates;
+    private final SslContext context;
+
+    private NativeTls(LiveCertificates certificates) throws SSLException {
+        this.certificates = certificates;
+        this.context = SslContextBuilder.forServer(new OpenSslCachingX509KeyManagerFactory(
+                        new KeyManagerFactoryWrapper(certificates.keyManager())))
+                .sslProvider(SslProvider.OPENSSL)
+                .protocols(LiveCertificates.protocols())
+                .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, CHAIN_BYTES_MAX)
+                .clientAuth(ClientAuth.OPTIONAL)
+                .trustManager(new NativeTrust(certificates.trustManager(Callers.ANYBODY)))
+                .build();
+    }
+
+    /** Empty: this machine cannot load the library, which is logged. */
+    static Optional<NativeTls> load(LiveCertificates certificates) {
+        if (!OpenSsl.isAvailable()) {
+            LOG.info(
+                    "Clients get Java's TLS, which is slower. BoringSSL needs Linux with glibc, and a java.io.tmpdir that allows"
+                            + " execution: {}",
+                    String.valueOf(OpenSsl.unavailabilityCause()));
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new NativeTls(certificates));
+        } catch (SSLException e) {
+            throw new IllegalStateException("BoringSSL was loaded, but cannot be used", e);
+        }
+    }
+
+    /**
+     * Whether it can serve the caller that began with these bytes. They are searched, not parsed: if a first message arrives
+     * in pieces, Java's TLS serves it.
+     */
+    boolean serves(ByteBuf firstBytes) {
+        return certificates.current().hasCommonKey()
+                && ByteBufUtil.indexOf(Unpooled.wrappedBuffer(OFFER), firstBytes) >= 0;
+    }
+
+    /** @param steps does what is slow in the handshake */
+    SslHandler handler(ByteBufAllocator buffers, Executor steps) {
+        SslHandler handler = context.newHandler(buffers, steps);
+        // Netty turns tickets on for each engine of TLS 1.3, whatever its context says.
+        SSL.setOptions(((ReferenceCountedOpenSslEngine) handler.engine()).sslPointer(), SSL.SSL_OP_NO_TICKET);
+        return handler;
+    }
+}
