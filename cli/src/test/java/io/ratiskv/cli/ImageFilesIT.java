@@ -75,10 +75,11 @@ class ImageFilesIT {
         String data = "--data-dir=" + directory.resolve("restored");
         assertThat(kvctl("snapshot", "restore", backup, data, "--member=kv-0", "--new-cluster-id=kv-2"))
                 .contains("restored");
+        assertOnlyKvctlHasBouncyCastle();
     }
 
-    @Test
-    void only_kvctl_has_bouncy_castle() throws Exception {
+    /** No test of its own: laying the files out takes long. */
+    private void assertOnlyKvctlHasBouncyCastle() {
         assertThat(directory.resolve("root/app/kvctl")).content().contains("bcprov", "bcpkix", "bcutil");
         for (Path ofMembers : List.of(directory.resolve("root/app/class-path"), TARGET.resolve("member.classpath"))) {
             assertThat(ofMembers).content().contains("ratis-kv-server").doesNotContain("bcprov");
