@@ -69,7 +69,8 @@ class SecuredLoadIT {
 
     /**
      * A third of them say nothing at all, a third the first byte of a handshake, and a third its whole first message, for which
-     * a member has to sign, in turns with either of its TLS libraries. There are far more than members have places for: who comes from elsewhere finds one all the same.
+     * a member has to sign, in turns with either of its TLS libraries. There are far more than members have places for:
+     * who comes from elsewhere finds one all the same.
      */
     @Test
     void silent_connections_hold_up_nobody_who_is_known() throws Exception {

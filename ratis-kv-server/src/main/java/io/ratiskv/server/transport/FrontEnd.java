@@ -65,7 +65,7 @@ public final class FrontEnd implements AutoCloseable {
         this.nanoTime = nanoTime;
         this.dispatcher = first;
         this.memory = ConnectionMemory.of(limits);
-        this.strangers = new Strangers(limits.connectionsMax());
+        this.strangers = new Strangers(limits.connectionsMax(), nanoTime);
         this.stalled = new StalledReaders(
                 connections, memory.answers(), loops.group(), limits.reply().stallMax());
         ServerBootstrap server =
@@ -96,7 +96,7 @@ public final class FrontEnd implements AutoCloseable {
                 port.pipeline()
                         .addLast(new AbandonedConnections(
                                 () -> strangers.addresses() >= AcceptPause.ADDRESSES_MIN, with::abandoned))
-                        .addLast(new AcceptPause(with::handshakesWaiting, strangers::addresses));
+                        .addLast(new AcceptPause(with::handshakesWaiting, strangers::recent, strangers::addresses));
             }
         };
     }

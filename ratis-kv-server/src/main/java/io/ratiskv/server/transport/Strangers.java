@@ -1,10 +1,14 @@
 package io.ratiskv.server.transport;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * The connections of which nobody knows yet who is at the other end. They may have a tenth of all, so that those who are known
@@ -23,6 +27,9 @@ final class Strangers {
     /** Enough to keep a member busy with clients behind one address. Each costs a handshake, which it need not finish. */
     static final int OF_ADDRESS_MAX = 128;
 
+    /** A client that is well logs in within this time. */
+    static final Duration RECENT = Duration.ofSeconds(1);
+
     /** Who may have to make place. */
     interface Stranger {
         /** Of its machine; the same each time. */
@@ -35,9 +42,14 @@ final class Strangers {
     /** By address, the oldest first; no set is empty. */
     private final Map<String, Set<Stranger>> present = new HashMap<>();
 
+    /** When those came that {@link #recent} has not yet found older; the oldest first. */
+    private final Map<Stranger, Long> cameNanos = new LinkedHashMap<>();
+
+    private final LongSupplier nanoTime;
     private int count;
 
-    Strangers(int connectionsMax) {
+    Strangers(int connectionsMax, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.max = Math.max(LEAST, connectionsMax / PART);
     }
 
@@ -64,6 +76,7 @@ final class Strangers {
             }
             present.computeIfAbsent(one.address(), address -> new LinkedHashSet<>())
                     .add(one);
+            cameNanos.put(one, nanoTime.getAsLong());
             count++;
         }
         if (last != null) {
@@ -77,10 +90,21 @@ final class Strangers {
         return present.size();
     }
 
+    /** How many of them came within {@link #RECENT}. */
+    synchronized int recent() {
+        long now = nanoTime.getAsLong();
+        Iterator<Long> oldestFirst = cameNanos.values().iterator();
+        while (oldestFirst.hasNext() && now - oldestFirst.next() >= RECENT.toNanos()) {
+            oldestFirst.remove();
+        }
+        return cameNanos.size();
+    }
+
     /** One is known now, or gone. */
     synchronized void leave(Stranger one) {
         Set<Stranger> same = present.get(one.address());
         if (same != null && same.remove(one)) {
+            cameNanos.remove(one);
             count--;
             if (same.isEmpty()) {
                 present.remove(one.address());

@@ -8,8 +8,10 @@ import org.junit.jupiter.api.Test;
 
 class AcceptPauseTest {
     private int handshakes = AcceptPause.HANDSHAKES_MIN;
+    private int recent;
     private int addresses = AcceptPause.ADDRESSES_MIN;
-    private final EmbeddedChannel listening = new EmbeddedChannel(new AcceptPause(() -> handshakes, () -> addresses));
+    private final EmbeddedChannel listening =
+            new EmbeddedChannel(new AcceptPause(() -> handshakes, () -> recent, () -> addresses));
 
     private boolean acceptsAfterOneMore() {
         listening.writeInbound("a connection");
@@ -34,8 +36,21 @@ class AcceptPauseTest {
     }
 
     @Test
+    void nobody_is_accepted_as_long_as_many_who_have_just_come_are_slow_to_log_in() {
+        handshakes = 0;
+        recent = AcceptPause.RECENT_MIN;
+        assertThat(acceptsAfterOneMore()).isFalse();
+        assertThat(acceptsLater()).isFalse();
+
+        recent--;
+
+        assertThat(acceptsLater()).isTrue();
+    }
+
+    @Test
     void handshakes_of_a_few_machines_hold_up_nobody_else() {
         handshakes = 1_000;
+        recent = 1_000;
         addresses--;
 
         assertThat(acceptsAfterOneMore()).isTrue();

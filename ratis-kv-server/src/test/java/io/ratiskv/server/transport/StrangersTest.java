@@ -2,15 +2,35 @@ package io.ratiskv.server.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ratiskv.server.fakes.ManualClock;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class StrangersTest {
+    private final ManualClock clock = new ManualClock();
+
+    @Test
+    void strangers_are_recent_until_they_are_known_or_have_been_there_for_a_while() {
+        Strangers strangers = new Strangers(1_000, clock);
+        Stranger known = new Stranger("10.0.0.7");
+        strangers.enter(new Stranger("10.0.0.8"));
+        clock.advance(Strangers.RECENT.dividedBy(2));
+        strangers.enter(known);
+        strangers.enter(new Stranger("10.0.0.9"));
+        assertThat(strangers.recent()).isEqualTo(3);
+
+        strangers.leave(known);
+        assertThat(strangers.recent()).isEqualTo(2);
+        clock.advance(Strangers.RECENT.dividedBy(2));
+        assertThat(strangers.recent()).isEqualTo(1);
+        assertThat(strangers.addresses()).isEqualTo(2);
+    }
+
     @Test
     void strangers_have_a_tenth_of_the_places() {
-        Strangers strangers = new Strangers(1_000);
+        Strangers strangers = new Strangers(1_000, clock);
         Stranger first = new Stranger("10.0.0.7");
         assertThat(strangers.enter(first)).isTrue();
         for (int i = 1; i < 100; i++) {
@@ -25,7 +45,7 @@ class StrangersTest {
 
     @Test
     void whoever_takes_all_places_of_strangers_makes_place_for_others() {
-        Strangers strangers = new Strangers(1_000);
+        Strangers strangers = new Strangers(1_000, clock);
         List<Stranger> many = Stream.generate(() -> new Stranger("10.0.0.7"))
                 .limit(100)
                 .peek(strangers::enter)
@@ -47,7 +67,7 @@ class StrangersTest {
 
     @Test
     void where_each_has_one_place_nobody_who_is_logging_in_has_to_make_place() {
-        Strangers strangers = new Strangers(1_000);
+        Strangers strangers = new Strangers(1_000, clock);
         List<Stranger> clients = IntStream.range(0, 200)
                 .mapToObj(i -> new Stranger("10.0.0." + i))
                 .toList();
@@ -57,7 +77,7 @@ class StrangersTest {
 
     @Test
     void one_address_gets_few_of_many_free_places() {
-        Strangers strangers = new Strangers(10_000);
+        Strangers strangers = new Strangers(10_000, clock);
 
         assertThat(Stream.generate(() -> new Stranger("10.0.0.7")).limit(500).filter(strangers::enter))
                 .hasSize(Strangers.OF_ADDRESS_MAX);
