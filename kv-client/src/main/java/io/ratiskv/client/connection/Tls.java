@@ -61,7 +61,7 @@ final class Tls {
         return handler;
     }
 
-    /** Java decrypts an array at once, but a direct buffer a kilobyte at a time, which it copies three times. */
+    /** Java decrypts an array at once, but a direct buffer in small pieces, which it copies. */
     private static ByteBuf gatherOnHeap(ByteBufAllocator buffers, ByteBuf before, ByteBuf received) {
         try {
             if (before.isReadable()) {
