@@ -2,23 +2,30 @@ package io.ratiskv.server.raft;
 
 import io.ratiskv.server.raft.disk.SnapshotArchive;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
+import io.ratiskv.server.raft.workaround.EntriesToSend;
 import io.ratiskv.server.raft.workaround.LostReplyDetector;
 import io.ratiskv.server.raft.workaround.Wakeups;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the log to one follower, as Ratis does, but for what it gets wrong.
@@ -27,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  * that only when the new member answers, or in moments in which nothing at all is committed. Under load there are
  * none: a change whose new member had come back as another incarnation was under way for ever (seen), and no other
  * change was possible.
+ *
+ * <p><b>Failures.</b> Ratis 3.3.0 replaces an appender that fails only if its follower is a member already. One that is
+ * being filled would be sent nothing more: the change would never end, or take in a member that is sent no entry. So
+ * such an appender starts over by itself. A purge of the log is no failure; see {@link EntriesToSend}.
  *
  * <p><b>Answers that were lost.</b> A connection that is made anew takes along the answers that were on their way.
  * Ratis 3.3.0 goes on behind the entries they were about, and learns of them with the next entry; answers to
@@ -43,9 +54,11 @@ import org.jspecify.annotations.Nullable;
  * that is down, and waits for 24 s for it, also if it comes back meanwhile.
  */
 class KvLogAppender extends GrpcLogAppender {
+    private static final Logger LOG = LoggerFactory.getLogger(KvLogAppender.class);
     private static final TimeDuration LOOK_EVERY = TimeDuration.ONE_SECOND;
 
     private final TimeDuration stagingTimeout;
+    private final EntriesToSend toSend;
     private final KnownFollower known;
     private final CatchUpRetention.Claim claim;
     private final Wakeups wakeups = new Wakeups(this);
@@ -57,8 +70,11 @@ class KvLogAppender extends GrpcLogAppender {
 
     KvLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
         super(server, leader, follower);
-        this.stagingTimeout =
-                RaftServerConfigKeys.stagingTimeout(server.getRaftServer().getProperties());
+        RaftProperties settings = server.getRaftServer().getProperties();
+        this.stagingTimeout = RaftServerConfigKeys.stagingTimeout(settings);
+        this.toSend = new EntriesToSend(
+                server.getRaftLog(),
+                RaftServerConfigKeys.Log.Appender.bufferByteLimit(settings).getSize());
         this.known = new KnownFollower(follower);
         this.claim = ((KvStateMachine) server.getStateMachine()).retention().claim(known);
     }
@@ -66,9 +82,28 @@ class KvLogAppender extends GrpcLogAppender {
     @Override
     public void run() throws IOException {
         try {
-            super.run();
+            while (failsBeforeFollowerIsMember()) {
+                LOOK_EVERY.sleep(); // What fails every time is not tried thousands of times a second.
+                look();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } finally {
             claim.end();
+        }
+    }
+
+    /** Runs Ratis' loop until it is stopped, or fails. */
+    private boolean failsBeforeFollowerIsMember() throws IOException {
+        try {
+            super.run();
+            return false;
+        } catch (IOException | RuntimeException e) {
+            if (!isRunning() || getServer().getRaftConf().getPeer(getFollowerId()) != null) {
+                throw e;
+            }
+            LOG.warn("Filling {} has failed, and goes on in a moment.", getFollowerId(), e);
+            return true;
         }
     }
 
@@ -97,7 +132,21 @@ class KvLogAppender extends GrpcLogAppender {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
-        return super.newAppendEntriesRequest(callId, heartbeat || asksFirst);
+        long untilHeartbeat = getHeartbeatWaitTimeMs();
+        if (heartbeat || asksFirst || untilHeartbeat <= 0) {
+            return super.newAppendEntriesRequest(callId, true);
+        }
+        long first = getFollower().getNextIndex();
+        TermIndex previous = getPrevious(first);
+        if (previous == null
+                && first > RaftLog.LEAST_VALID_LOG_INDEX
+                && first != getFollower().getSnapshotIndex() + 1) {
+            return null; // Purged: the next round sends a snapshot.
+        }
+        List<LogEntryProto> entries = toSend.from(first, () -> getHeartbeatWaitTimeMs() > untilHeartbeat / 2);
+        return entries.isEmpty()
+                ? null
+                : getLeaderState().newAppendEntriesRequestProto(getFollower(), entries, previous, callId);
     }
 
     /**

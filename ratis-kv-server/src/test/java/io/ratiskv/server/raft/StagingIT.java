@@ -18,8 +18,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
@@ -93,6 +97,35 @@ class StagingIT {
                 assertThat(late.ratis.snapshots().last().index()).isPositive();
                 assertThat(late.ratis.group().configuration().members()).containsExactly(first, second);
             }
+        }
+    }
+
+    @Test
+    void a_new_member_is_taken_in_although_sending_to_it_has_failed_once() throws Exception {
+        ExitUtils.disableSystemExit();
+        GroupMember first = OneMember.at("n1", FreePorts.free());
+        GroupMember second = OneMember.at("n2", FreePorts.free());
+        AtomicBoolean failed = new AtomicBoolean();
+        CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (leader, follower, sent) -> {
+            if (sent[0] instanceof AppendEntriesRequestProto request
+                    && request.getEntriesCount() == 0
+                    && failed.compareAndSet(false, true)) {
+                throw new IllegalStateException("on purpose");
+            }
+            return true;
+        });
+        try (OneMember founder = new OneMember(root.resolve("n1"), first, List.of(first), RaftParts.STANDARD);
+                OneMember late = new OneMember(root.resolve("n2"), second, List.of(), RaftParts.STANDARD)) {
+            await().atMost(PATIENCE).until(founder::leads);
+            writeAndTakeSnapshot(founder);
+
+            assertThat(founder.ratis.group().change(List.of(first), List.of(first, second)))
+                    .succeedsWithin(PATIENCE);
+
+            assertThat(failed).isTrue();
+            assertThat(late.ratis.group().configuration().members()).containsExactly(first, second);
+        } finally {
+            CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
         }
     }
 
