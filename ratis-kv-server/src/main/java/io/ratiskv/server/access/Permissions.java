@@ -6,7 +6,9 @@ import io.ratiskv.protocol.AccessMode;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Grant.Verb;
+import io.ratiskv.protocol.PutRequest;
 import io.ratiskv.protocol.RevokedCertificate;
+import io.ratiskv.server.command.Command;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -157,7 +159,18 @@ public final class Permissions {
     /** Whether a role of the caller grants {@link RequestNeeds#read}: for the most frequent request, without a list of needs. */
     public boolean grantRead(Caller caller, ByteString key, ByteString rangeEnd) {
         User user = enabledUser(caller);
-        return user != null && user.reads(key, rangeEnd);
+        return user != null && user.may(Verb.READ, key, rangeEnd);
+    }
+
+    /** Whether this is a put for which a role of its user grants {@link CommandNeeds}: as {@link #grantRead}, for writes. */
+    public boolean grantPut(long id, Command command) {
+        User user = byId.get(id);
+        PutRequest put = command.getPut();
+        return command.hasPut()
+                && user != null
+                && !user.isDisabled()
+                && user.may(Verb.WRITE, put.getKey(), ByteString.EMPTY)
+                && (!put.getPrevKv() || user.may(Verb.READ, put.getKey(), ByteString.EMPTY));
     }
 
     /** Whether a user may do this with a queue or topic. */

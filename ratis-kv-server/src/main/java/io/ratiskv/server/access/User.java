@@ -65,9 +65,9 @@ public final class User {
         return granted.getOrDefault(need.verb(), KeyRanges.NONE).firstNotCovered(need.range());
     }
 
-    /** Whether all of these keys are granted for reading. */
-    boolean reads(ByteString key, ByteString rangeEnd) {
-        return granted().containsKey(Verb.ADMIN) || firstNotCovered(Need.of(Verb.READ, key, rangeEnd)) == null;
+    /** Whether all of these keys are granted for that. */
+    boolean may(Verb verb, ByteString key, ByteString rangeEnd) {
+        return granted().containsKey(Verb.ADMIN) || firstNotCovered(Need.of(verb, key, rangeEnd)) == null;
     }
 
     private Map<Verb, KeyRanges> granted() {

@@ -36,7 +36,8 @@ final class AccessCommands implements StateFacts {
     @Nullable
     Error refusal(Command command) {
         Permissions now = access.permissions();
-        return now.allowAll(user) && !command.hasAccess() ? null : now.refusal(user, CommandNeeds.of(command, this));
+        boolean plainlyAllowed = now.allowAll(user) ? !command.hasAccess() : now.grantPut(user, command);
+        return plainlyAllowed ? null : now.refusal(user, CommandNeeds.of(command, this));
     }
 
     /** Whose the running command is; see {@link Permissions#idOf}. */

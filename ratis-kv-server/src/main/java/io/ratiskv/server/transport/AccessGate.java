@@ -202,6 +202,9 @@ final class AccessGate {
             }
             return command;
         }
+        if (now.grantPut(command.getUser(), command)) {
+            return command;
+        }
         Error denied = now.refusal(caller, CommandNeeds.of(command, StateFacts.UNKNOWN));
         if (denied == null) {
             denied = notReady(command.getAccess(), now, reply);

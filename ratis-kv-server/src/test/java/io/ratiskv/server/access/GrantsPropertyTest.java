@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
+import io.ratiskv.protocol.AccessRequest;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.Grant.Verb;
+import io.ratiskv.protocol.PutRequest;
 import io.ratiskv.server.access.RandomRequest.Touch;
+import io.ratiskv.server.command.Command;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 /** Whether somebody may do something, against a model that tries every key. */
 class GrantsPropertyTest {
     private static final int REQUESTS_PER_USER = 10;
+    private static final Caller ANN = Caller.certificate(RandomGrants.USER);
 
     @Property(tries = 500)
     void what_is_allowed_is_what_a_look_at_every_key_allows(@ForAll long seed) {
@@ -36,6 +40,21 @@ class GrantsPropertyTest {
         System.out.println("1,000,000 requests, " + denied + " of them denied, as the model has it");
     }
 
+    @Property(tries = 200)
+    void no_put_is_granted_to_a_disabled_user_or_to_nobody(@ForAll long seed) {
+        Random random = new Random(seed);
+        Permissions before = new RandomGrants(random).permissions;
+        AccessRequest disable =
+                AccessRequest.newBuilder().setDisableUser(RandomGrants.USER).build();
+        Permissions after = AccessChange.make(before, disable, ByteString.EMPTY);
+        Command put = Command.newBuilder()
+                .setPut(PutRequest.newBuilder().setKey(RandomGrants.key(random)))
+                .build();
+
+        assertThat(after.grantPut(before.idOf(ANN), put)).isFalse();
+        assertThat(before.grantPut(Permissions.NOBODY, put)).isFalse();
+    }
+
     /** Returns how many of the requests were denied. */
     private static int compare(long seed) {
         Random random = new Random(seed);
@@ -47,6 +66,9 @@ class GrantsPropertyTest {
             assertThat(verdict)
                     .as("seed %d, request %d: %s", seed, i, request.command)
                     .isEqualTo(expected(grants, request.touches));
+            assertThat(grants.permissions.grantPut(grants.permissions.idOf(ANN), request.command))
+                    .as("seed %d, put %d", seed, i)
+                    .isEqualTo(request.command.hasPut() && verdict.equals("allowed"));
             denied += verdict.equals("allowed") ? 0 : 1;
 
             ByteString key = RandomGrants.key(random);
@@ -55,7 +77,7 @@ class GrantsPropertyTest {
             assertThat(verdict(grants, RequestNeeds.read(key, end)))
                     .as("seed %d, read or watch %d", seed, i)
                     .isEqualTo(ofRead);
-            assertThat(grants.permissions.grantRead(Caller.certificate(RandomGrants.USER), key, end))
+            assertThat(grants.permissions.grantRead(ANN, key, end))
                     .as("seed %d, read %d", seed, i)
                     .isEqualTo(ofRead.equals("allowed"));
         }
@@ -63,7 +85,7 @@ class GrantsPropertyTest {
     }
 
     private static String verdict(RandomGrants grants, Needs needs) {
-        Error refusal = grants.permissions.refusal(Caller.certificate(RandomGrants.USER), needs);
+        Error refusal = grants.permissions.refusal(ANN, needs);
         return refusal == null ? "allowed" : refusal.getField() + " " + TextFormat.escapeBytes(refusal.getKey());
     }
 
