@@ -57,7 +57,7 @@ public final class Dialer {
      * @throws ProtocolException if somebody is there who does not understand this, or refuses it
      */
     FollowerConnection dial(RaftPeer follower, Purpose purpose, int silenceMillisMax) throws IOException {
-        Socket tcp = new Socket();
+        GatheringSocket tcp = new GatheringSocket();
         // Before the handshake, during which certificates may be replaced.
         open.put(tcp, follower.getId().toString());
         try {
@@ -75,9 +75,11 @@ public final class Dialer {
         }
     }
 
-    private FollowerConnection greet(Socket tcp, InetSocketAddress to, Purpose purpose) throws IOException {
+    private FollowerConnection greet(GatheringSocket tcp, InetSocketAddress to, Purpose purpose) throws IOException {
         try {
-            FollowerConnection made = new FollowerConnection(tls.over(tcp, to), () -> end(tcp));
+            Socket above = tls.over(tcp, to);
+            FollowerConnection made =
+                    new FollowerConnection(above.getInputStream(), tcp.messagesThrough(above), () -> end(tcp));
             made.greet(purpose);
             return made;
         } catch (IOException e) {

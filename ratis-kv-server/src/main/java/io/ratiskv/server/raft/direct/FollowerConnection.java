@@ -3,9 +3,9 @@ package io.ratiskv.server.raft.direct;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ProtocolException;
-import java.net.Socket;
 import java.util.Arrays;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -24,9 +24,9 @@ public final class FollowerConnection implements AutoCloseable {
     private final Runnable close;
     private volatile boolean answered;
 
-    FollowerConnection(Socket socket, Runnable close) throws IOException {
-        this.in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-        this.out = socket.getOutputStream();
+    FollowerConnection(InputStream in, OutputStream out, Runnable close) {
+        this.in = new DataInputStream(new BufferedInputStream(in));
+        this.out = out;
         this.close = close;
     }
 

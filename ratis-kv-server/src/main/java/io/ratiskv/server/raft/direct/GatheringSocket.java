@@ -1,0 +1,75 @@
+package io.ratiskv.server.raft.direct;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A socket below TLS that hands the records of one message to the system together. By itself, Java's TLS makes a system call
+ * for each 16 KiB that it writes, and each wakes the follower up; and it makes two for each record that it reads.
+ *
+ * <p>Thread: one reads, one at a time writes messages; TLS may write on either.
+ */
+final class GatheringSocket extends Socket {
+    /** More than most messages have. A larger one goes in parts. */
+    private static final int BUFFER_BYTES = 128 * 1024;
+
+    // Guarded by this.
+    private @Nullable InputStream in;
+    private @Nullable OutputStream out;
+
+    private volatile boolean gathers;
+
+    /**
+     * Where messages are written, each by one call, which returns once the system has taken it.
+     *
+     * @param above TLS over this socket, or the socket itself
+     */
+    OutputStream messagesThrough(Socket above) throws IOException {
+        if (above.equals(this)) {
+            return super.getOutputStream();
+        }
+        OutputStream records = getOutputStream();
+        return new FilterOutputStream(above.getOutputStream()) {
+            @Override
+            public void write(byte[] message, int offset, int length) throws IOException {
+                gathers = true;
+                try {
+                    this.out.write(message, offset, length);
+                } finally {
+                    gathers = false;
+                }
+                records.flush();
+            }
+        };
+    }
+
+    @Override
+    public synchronized InputStream getInputStream() throws IOException {
+        if (in == null) {
+            in = new BufferedInputStream(super.getInputStream());
+        }
+        return in;
+    }
+
+    /** For TLS, which flushes after each record. */
+    @Override
+    public synchronized OutputStream getOutputStream() throws IOException {
+        if (out == null) {
+            out = new BufferedOutputStream(super.getOutputStream(), BUFFER_BYTES) {
+                @Override
+                public synchronized void flush() throws IOException {
+                    if (!gathers) {
+                        super.flush();
+                    }
+                }
+            };
+        }
+        return out;
+    }
+}
