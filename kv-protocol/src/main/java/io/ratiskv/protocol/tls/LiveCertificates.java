@@ -164,11 +164,7 @@ public final class LiveCertificates {
     public SSLEngine engineTo(String host, int port) {
         SSLEngine engine = members.createSSLEngine(host, port);
         engine.setUseClientMode(true);
-        SSLParameters parameters = parametersTo();
-        if (current.hasCommonKey() && System.getProperty(CHOSEN_CURVES) == null) {
-            parameters.setApplicationProtocols(new String[] {COMMON_KEY_PROTOCOL});
-        }
-        engine.setSSLParameters(parameters);
+        engine.setSSLParameters(parametersTo());
         return engine;
     }
 
@@ -180,9 +176,12 @@ public final class LiveCertificates {
         return socket;
     }
 
-    private static SSLParameters parametersTo() {
+    private SSLParameters parametersTo() {
         SSLParameters parameters = parameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        if (current.hasCommonKey() && System.getProperty(CHOSEN_CURVES) == null) {
+            parameters.setApplicationProtocols(new String[] {COMMON_KEY_PROTOCOL});
+        }
         return parameters;
     }
 

@@ -3,7 +3,9 @@ package io.ratiskv.server.raft;
 import io.ratiskv.protocol.tls.Authority;
 import io.ratiskv.server.tls.HandshakeFailure;
 import io.ratiskv.server.tls.MemberTls;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -33,12 +35,14 @@ final class PeerEntrance implements InternalProtocolNegotiator.ProtocolNegotiato
     private final MemberTls tls;
     private final UnknownPeers waiting = new UnknownPeers();
     private final SslContext context;
+    private final Optional<NativePeerTls> faster;
     private final InternalProtocolNegotiator.ProtocolNegotiator inside;
 
     /** @param inside serves who was let in, without TLS or behind it */
     PeerEntrance(MemberTls tls, SslContext context, InternalProtocolNegotiator.ProtocolNegotiator inside) {
         this.tls = tls;
         this.context = context;
+        this.faster = NativePeerTls.load(tls.certificates());
         this.inside = inside;
     }
 
@@ -86,9 +90,12 @@ final class PeerEntrance implements InternalProtocolNegotiator.ProtocolNegotiato
             }
             ctx.pipeline().replace(this, null, inside.newHandler(grpc));
             if (withTls) {
-                SslHandler handshake = context.newHandler(ctx.alloc());
-                ctx.pipeline().addFirst(handshake);
-                watch(channel, handshake);
+                SslHandler handshake = faster.filter(library -> library.serves(bytes))
+                        .map(library -> library.handler(ctx.alloc()))
+                        .orElseGet(() -> context.newHandler(ctx.alloc()));
+                Barrier barrier = new Barrier();
+                ctx.pipeline().addFirst(handshake, barrier);
+                watch(channel, handshake, barrier);
             } else {
                 waiting.leave(channel);
                 channel.closeFuture().addListener(closed -> tls.closed(channel));
@@ -97,14 +104,26 @@ final class PeerEntrance implements InternalProtocolNegotiator.ProtocolNegotiato
         }
     }
 
-    private void watch(Channel channel, SslHandler handshake) {
+    /**
+     * Behind TLS until its caller is let in. TLS goes on to decrypt what came together with the handshake, even if the
+     * connection was closed meanwhile.
+     */
+    private static final class Barrier extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            ReferenceCountUtil.release(message);
+            ctx.close();
+        }
+    }
+
+    private void watch(Channel channel, SslHandler handshake, Barrier barrier) {
         String address = address(channel); // Nobody knows it any more once it is closed.
         handshake.handshakeFuture().addListener(done -> {
             if (!done.isSuccess()) {
                 tls.refused(
                         HandshakeFailure.of(done.cause()),
                         address,
-                        "no TLS at the Raft port: " + done.cause().getMessage());
+                        "no TLS at the Raft port: " + HandshakeFailure.text(done.cause()));
                 return;
             }
             X509Certificate[] shown = shown(handshake);
@@ -112,6 +131,7 @@ final class PeerEntrance implements InternalProtocolNegotiator.ProtocolNegotiato
             channel.closeFuture().addListener(closed -> tls.check().closed(channel));
             if (signer.equals(Optional.of(Authority.MEMBERS))) {
                 waiting.leave(channel);
+                channel.pipeline().remove(barrier);
             } else {
                 tls.refused(HandshakeFailure.REVOKED, address, "its certificate is accepted no more at the Raft port");
                 cut(channel);
@@ -130,6 +150,7 @@ final class PeerEntrance implements InternalProtocolNegotiator.ProtocolNegotiato
     }
 
     private static X509Certificate[] shown(SslHandler handshake) throws SSLPeerUnverifiedException {
-        return (X509Certificate[]) handshake.engine().getSession().getPeerCertificates();
+        Certificate[] chain = handshake.engine().getSession().getPeerCertificates();
+        return Arrays.copyOf(chain, chain.length, X509Certificate[].class);
     }
 }

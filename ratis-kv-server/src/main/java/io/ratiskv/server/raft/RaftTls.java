@@ -23,9 +23,8 @@ import org.jspecify.annotations.Nullable;
  * And for each new connection Ratis asks the builder of its services for the context: exchanging that lets a member turn
  * from plain connections to TLS while it runs.
  *
- * <p>Java's own TLS must be used. BoringSSL, which Ratis prefers, connects to nobody with an Ed25519 or P-521 key, and which
- * keys the others have, or get next, is not known before they connect. Nor would it save much: 4 of the 7 µs that a record of
- * 16 KiB takes on both sides together, while an entry of 40 KB takes 2 ms on three members.
+ * <p>Java's own TLS dials. BoringSSL, which Ratis prefers, connects to nobody with an Ed25519 or P-521 key, and which keys the
+ * others have, or get next, is not known before they connect. Who is dialed can learn it; see {@link NativePeerTls}.
  */
 final class RaftTls implements Dialer.Tls {
     private final MemberTls tls;

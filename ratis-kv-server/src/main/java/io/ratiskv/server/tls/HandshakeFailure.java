@@ -22,6 +22,12 @@ public enum HandshakeFailure {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    /** For the log. BoringSSL's own message does not say what is wrong with a certificate. */
+    public static String text(Throwable cause) {
+        Throwable reason = cause.getCause() instanceof CertificateException refused ? refused : cause;
+        return String.valueOf(reason.getMessage());
+    }
+
     /** @param cause as the handshake ended. Java, BoringSSL and Netty tell some reasons by their messages alone. */
     public static HandshakeFailure of(Throwable cause) {
         if (!(cause instanceof SSLException)) {
@@ -38,7 +44,8 @@ public enum HandshakeFailure {
         if (message.contains("failure when writing")) { // Its caller has reset the connection.
             return UNFINISHED;
         }
-        return cause.getCause() instanceof CertificateException || message.contains("certificate")
+        return cause.getCause() instanceof CertificateException
+                        || message.toLowerCase(Locale.ROOT).contains("certificate")
                 ? CERTIFICATE
                 : PROTOCOL;
     }

@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any; {@link #look} one at a time, and it reads files.
  */
 public final class MemberTls {
+    /** Of a caller's chain in BoringSSL, as in Java's TLS. The library passes ten certificates at most on to be checked. */
+    public static final int CHAIN_BYTES_MAX = 32 * 1024;
+
     private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
 
     private final LiveCertificates certificates;

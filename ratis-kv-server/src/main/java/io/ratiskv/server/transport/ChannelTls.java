@@ -57,9 +57,7 @@ public final class ChannelTls implements AutoCloseable {
         handler.handshakeFuture().addListener(done -> {
             if (!done.isSuccess()) {
                 tls.refused(
-                        HandshakeFailure.of(done.cause()),
-                        address,
-                        "no TLS: " + done.cause().getMessage());
+                        HandshakeFailure.of(done.cause()), address, "no TLS: " + HandshakeFailure.text(done.cause()));
             }
         });
         return handler;

@@ -17,6 +17,7 @@ import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.internal.tcnative.SSL;
 import io.ratiskv.protocol.tls.LiveCertificates;
 import io.ratiskv.protocol.tls.LiveCertificates.Callers;
+import io.ratiskv.server.tls.MemberTls;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -38,9 +39,6 @@ final class NativeTls {
 
     private static final byte[] OFFER = LiveCertificates.COMMON_KEY_PROTOCOL.getBytes(StandardCharsets.US_ASCII);
 
-    /** Of a caller's chain, as in Java's TLS. The library passes ten certificates at most on to be checked. */
-    private static final int CHAIN_BYTES_MAX = 32 * 1024;
-
     private final LiveCertificates certificates;
     private final SslContext context;
 
@@ -50,7 +48,7 @@ final class NativeTls {
                         new KeyManagerFactoryWrapper(certificates.keyManager())))
                 .sslProvider(SslProvider.OPENSSL)
                 .protocols(LiveCertificates.protocols())
-                .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, CHAIN_BYTES_MAX)
+                .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, MemberTls.CHAIN_BYTES_MAX)
                 .clientAuth(ClientAuth.OPTIONAL)
                 .trustManager(new NativeTrust(certificates.trustManager(Callers.ANYBODY)))
                 .build();
