@@ -157,9 +157,8 @@ final class DirectLogAppender extends KvLogAppender {
         try {
             return mayGoAtOnce() && sendEntries(Dialer.AT_ONCE_BYTES_MAX);
         } catch (RaftLogIOException | RuntimeException e) {
-            // This member leads no more, or cannot read its log. Whoever appended is not to blame; the appender's
-            // thread
-            // will meet it, too.
+            // This member leads no more, or cannot read its log. Whoever appended is not to blame; the
+            // appender's thread will meet it, too.
             LOG.debug("{}: sends nothing at once", this, e);
             return false;
         } finally {
