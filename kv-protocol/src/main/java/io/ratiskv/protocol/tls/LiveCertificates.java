@@ -37,6 +37,9 @@ public final class LiveCertificates {
      */
     public static final String COMMON_KEY_PROTOCOL = "ratis-kv/common-key";
 
+    /** The same from a member to a Raft port. A client that mistakes the port is thus told so by Java's TLS. */
+    public static final String COMMON_KEY_RAFT_PROTOCOL = COMMON_KEY_PROTOCOL + "/raft";
+
     /** Java's system property: with it a process may offer only such curves as that library lacks. */
     private static final String CHOSEN_CURVES = "jdk.tls.namedGroups";
 
@@ -164,23 +167,23 @@ public final class LiveCertificates {
     public SSLEngine engineTo(String host, int port) {
         SSLEngine engine = members.createSSLEngine(host, port);
         engine.setUseClientMode(true);
-        engine.setSSLParameters(parametersTo());
+        engine.setSSLParameters(parametersTo(COMMON_KEY_PROTOCOL));
         return engine;
     }
 
-    /** The same to any port, over a connection that is there; returns after the handshake. Does not close that connection. */
+    /** The same to its Raft port, over a connection that is there; returns after the handshake. Does not close that connection. */
     public Socket socketTo(String host, int port, Socket connected) throws IOException {
         SSLSocket socket = (SSLSocket) members.getSocketFactory().createSocket(connected, host, port, false);
-        socket.setSSLParameters(parametersTo());
+        socket.setSSLParameters(parametersTo(COMMON_KEY_RAFT_PROTOCOL));
         socket.startHandshake();
         return socket;
     }
 
-    private SSLParameters parametersTo() {
+    private SSLParameters parametersTo(String offer) {
         SSLParameters parameters = parameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         if (current.hasCommonKey() && System.getProperty(CHOSEN_CURVES) == null) {
-            parameters.setApplicationProtocols(new String[] {COMMON_KEY_PROTOCOL});
+            parameters.setApplicationProtocols(new String[] {offer});
         }
         return parameters;
     }

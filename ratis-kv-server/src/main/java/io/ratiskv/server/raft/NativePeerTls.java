@@ -25,14 +25,14 @@ import org.slf4j.LoggerFactory;
 /**
  * BoringSSL for a leader's direct connections, accepted at the Raft port. It is to them what {@code transport.NativeTls} is to
  * clients, with the copy of Netty that Ratis brings along: it serves only those who offer {@link
- * LiveCertificates#COMMON_KEY_PROTOCOL}, trusts whom Java's TLS trusts, and resumes no session.
+ * LiveCertificates#COMMON_KEY_RAFT_PROTOCOL}, trusts whom Java's TLS trusts, and resumes no session.
  *
  * <p>Thread: any.
  */
 final class NativePeerTls {
     private static final Logger LOG = LoggerFactory.getLogger(NativePeerTls.class);
 
-    private static final byte[] OFFER = LiveCertificates.COMMON_KEY_PROTOCOL.getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] OFFER = LiveCertificates.COMMON_KEY_RAFT_PROTOCOL.getBytes(StandardCharsets.US_ASCII);
 
     private final LiveCertificates certificates;
     private final SslContext context;

@@ -187,7 +187,7 @@ class NativePeerTlsTest {
         try (SSLSocket socket =
                 (SSLSocket) caller.getSocketFactory().createSocket(connect(), "localhost", port, true)) {
             SSLParameters offer = new SSLParameters();
-            offer.setApplicationProtocols(new String[] {LiveCertificates.COMMON_KEY_PROTOCOL});
+            offer.setApplicationProtocols(new String[] {LiveCertificates.COMMON_KEY_RAFT_PROTOCOL});
             socket.setSSLParameters(offer);
             assertThat(ask(socket)).isEqualTo(NATIVE);
             return socket.getSession().getPeerCertificates()[0];
