@@ -168,6 +168,30 @@ class WatchResumptionTest extends TwoMembers {
         }
     }
 
+    /** Its next report of what was consumed would wait for that answer, and the member for that report. */
+    @Test
+    void a_watch_whose_request_is_never_answered_begins_anew_although_progress_marks_arrive()
+            throws InterruptedException {
+        AtomicInteger opened = new AtomicInteger();
+        for (FakeMember member : List.of(one, two)) {
+            member.script(request -> {
+                opened.addAndGet(request.hasWatch() ? 1 : 0);
+                return request.hasWatchControl() && opened.get() == 1 ? Action.LOSE_REQUEST : Action.SERVE;
+            });
+        }
+        try (WatchStream watch = db.watch(Watch.key("a").progressEvery(Duration.ofMillis(100)))) {
+            begun(watch);
+
+            watch.requestProgress();
+
+            // It goes on only when all that was delivered is taken.
+            await().pollInterval(Duration.ofMillis(10))
+                    .until(() -> watch.poll(Duration.ZERO).isEmpty() && opened.get() > 1);
+            db.put("a", "1");
+            assertThat(next(watch, 1)).hasSize(1);
+        }
+    }
+
     @Test
     void the_watches_of_many_clients_are_shared_by_the_members() throws InterruptedException {
         List<KvClient> clients = new ArrayList<>();

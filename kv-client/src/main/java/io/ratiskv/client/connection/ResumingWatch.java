@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  * from where it was. Only a final refusal, the consumer, or the client's end ends it.
  *
  * <p>It looks for another member when the connection breaks, when the watch is refused for now, when the member does
- * not answer at all for three times the time between progress marks, or answers but sends nothing of the watch for
- * twelve times that. It does not continue before what was delivered has been taken: a consumer that hangs costs one
- * window, however often it is reconnected, and no member anything.
+ * not answer at all for three times the time between progress marks, leaves a request about the watch unanswered for
+ * twice that, or answers but sends nothing of the watch for twelve times that. It does not continue before what was
+ * delivered has been taken: a consumer that hangs costs one window, however often it is reconnected, and no member
+ * anything.
  *
  * <p>Thread: network, except where noted.
  */
@@ -234,7 +235,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
             attempt.overdue();
             attempt.abandon();
             broken(attempt);
-        } else if (attempt.idleNanos() > progressNanos * STUCK_AFTER_PROGRESSES && call.isDrained()) {
+        } else if (isStuck(attempt)) {
             attempt.abandon();
             broken(attempt);
         } else if (due > 0) {
@@ -243,6 +244,14 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
             attempt.ping();
             wakeIn(progressNanos, () -> watchOver(attempt));
         }
+    }
+
+    /** Behind a request that is not answered nothing consumed is reported: progress marks would be all that comes. */
+    private boolean isStuck(WatchAttempt attempt) {
+        long answerNanosMax =
+                Math.max(progressNanos * PING_AFTER_PROGRESSES, network.policy().attemptNanos(0));
+        return attempt.unansweredNanos() > answerNanosMax
+                || (attempt.idleNanos() > progressNanos * STUCK_AFTER_PROGRESSES && call.isDrained());
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.ratiskv.protocol.WatchControlRequest;
 import io.ratiskv.protocol.WatchRequest;
 import io.ratiskv.protocol.WatchResponse;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A watch at one member, over one connection, and the requests about it: consumed bytes, progress, cancelling. At
@@ -38,7 +39,7 @@ final class WatchAttempt implements Exchange {
     private long requestId;
     private boolean created;
     private boolean over;
-    private boolean asking;
+    private @Nullable Question asking;
     // There is something to send as soon as that is possible.
     private boolean moreToSend;
     private boolean progressWanted;
@@ -92,6 +93,11 @@ final class WatchAttempt implements Exchange {
         return System.nanoTime() - deliveredNanos;
     }
 
+    /** How long the open request about the watch has waited for its answer; 0 if there is none. */
+    long unansweredNanos() {
+        return asking == null ? 0 : System.nanoTime() - asking.madeNanos;
+    }
+
     boolean isPinged() {
         return pinged;
     }
@@ -114,6 +120,9 @@ final class WatchAttempt implements Exchange {
             return;
         }
         over = true;
+        if (asking != null) {
+            connection.forget(asking);
+        }
         if (requestId == 0) {
             connection.forget(this);
         } else {
@@ -186,17 +195,17 @@ final class WatchAttempt implements Exchange {
     }
 
     private void sendControl() {
-        if (over || !created || asking) {
+        if (over || !created || asking != null) {
             moreToSend = true;
             return;
         }
         moreToSend = false;
-        asking = true;
         long bytes = Math.min(consumed.get(), Integer.MAX_VALUE);
         boolean progress = progressWanted;
         progressWanted = false;
         consumed.addAndGet(-bytes);
-        connection.send(new Question(bytes, progress));
+        asking = new Question(bytes, progress);
+        connection.send(asking);
     }
 
     private void cancel() {
@@ -206,6 +215,7 @@ final class WatchAttempt implements Exchange {
     /** A request about the watch. */
     private final class Question implements Exchange {
         private final WatchControlRequest message;
+        private final long madeNanos = System.nanoTime();
 
         Question(long bytes, boolean progress) {
             message = WatchControlRequest.newBuilder()
@@ -238,7 +248,7 @@ final class WatchAttempt implements Exchange {
             if (message.getCancel() || over) {
                 return;
             }
-            asking = false;
+            asking = null;
             noteArrival();
             if (response.hasWatchControl() && !response.getWatchControl().getFound()) {
                 over = true;
@@ -263,7 +273,7 @@ final class WatchAttempt implements Exchange {
         @Override
         public void lost(String reason, boolean sent) {
             // The watch itself ends with that error, too.
-            asking = false;
+            asking = null;
         }
     }
 }
