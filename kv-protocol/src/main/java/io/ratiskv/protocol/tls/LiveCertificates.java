@@ -37,7 +37,7 @@ public final class LiveCertificates {
      */
     public static final String COMMON_KEY_PROTOCOL = "ratis-kv/common-key";
 
-    /** The same from a member to a Raft port. A client that mistakes the port is thus told so by Java's TLS. */
+    /** The same from a member to a Raft port. A client at that port gets Java's TLS, whose alert names the cause. */
     public static final String COMMON_KEY_RAFT_PROTOCOL = COMMON_KEY_PROTOCOL + "/raft";
 
     /** Java's system property: with it a process may offer only such curves as that library lacks. */

@@ -57,7 +57,7 @@ public final class Dialer {
      * @throws ProtocolException if somebody is there who does not understand this, or refuses it
      */
     FollowerConnection dial(RaftPeer follower, Purpose purpose, int silenceMillisMax) throws IOException {
-        GatheringSocket tcp = new GatheringSocket();
+        BufferedSocket tcp = new BufferedSocket();
         // Before the handshake, during which certificates may be replaced.
         open.put(tcp, follower.getId().toString());
         try {
@@ -75,7 +75,7 @@ public final class Dialer {
         }
     }
 
-    private FollowerConnection greet(GatheringSocket tcp, InetSocketAddress to, Purpose purpose) throws IOException {
+    private FollowerConnection greet(BufferedSocket tcp, InetSocketAddress to, Purpose purpose) throws IOException {
         try {
             Socket above = tls.over(tcp, to);
             FollowerConnection made =

@@ -14,10 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What has arrived at the other end, and when. */
-class GatheringSocketTest {
+class BufferedSocketTest {
     private static final int PATIENCE_MS = 10_000;
 
-    private final GatheringSocket socket = new GatheringSocket();
+    private final BufferedSocket socket = new BufferedSocket();
     private Socket other;
 
     @BeforeEach

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: one reads, one at a time writes messages; TLS may write on either.
  */
-final class GatheringSocket extends Socket {
+final class BufferedSocket extends Socket {
     /** More than most messages have. A larger one goes in parts. */
     private static final int BUFFER_BYTES = 128 * 1024;
 
@@ -23,7 +23,7 @@ final class GatheringSocket extends Socket {
     private @Nullable InputStream in;
     private @Nullable OutputStream out;
 
-    private volatile boolean gathers;
+    private volatile boolean inMessage;
 
     /**
      * Where messages are written, each by one call, which returns once the system has taken it.
@@ -38,11 +38,11 @@ final class GatheringSocket extends Socket {
         return new FilterOutputStream(above.getOutputStream()) {
             @Override
             public void write(byte[] message, int offset, int length) throws IOException {
-                gathers = true;
+                inMessage = true;
                 try {
                     this.out.write(message, offset, length);
                 } finally {
-                    gathers = false;
+                    inMessage = false;
                 }
                 records.flush();
             }
@@ -64,7 +64,7 @@ final class GatheringSocket extends Socket {
             out = new BufferedOutputStream(super.getOutputStream(), BUFFER_BYTES) {
                 @Override
                 public synchronized void flush() throws IOException {
-                    if (!gathers) {
+                    if (!inMessage) {
                         super.flush();
                     }
                 }
