@@ -44,6 +44,14 @@
         <plugins>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <configuration>
+                    <!-- These tests start no members. -->
+                    <systemPropertyVariables><jepsen.class-archives>none</jepsen.class-archives></systemPropertyVariables>
+                </configuration>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
                     <!-- Members wait for each other much of the time: two stories at once fill two cores. -->
@@ -51,6 +59,8 @@
                     <systemPropertyVariables>
                         <!-- Each takes ports of its own. Without the digit Maven takes it for a property that is not set. -->
                         <jepsen.fork>0${surefire.forkNumber}</jepsen.fork>
+                        <!-- One for both. -->
+                        <jepsen.class-archives>${project.build.directory}/member-classes</jepsen.class-archives>
                         <junit.jupiter.tempdir.factory.default>io.ratiskv.server.fakes.MemoryTempDirs</junit.jupiter.tempdir.factory.default>
                         <tests.on-disk>${tests.on-disk}</tests.on-disk>
                     </systemPropertyVariables>

@@ -53,6 +53,10 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
+                <configuration>
+                    <!-- Too few members start to pay for one. -->
+                    <systemPropertyVariables><jepsen.class-archives>none</jepsen.class-archives></systemPropertyVariables>
+                </configuration>
             </plugin>
         </plugins>
     </build>

@@ -32,6 +32,9 @@ final class ClassArchive {
     private static final String PREFIX = "members-";
     private static final String SUFFIX = ".jsa";
 
+    /** In place of a directory. To make an archive costs as much as five starts save. */
+    private static final String NONE = "none";
+
     private ClassArchive() {}
 
     /** Only what members need of this class path, if that is all jars: directories cannot be archived. */
@@ -50,11 +53,14 @@ final class ClassArchive {
     }
 
     /** Flags that make use of the archive of this class path; made by a member with certificates that leads, follows and stops if there is none. */
-    static synchronized List<String> flags(Path directory, ServerCommand typical) {
-        if (Arrays.stream(typical.classPath().split(File.pathSeparator)).anyMatch(entry -> !entry.endsWith(".jar"))) {
+    static synchronized List<String> flags(ServerCommand typical) {
+        String place = ClusterSpec.classArchives();
+        if (place.equals(NONE)
+                || Arrays.stream(typical.classPath().split(File.pathSeparator))
+                        .anyMatch(entry -> !entry.endsWith(".jar"))) {
             return List.of();
         }
-        Path archive = directory.resolve(PREFIX + key(typical.classPath()) + SUFFIX);
+        Path archive = Path.of(place).toAbsolutePath().resolve(PREFIX + key(typical.classPath()) + SUFFIX);
         if (!Files.exists(archive)) {
             try {
                 makeOnce(archive, typical);

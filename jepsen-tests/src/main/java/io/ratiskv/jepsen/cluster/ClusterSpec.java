@@ -59,6 +59,11 @@ public final class ClusterSpec {
         return RUNS;
     }
 
+    /** The directory for archives of the members' classes, which JVMs with runs of their own can share; or {@code none}. */
+    public static String classArchives() {
+        return System.getProperty("jepsen.class-archives", RUNS.toString());
+    }
+
     /** Flags of members' JVMs that run briefly. */
     public static List<String> usualFlags() {
         return named("").jvmFlags();
