@@ -77,6 +77,7 @@ class ExactlyOnceIT {
     }
 
     @Test
+    @Tag("soak")
     void connections_cut_in_the_middle_of_batches_lose_and_double_nothing() {
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec("cuts").proxied(SEED));
                 Scenario scenario = new Scenario()) {

@@ -67,6 +67,7 @@ class LaggingMemberIT {
     }
 
     @Test
+    @Tag("soak")
     void a_member_whose_log_the_others_no_longer_have_gets_a_snapshot_idle_and_under_load() throws IOException {
         try (LocalCluster cluster = LocalCluster.start(shortLog("snapshot-install"));
                 Scenario scenario = new Scenario()) {

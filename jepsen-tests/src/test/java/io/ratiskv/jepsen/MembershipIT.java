@@ -121,6 +121,7 @@ class MembershipIT {
     }
 
     @Test
+    @Tag("soak")
     void a_member_moves_to_another_place_and_one_that_was_removed_comes_back_when_it_is_added() {
         try (LocalCluster cluster = cluster("replaced", 4);
                 Scenario scenario = new Scenario()) {

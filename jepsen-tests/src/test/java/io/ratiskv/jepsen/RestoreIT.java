@@ -37,6 +37,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +83,7 @@ class RestoreIT {
     }
 
     @Test
+    @Tag("soak")
     void one_becomes_three_of_another_name_whose_revisions_go_forward_and_the_old_client_is_refused() throws Exception {
         try (LocalCluster old =
                         LocalCluster.start(Scenario.spec("restore-single").members(1));
@@ -180,6 +182,7 @@ class RestoreIT {
     }
 
     @Test
+    @Tag("soak")
     void a_save_that_lost_its_connections_goes_on_where_it_stopped() throws Exception {
         try (LocalCluster old =
                         LocalCluster.start(Scenario.spec("restore-resumed").proxied(1));

@@ -61,6 +61,7 @@ class SpaceIT {
     }
 
     @Test
+    @Tag("soak")
     void a_follower_whose_disk_runs_full_stops_growth_by_name_instead_of_dying_and_nobody_waits_for_one_that_is_gone()
             throws IOException {
         try (SmallDisk disk = disk("space-follower")) {

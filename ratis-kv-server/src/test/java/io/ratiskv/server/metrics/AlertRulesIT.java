@@ -9,9 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** The shipped alerts in incidents, as Prometheus itself evaluates them. */
@@ -19,9 +18,21 @@ import org.yaml.snakeyaml.Yaml;
 class AlertRulesIT {
     static final Path INCIDENTS = Path.of("src", "test", "resources", "monitoring");
 
-    @ParameterizedTest
-    @ValueSource(strings = {"incidents.yaml", "days.yaml"})
-    void alerts_fire_and_fall_silent_for_their_reason(String incidents, @TempDir Path directory) throws Exception {
+    @TempDir
+    Path directory;
+
+    @Test
+    void alerts_fire_and_fall_silent_for_their_reason() throws Exception {
+        assertPasses("incidents.yaml");
+    }
+
+    @Test
+    @Tag("soak")
+    void alerts_last_as_long_as_incidents_of_several_days() throws Exception {
+        assertPasses("days.yaml");
+    }
+
+    private void assertPasses(String incidents) throws Exception {
         assumeTrue(
                 Pattern.compile(File.pathSeparator)
                         .splitAsStream(System.getenv("PATH"))
