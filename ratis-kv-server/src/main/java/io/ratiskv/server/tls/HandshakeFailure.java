@@ -1,7 +1,9 @@
 package io.ratiskv.server.tls;
 
+import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.util.Locale;
+import java.util.Objects;
 import javax.net.ssl.SSLException;
 
 /** Why a connection was refused before anybody was known at its other end. The reasons are few, whatever strangers send. */
@@ -25,7 +27,10 @@ public enum HandshakeFailure {
     /** For the log. BoringSSL's own message does not say what is wrong with a certificate. */
     public static String text(Throwable cause) {
         Throwable reason = cause.getCause() instanceof CertificateException refused ? refused : cause;
-        return String.valueOf(reason.getMessage());
+        if (reason instanceof ClosedChannelException) {
+            return "the connection was closed during the handshake";
+        }
+        return Objects.requireNonNullElse(reason.getMessage(), reason.getClass().getSimpleName());
     }
 
     /** @param cause as the handshake ended. Java, BoringSSL and Netty tell some reasons by their messages alone. */
