@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +52,8 @@ final class UpSecureIT {
                 .err();
         Path administrator = kvctl.cluster().resolve("certificates/users/admin");
         assertThat(note).contains(".certificates(Path.of(\"" + administrator + "\"))");
+
+        assertDataIsPrivate("n1");
 
         kvctl.run("put", "greeting", "hello").expect(0);
         if (OS.LINUX.isCurrentOs() && System.getProperty("os.arch").equals("amd64")) {
@@ -98,8 +101,20 @@ final class UpSecureIT {
 
         // A member that is started again needs no option for that.
         kvctl.run("kill", "n2").expect(0);
+        // As a cluster leaves it that was not secured at first.
+        Files.setPosixFilePermissions(data("n2"), PosixFilePermissions.fromString("rwxr-xr-x"));
         kvctl.run("up", "--wait", "120s").expect(0);
+        assertDataIsPrivate("n2");
         assertThat(kvctl.run("get", "greeting").expect(0).out()).isEqualTo("hello\n");
+    }
+
+    private void assertDataIsPrivate(String member) throws IOException {
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data(member))))
+                .isEqualTo("rwx------");
+    }
+
+    private Path data(String member) {
+        return kvctl.cluster().resolve(member).resolve("data");
     }
 
     private void assertWrongPortsAreNamed(Path administrator) throws IOException {

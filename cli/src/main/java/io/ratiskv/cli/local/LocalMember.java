@@ -10,6 +10,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +83,19 @@ public final class LocalMember {
                     "cannot read " + pidFile() + " (" + unreadable.getMessage()
                             + "); if no member runs on it, delete it",
                     unreadable);
+        }
+    }
+
+    /** Closes its data directory to the other users of this machine. A member does that only to one that it makes itself. */
+    void keepDataFromOthers() {
+        try {
+            Files.createDirectories(data());
+            PosixFileAttributeView view = Files.getFileAttributeView(data(), PosixFileAttributeView.class);
+            if (view != null && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_EXECUTE)) {
+                view.setPermissions(PosixFilePermissions.fromString("rwx------"));
+            }
+        } catch (IOException e) {
+            throw LocalClusterException.unwritable(data(), e);
         }
     }
 

@@ -22,6 +22,7 @@ import io.ratiskv.server.restore.RestoreRefused.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -68,6 +69,20 @@ class RestoreTest {
             }
         }
         assertThat(directory.resolve("n1").resolve("restore.tmp")).doesNotExist();
+    }
+
+    /** As the backup's file is. */
+    @Test
+    void a_directory_that_is_made_is_its_owners_alone_and_one_that_is_given_stays_as_it_is() throws Exception {
+        Path given = Files.createDirectory(directory.resolve("given"));
+        Files.setPosixFilePermissions(given, PosixFilePermissions.fromString("rwxr-x---"));
+
+        restore("new").into(disks("made", "given"));
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("made"))))
+                .isEqualTo("rwx------");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(given)))
+                .isEqualTo("rwxr-x---");
     }
 
     @Test

@@ -123,8 +123,7 @@ public final class DataDirectory implements AutoCloseable {
         }
         try {
             if (!Files.exists(root)) {
-                makeDurably(root);
-                view.setPermissions(PosixFilePermissions.fromString("rwx------"));
+                makeForOwner(root);
             } else if (view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_EXECUTE)) {
                 LOG.warn("Every user of this machine can read {}, with all keys and values: chmod o= {}", root, root);
             }
@@ -232,6 +231,18 @@ public final class DataDirectory implements AutoCloseable {
     @Override
     public void close() throws IOException {
         lockChannel.close();
+    }
+
+    /** As {@link #makeDurably}; a directory that is made is this process's user's alone, where the disk knows owners. */
+    static void makeForOwner(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
+            return;
+        }
+        makeDurably(directory);
+        PosixFileAttributeView view = Files.getFileAttributeView(directory, PosixFileAttributeView.class);
+        if (view != null) {
+            view.setPermissions(PosixFilePermissions.fromString("rwx------"));
+        }
     }
 
     /** Makes a directory, and those above it that are missing: a power cut does not undo it. */

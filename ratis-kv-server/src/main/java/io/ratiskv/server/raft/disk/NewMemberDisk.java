@@ -83,12 +83,12 @@ public final class NewMemberDisk {
 
     /**
      * Keeps members, and whoever else restores, away from the directory until what is returned is closed; makes it if it is
-     * not there.
+     * not there, for this process's user alone, as a backup's file is.
      *
      * @throws DataDirectoryException if somebody is there already
      */
     public Closeable hold() throws IOException {
-        DataDirectory.makeDurably(root);
+        DataDirectory.makeForOwner(root);
         FileChannel lock = DataDirectory.lock(root);
         held = true;
         return () -> {
