@@ -10,6 +10,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -235,24 +236,21 @@ public final class DataDirectory implements AutoCloseable {
 
     /** As {@link #makeDurably}; a directory that is made is this process's user's alone, where the disk knows owners. */
     static void makeForOwner(Path directory) throws IOException {
-        if (Files.isDirectory(directory)) {
-            return;
-        }
-        makeDurably(directory);
-        PosixFileAttributeView view = Files.getFileAttributeView(directory, PosixFileAttributeView.class);
-        if (view != null) {
-            view.setPermissions(PosixFilePermissions.fromString("rwx------"));
+        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            makeDurably(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        } else {
+            makeDurably(directory);
         }
     }
 
     /** Makes a directory, and those above it that are missing: a power cut does not undo it. */
-    static void makeDurably(Path directory) throws IOException {
+    static void makeDurably(Path directory, FileAttribute<?>... ofLast) throws IOException {
         Path parent = directory.toAbsolutePath().getParent();
         if (parent == null || Files.isDirectory(directory)) {
             return;
         }
         makeDurably(parent);
-        Files.createDirectories(directory);
+        Files.createDirectories(directory, ofLast);
         DurableFiles.syncDirectory(parent);
     }
 
