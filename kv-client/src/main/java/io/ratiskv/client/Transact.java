@@ -84,13 +84,17 @@ final class Transact<T> {
 
     private void backOff(int attempt, long attemptNanos, RejectedException reason) {
         long nanos = backOffNanos(attempt);
-        // An attempt that the deadline would cut off could only make a clear answer an unclear one.
-        if (System.nanoTime() + nanos + attemptNanos - endNanos >= 0) {
+        if (!hasTimeFor(nanos + attemptNanos)) {
             throw reason;
         }
         LockSupport.parkNanos(nanos);
-        if (Thread.currentThread().isInterrupted()) {
+        if (Thread.currentThread().isInterrupted() || !hasTimeFor(attemptNanos)) {
             throw reason;
         }
+    }
+
+    /** An attempt that the deadline would cut off could only make a clear answer an unclear one. */
+    private boolean hasTimeFor(long nanos) {
+        return endNanos - System.nanoTime() > nanos + options.retryMarginNanos();
     }
 }

@@ -257,23 +257,24 @@ class RetryTest extends LeaderAndFollower {
 
     @Test
     void a_write_for_which_there_is_no_space_waits_for_it_and_then_says_which_bound_it_met() {
-        leader.script(request -> request.hasOpenSession()
-                ? Action.SERVE
-                : Action.error(Error.newBuilder()
-                        .setCode(ErrorCode.OUT_OF_SPACE)
-                        .setField("storage.quota-bytes")
-                        .setLimit(800)
-                        .setActual(900)
-                        .setRetryAfterMs(100)));
-        try (KvClient db = builder(leader).build()) {
-            assertThatThrownBy(() -> db.withDeadline(Duration.ofSeconds(1)).put("a", "1"))
-                    .isInstanceOfSatisfying(OutOfSpaceException.class, e -> {
-                        assertThat(e.setting()).isEqualTo("storage.quota-bytes");
-                        assertThat(e.limitBytes()).isEqualTo(800);
-                        assertThat(e.actualBytes()).isEqualTo(900);
-                        assertThat(e.retryAfter()).isEqualTo(Duration.ofMillis(100));
-                        assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-                    });
+        Error noSpace = Error.newBuilder()
+                .setCode(ErrorCode.OUT_OF_SPACE)
+                .setField("storage.quota-bytes")
+                .setLimit(800)
+                .setActual(900)
+                .build();
+        Action soon = Action.error(noSpace.toBuilder().setRetryAfterMs(100));
+        Action afterTheDeadline = Action.error(noSpace.toBuilder().setRetryAfterMs(60_000));
+        leader.next(BodyCase.PUT, soon, soon, afterTheDeadline);
+        try (KvClient db = patient(leader).build()) {
+            assertThatThrownBy(() -> db.put("a", "1")).isInstanceOfSatisfying(OutOfSpaceException.class, e -> {
+                assertThat(e.setting()).isEqualTo("storage.quota-bytes");
+                assertThat(e.limitBytes()).isEqualTo(800);
+                assertThat(e.actualBytes()).isEqualTo(900);
+                assertThat(e.retryAfter()).isEqualTo(Duration.ofMinutes(1));
+                assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+            });
+            assertThat(leader.seen(BodyCase.PUT)).hasSize(3);
         }
     }
 

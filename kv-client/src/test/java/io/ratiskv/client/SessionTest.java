@@ -35,8 +35,7 @@ class SessionTest extends SessionFixture {
             for (int i = 0; i < 100; i++) {
                 db.delete("a" + i);
             }
-            assertThatThrownBy(() -> db.withDeadline(Duration.ofMillis(300)).put("b", "y"))
-                    .isInstanceOf(OutOfSpaceException.class);
+            await().until(() -> member.seen(BodyCase.PUT).size() > 3);
             assertThat(patient).isNotDone();
             member.script(request -> Action.SERVE);
             assertThat(patient.join().revision()).isPositive();

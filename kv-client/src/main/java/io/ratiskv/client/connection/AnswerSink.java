@@ -18,6 +18,11 @@ interface AnswerSink {
 
     void failed(Failure failure);
 
+    /** Whether a request that has only been refused so far is sent again with so much time left. */
+    default boolean isWorthRetrying(long remainingNanos) {
+        return true;
+    }
+
     /**
      * The store has no space for the write now, and has certainly not applied it.
      *

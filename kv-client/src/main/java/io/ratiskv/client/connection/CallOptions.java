@@ -24,6 +24,9 @@ public record CallOptions(
         List<Fence> fences,
         Supplier<@Nullable String> traceParent,
         @Nullable ClientObserver observer) {
+    /** A busy member has answered a write by then. */
+    private static final long RETRY_MARGIN_MAX_NANOS = Duration.ofMillis(100).toNanos();
+
     /** Of calls that nobody observes. */
     public CallOptions(
             Duration deadline,
@@ -33,6 +36,14 @@ public record CallOptions(
             List<Fence> fences,
             Supplier<@Nullable String> traceParent) {
         this(deadline, consistency, minRevision, mayWait, fences, traceParent, null);
+    }
+
+    /**
+     * The end of the deadline, in which a refused write is not retried: the answer might come too late, and "not
+     * applied" would become "unknown". A tenth at most, so that calls with short deadlines are retried as well.
+     */
+    public long retryMarginNanos() {
+        return Math.min(RETRY_MARGIN_MAX_NANOS, deadline.toNanos() / 10);
     }
 
     public CallOptions withDeadline(Duration newDeadline) {

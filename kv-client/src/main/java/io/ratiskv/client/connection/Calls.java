@@ -101,7 +101,7 @@ final class Calls {
                 }
                 return call;
             });
-            Write write = new Write(network, keeper, template, deadlineNanos, result);
+            Write write = new Write(network, keeper, template, deadlineNanos, options.retryMarginNanos(), result);
             call.onGiveUp(() -> threads.loop().execute(write::giveUp));
             return () -> keeper.submit(write);
         };

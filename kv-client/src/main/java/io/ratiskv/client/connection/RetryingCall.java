@@ -68,6 +68,12 @@ final class RetryingCall {
     }
 
     void start() {
+        startAfter(null);
+    }
+
+    /** @param refusal what an earlier call for the same request got; it is reported unless a later answer comes */
+    void startAfter(@Nullable Error refusal) {
+        lastError = refusal;
         network.calls().add(this);
         network.retries().called();
         next();
@@ -111,6 +117,10 @@ final class RetryingCall {
         long now = System.nanoTime();
         if (deadlineNanos - now <= 0) {
             end("no answer within the deadline", network.members().onlyWrongClusters(route));
+            return;
+        }
+        if (lastError != null && !isUnsure() && !sink.isWorthRetrying(deadlineNanos - now)) {
+            end("the deadline leaves no time to ask again", null);
             return;
         }
         Endpoint endpoint = network.members().choose(route, askedThisRound);

@@ -21,6 +21,7 @@ final class Write implements AnswerSink {
     private final SessionKeeper keeper;
     private final Request template;
     private final long deadlineNanos;
+    private final long retryMarginNanos;
     private final Call<WriteResult> call;
     private @Nullable ScheduledFuture<?> waitTimer;
     private @Nullable RetryingCall sending;
@@ -29,11 +30,18 @@ final class Write implements AnswerSink {
     private @Nullable Failure refusal;
     private int postponements;
 
-    Write(Network network, SessionKeeper keeper, Request template, long deadlineNanos, Call<WriteResult> call) {
+    Write(
+            Network network,
+            SessionKeeper keeper,
+            Request template,
+            long deadlineNanos,
+            long retryMarginNanos,
+            Call<WriteResult> call) {
         this.network = network;
         this.keeper = keeper;
         this.template = template;
         this.deadlineNanos = deadlineNanos;
+        this.retryMarginNanos = retryMarginNanos;
         this.call = call;
     }
 
@@ -71,7 +79,7 @@ final class Write implements AnswerSink {
         id = newId;
         sending = new RetryingCall(
                 network, template, Route.LEADER, deadlineNanos, () -> through.writeId(newId.sequence()), this);
-        sending.start();
+        sending.startAfter(refusal == null ? null : refusal.error());
     }
 
     /** Nobody waits any more. */
@@ -81,6 +89,11 @@ final class Write implements AnswerSink {
         } else if (!isOver()) {
             keeper.expired(this);
         }
+    }
+
+    @Override
+    public boolean isWorthRetrying(long remainingNanos) {
+        return remainingNanos >= retryMarginNanos || readsOnly();
     }
 
     @Override
