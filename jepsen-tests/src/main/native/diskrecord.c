@@ -41,10 +41,16 @@ static long long now(void) {
     return t.tv_sec * 1000000000LL + t.tv_nsec;
 }
 
+/* Something was gone when it was looked at: renamed or deleted since its directory was read. */
+static __thread int vanished;
+
 /* Numbers of inodes are used again; together with the time of birth they are not. */
 static char identify(int at, const char *path, int flags, char *inode, long long *size) {
     struct statx s;
-    if (statx(at, path, flags | AT_SYMLINK_NOFOLLOW, STATX_INO | STATX_TYPE | STATX_SIZE | STATX_BTIME, &s)) return 0;
+    if (statx(at, path, flags | AT_SYMLINK_NOFOLLOW, STATX_INO | STATX_TYPE | STATX_SIZE | STATX_BTIME, &s)) {
+        vanished |= errno == ENOENT;
+        return 0;
+    }
     snprintf(inode, 64, "%llu.%lld.%u", (unsigned long long)s.stx_ino, (long long)s.stx_btime.tv_sec, s.stx_btime.tv_nsec);
     if (size) *size = (long long)s.stx_size;
     return S_ISREG(s.stx_mode) ? 'f' : S_ISDIR(s.stx_mode) ? 'd' : 0;
@@ -86,11 +92,11 @@ static int add_name(const char *path, const struct stat *s, int flag, struct FTW
 
 static void read_every_name_once(const char *path, char **text, size_t *length) {
     every = open_memstream(text, length);
-    nftw(path, add_name, 16, FTW_PHYS);
+    if (nftw(path, add_name, 16, FTW_PHYS) && errno == ENOENT && !access(path, F_OK)) vanished = 1;
     fclose(every);
 }
 
-/* A file that is renamed meanwhile may be seen under neither name: what is read twice alike is true. */
+/* A file that is renamed meanwhile may be seen under neither name, even twice: true is what is read twice alike with nothing gone. */
 static void read_alike(void (*read_once)(const char *, char **, size_t *), const char *path, char **text, size_t *length) {
     char *before = NULL;
     size_t before_length = 0;
@@ -99,8 +105,9 @@ static void read_alike(void (*read_once)(const char *, char **, size_t *), const
         free(before);
         before = *text;
         before_length = *length;
+        vanished = 0;
         read_once(path, text, length);
-    } while (before_length != *length || memcmp(before, *text, *length));
+    } while (vanished || before_length != *length || memcmp(before, *text, *length));
     free(before);
 }
 
