@@ -55,12 +55,18 @@ final class BenchRunTest {
 
     @Test
     void an_open_loop_counts_from_when_an_operation_was_due_so_a_stall_shows() throws Exception {
-        target.held = new CompletableFuture<>();
-        CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS).execute(() -> target.held.complete(null));
         // One outstanding: the 200 that fall due meanwhile are sent when the stall is over, and take no time
         // themselves.
         Settings settings = settings(Duration.ZERO, Duration.ofMillis(600), 1);
-        Result result = run("get:1000/s", settings);
+        Result result;
+        int runs = 0;
+        do {
+            target.asked = new CompletableFuture<>();
+            target.held =
+                    target.asked.thenRunAsync(() -> {}, CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS));
+            result = run("get:1000/s", settings);
+            // On a busy machine the window can be over before they were sent.
+        } while (result.counts().unsent() > 200 && ++runs < 20);
         long slow = result.latency()
                 .getCountBetweenValues(
                         TimeUnit.MILLISECONDS.toNanos(50), result.latency().getMaxValue());

@@ -31,6 +31,9 @@ final class FakeTarget implements Target {
     volatile boolean losesMessages;
 
     volatile @Nullable RuntimeException failure;
+    /** Completed by the first operation. */
+    volatile CompletableFuture<Void> asked = new CompletableFuture<>();
+
     volatile CompletableFuture<Void> held = CompletableFuture.completedFuture(null);
 
     FakeTarget(Data data) {
@@ -157,6 +160,7 @@ final class FakeTarget implements Target {
     }
 
     private <T> CompletableFuture<T> answer(T value) {
+        asked.complete(null);
         RuntimeException injected = failure;
         return injected != null
                 ? CompletableFuture.failedFuture(injected)
