@@ -24,15 +24,20 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients without a certificate, and a member that asks for a password. */
 class LoginTest {
@@ -119,6 +124,34 @@ class LoginTest {
             db.put("greeting", "hello");
         }
         assertThat(logins).hasValue(1);
+    }
+
+    /** An empty password is refused by the client itself. */
+    @ParameterizedTest
+    @ValueSource(strings = {"pencil", ""})
+    void a_login_that_outlasts_its_client_ends_quietly(String password) throws InterruptedException {
+        CompletableFuture<Thread> asking = new CompletableFuture<>();
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        List<Throwable> uncaught = new CopyOnWriteArrayList<>();
+        KvClient db = TwoMembers.builder(member)
+                .connectTimeout(Duration.ofSeconds(20))
+                .trust(directory.resolve("ca.crt"))
+                .login("ann", () -> {
+                    Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> uncaught.add(e));
+                    asking.complete(Thread.currentThread());
+                    closed.join();
+                    return password;
+                })
+                .build();
+        CompletableFuture<?> get = db.async().get("greeting");
+        Thread login = asking.join();
+
+        db.close(Duration.ZERO);
+        closed.complete(null);
+        login.join();
+
+        assertThat(uncaught).isEmpty();
+        assertThat(get).failsWithin(Duration.ofSeconds(20));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.ratiskv.client.connection;
 
+import static io.ratiskv.client.connection.ClientThreads.runUnlessClosed;
+
 import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.ClientObserver;
 import io.ratiskv.client.InvalidArgumentException;
@@ -102,7 +104,7 @@ final class Calls {
                 return call;
             });
             Write write = new Write(network, keeper, template, deadlineNanos, options.retryMarginNanos(), result);
-            call.onGiveUp(() -> threads.loop().execute(write::giveUp));
+            call.onGiveUp(() -> runUnlessClosed(threads.loop(), write::giveUp));
             return () -> keeper.submit(write);
         };
         return begin(
@@ -157,7 +159,7 @@ final class Calls {
             CallOptions options) {
         RetryingCall asking = new RetryingCall(
                 network, build(options, body, call, call), route, deadlineNanos, () -> null, answering);
-        call.onGiveUp(() -> threads.loop().execute(() -> asking.end("given up by the caller", null)));
+        call.onGiveUp(() -> runUnlessClosed(threads.loop(), () -> asking.end("given up by the caller", null)));
         return asking::start;
     }
 

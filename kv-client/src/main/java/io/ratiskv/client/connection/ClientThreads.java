@@ -3,6 +3,7 @@ package io.ratiskv.client.connection;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
@@ -96,6 +97,17 @@ final class ClientThreads {
                 });
         threads.allowCoreThreadTimeOut(true);
         return threads;
+    }
+
+    /** Hands the loop a task that closing makes needless: that has ended every call and connection. */
+    static void runUnlessClosed(EventExecutor loop, Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException e) {
+            if (!loop.isShutdown()) {
+                throw e;
+            }
+        }
     }
 
     /** Looks hosts up, several at a time: the name of one that is gone may hang for long. */

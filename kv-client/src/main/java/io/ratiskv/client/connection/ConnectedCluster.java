@@ -336,7 +336,7 @@ final class ConnectedCluster implements Cluster {
     @Override
     public void abandon(RequestId requestId) {
         if (!closing.get()) {
-            threads.loop().execute(() -> keeper.settled(requestId));
+            ClientThreads.runUnlessClosed(threads.loop(), () -> keeper.settled(requestId));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ratiskv.client.connection;
 
+import static io.ratiskv.client.connection.ClientThreads.runUnlessClosed;
+
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -89,9 +91,9 @@ final class Dialer {
                 try {
                     List<InetAddress> all = Arrays.asList(names.addresses(host));
                     Collections.shuffle(all);
-                    loop.execute(() -> connect(connection, all));
+                    runUnlessClosed(loop, () -> connect(connection, all));
                 } catch (UnknownHostException e) {
-                    loop.execute(() -> connection.close("no such host: " + host, null));
+                    runUnlessClosed(loop, () -> connection.close("no such host: " + host, null));
                 }
             });
         } catch (RejectedExecutionException e) {
@@ -133,7 +135,7 @@ final class Dialer {
         connected.addListener((ChannelFuture made) -> {
             if (!made.isSuccess()) {
                 // A channel that could not even be opened reports that at once, and on another thread.
-                loop.execute(() -> greeting.notConnected("cannot connect: " + reasonOf(made.cause())));
+                runUnlessClosed(loop, () -> greeting.notConnected("cannot connect: " + reasonOf(made.cause())));
             }
         });
         return connected.channel();

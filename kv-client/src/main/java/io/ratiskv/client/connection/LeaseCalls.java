@@ -1,5 +1,7 @@
 package io.ratiskv.client.connection;
 
+import static io.ratiskv.client.connection.ClientThreads.runUnlessClosed;
+
 import com.google.protobuf.ByteString;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.GrantResult;
@@ -114,7 +116,7 @@ final class LeaseCalls {
     Call<List<LeaseInfo>> list(CallOptions options) {
         return calls.begin(options, (call, deadlineNanos) -> {
             Listing listing = new Listing(call, deadlineNanos);
-            call.onGiveUp(() -> network.loop().execute(listing::giveUp));
+            call.onGiveUp(() -> runUnlessClosed(network.loop(), listing::giveUp));
             return listing::ask;
         });
     }

@@ -1,5 +1,7 @@
 package io.ratiskv.client.connection;
 
+import static io.ratiskv.client.connection.ClientThreads.runUnlessClosed;
+
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
@@ -84,10 +86,11 @@ final class PasswordLogin extends ChannelInboundHandlerAdapter {
                     keys = PasswordHashes.OF_PROCESS.keys(password.get(), challenge.salt());
                 } catch (RuntimeException e) {
                     // Of the caller's own code, or about the password that it gave.
-                    context.executor().execute(() -> refuse(context, "no password to log in with: " + e.getMessage()));
+                    runUnlessClosed(
+                            context.executor(), () -> refuse(context, "no password to log in with: " + e.getMessage()));
                     return;
                 }
-                context.executor().execute(() -> {
+                runUnlessClosed(context.executor(), () -> {
                     hashing.accept(false);
                     proof = client.prove(challenge, keys);
                     send(context, proof.message());

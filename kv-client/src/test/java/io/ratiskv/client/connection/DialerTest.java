@@ -1,0 +1,37 @@
+package io.ratiskv.client.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.ratiskv.protocol.Hello;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class DialerTest {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_look_up_that_outlasts_its_client_ends_quietly(boolean found) {
+        ClientThreads threads = new ClientThreads("test");
+        List<Runnable> lookUps = new ArrayList<>();
+        Dialer.HostNames names = host -> {
+            if (found) {
+                return new InetAddress[] {InetAddress.getLoopbackAddress()};
+            }
+            throw new UnknownHostException(host);
+        };
+        Dialer dialer = new Dialer(
+                threads.loop(), lookUps::add, names, Hello.getDefaultInstance(), Duration.ofMinutes(1), null);
+        Endpoint member = Endpoint.parse("one.example:7101");
+        new Members(List.of(member), dialer).connection(member);
+        threads.close();
+        threads.loop().terminationFuture().syncUninterruptibly();
+
+        assertThat(lookUps).hasSize(1);
+        assertThatCode(lookUps.get(0)::run).doesNotThrowAnyException();
+    }
+}
