@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: one.
  */
 public final class ClusterSpec {
-    /** Where runs are kept, and what all of them share. */
-    static final Path RUNS = Path.of(System.getProperty("jepsen.runs", "target/jepsen-runs"));
+    /** Where runs are kept, and what all of them share. Absolute: processes that work in other directories get it. */
+    static final Path RUNS =
+            Path.of(System.getProperty("jepsen.runs", "target/jepsen-runs")).toAbsolutePath();
 
     final String name;
     int members = 3;

@@ -41,7 +41,7 @@ public final class NamedJvm {
         line.addAll(ownCompilers());
         line.add(Names.flag(directory.resolve("clients")));
         line.add("-Dsun.net.inetaddr.ttl=1"); // Clients leave to their process how often names are looked up.
-        line.add("-Djepsen.runs=" + ClusterSpec.runs().toAbsolutePath());
+        line.add("-Djepsen.runs=" + ClusterSpec.runs());
         line.add("-Djepsen.class-archives=" + ClusterSpec.classArchives());
         line.add("-Djepsen.fork=" + System.getProperty("jepsen.fork", "0"));
         line.add("-Djepsen.jvm=" + System.getProperty("jepsen.jvm", ""));

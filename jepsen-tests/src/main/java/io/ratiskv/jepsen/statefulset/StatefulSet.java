@@ -65,7 +65,7 @@ public final class StatefulSet implements AutoCloseable {
         this.manifest = manifest;
         this.random = random;
         this.replicas = manifest.replicas();
-        this.directory = ClusterSpec.runs().resolve(run).toAbsolutePath();
+        this.directory = ClusterSpec.runs().resolve(run);
         for (int i = 0; i < podsMax; i++) {
             ServerProcess.endLeftOver(directory.resolve(manifest.name() + "-" + i));
         }
