@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -87,8 +88,12 @@ class RaisedFormatIT {
     /** Until the version before refuses to start on what a member has: then the member is put back. */
     private static void awaitRaised(LocalCluster cluster, Member member, KvClient client) {
         ServerCommand present = member.command();
+        AtomicInteger writes = new AtomicInteger(WRITES);
         Poll.until("the version before to refuse the store", PATIENCE, () -> {
-            client.put("raise", "");
+            // More each time: a new leader writes the old format until it has asked what the members read.
+            for (int left = writes.getAndUpdate(count -> 2 * count); left > 0; left--) {
+                client.put("raise", "");
+            }
             stop(member);
             startAs(member, ServerCommand.PREVIOUS_MAIN);
             int exit = Poll.until(
