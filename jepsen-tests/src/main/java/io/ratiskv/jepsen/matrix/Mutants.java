@@ -13,7 +13,10 @@ final class Mutants {
         return List.of(
                 // Linearizable reads.
                 Mutant.of("ratis-read", "Ratis' own linearizable read in place of our barrier", "register")
-                        .under("pause-leader"),
+                        .under("pause-leader")
+                        // Shows only if a new leader has acknowledged a write before the pause ends.
+                        .setting("raft.election-timeout-min", "300ms")
+                        .setting("raft.election-timeout-max", "600ms"),
                 Mutant.of("no-barrier", "no question who leads: reads show what is applied here", "register"),
                 Mutant.of("minority-barrier", "a leader takes itself for a majority", "register")
                         .under("pause-leader"),
