@@ -112,12 +112,20 @@ class LoginTest {
     void a_connection_is_not_given_up_while_its_own_client_takes_long_over_the_password() {
         Duration connectTimeout = Duration.ofSeconds(2);
         AtomicInteger logins = new AtomicInteger();
+        // The time is over once during the password, and once more before the member has answered the proof.
+        member.script(request -> {
+            if (request.hasLogin() && logins.get() == 1) {
+                LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
+            }
+            return request.hasLogin() ? this::login : FakeMember.Action.SERVE;
+        });
         KvClientBuilder builder = TwoMembers.builder(member)
                 .connectTimeout(connectTimeout)
                 .trust(directory.resolve("ca.crt"))
                 .login("ann", () -> {
                     logins.incrementAndGet();
-                    LockSupport.parkNanos(connectTimeout.multipliedBy(2).toNanos());
+                    LockSupport.parkNanos(
+                            connectTimeout.multipliedBy(2).minusMillis(400).toNanos());
                     return "pencil";
                 });
         try (KvClient db = builder.build()) {

@@ -99,6 +99,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     void loggingIn(boolean now) {
         loggingIn = now;
+        // The time that this process takes is no silence of the member.
+        receivedNanos = System.nanoTime();
     }
 
     /** The member has answered the handshake, and is yet to greet. */
