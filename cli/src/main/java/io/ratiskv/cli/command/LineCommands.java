@@ -5,6 +5,7 @@ import io.ratiskv.cli.session.Console;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.Session;
 import io.ratiskv.cli.session.SharedClient;
+import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.cli.text.MalformedTextException;
 import io.ratiskv.cli.text.Words;
 import io.ratiskv.client.Kv;
@@ -12,6 +13,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -19,10 +21,18 @@ import java.util.Set;
  * them. What must be a process of its own is refused.
  */
 final class LineCommands implements AutoCloseable {
-    /** They answer and end: none waits for a signal, starts processes or reads standard input. */
+    /** The commands that respond and end. {@link #refusal} excludes their forms that do not. */
     static final Set<String> NAMES = Set.of(
             "put", "get", "range", "del", "cas", "txn", "lease", "compact", "protect", "status", "member", "check",
-            "doctor", "version", "help");
+            "doctor", "version", "help", "queue", "topic", "user", "role", "security");
+
+    /** Standard input of a line. An empty stream would make {@code --file -} write an empty value or message. */
+    private static final InputStream NO_INPUT = new InputStream() {
+        @Override
+        public int read() {
+            throw new UsageException("standard input is not available here; name a file instead");
+        }
+    };
 
     private final Session session;
     private final CommandRunner runner;
@@ -37,7 +47,7 @@ final class LineCommands implements AutoCloseable {
     /** Runs the line; answers its exit code. An empty line or a comment is done at once. */
     int run(String line, PrintStream out, PrintStream err) {
         Console console = new Console(
-                InputStream.nullInputStream(),
+                NO_INPUT,
                 out,
                 err,
                 session.console().environment(),
@@ -63,9 +73,9 @@ final class LineCommands implements AutoCloseable {
                     + String.join(", ", NAMES.stream().sorted().toList()));
             return ExitCode.USAGE;
         }
-        if (isEndless(arguments)) {
-            console.note("kvctl: '" + String.join(" ", words) + "' is not available here: it runs until it is"
-                    + " interrupted");
+        Optional<String> refusal = refusal(arguments, out);
+        if (refusal.isPresent()) {
+            console.note("kvctl: '" + String.join(" ", words) + "' is not available here: " + refusal.get());
             return ExitCode.USAGE;
         }
         // Behind the command's name, so that options of the line itself are not given twice.
@@ -75,6 +85,33 @@ final class LineCommands implements AutoCloseable {
             }
         });
         return runner.run(console, client, arguments.toArray(String[]::new));
+    }
+
+    private Optional<String> refusal(List<String> arguments, PrintStream out) {
+        if (isEndless(arguments)) {
+            return Optional.of("it runs until it is interrupted");
+        }
+        if (!arguments.get(0).equals("queue") || !subcommand(arguments).equals("take")) {
+            return Optional.empty();
+        }
+        if (arguments.stream().anyMatch(word -> word.startsWith("--exec"))) {
+            return Optional.of("--exec starts processes");
+        }
+        if (!out.equals(session.console().out())) {
+            return Optional.of("with -o json, batch would acknowledge the messages before it prints them");
+        }
+        return arguments.contains("--until-empty")
+                ? Optional.empty()
+                : Optional.of("it waits for messages; add --until-empty");
+    }
+
+    /** The second command word. Global options may precede it, and all but these flags take a value. */
+    private static String subcommand(List<String> arguments) {
+        int index = 1;
+        while (index < arguments.size() && arguments.get(index).startsWith("-")) {
+            index += arguments.get(index).matches("--verbose|--help|-h|-[ow].+|.*=.*") ? 1 : 2;
+        }
+        return index < arguments.size() ? arguments.get(index) : "";
     }
 
     private static boolean isEndless(List<String> arguments) {

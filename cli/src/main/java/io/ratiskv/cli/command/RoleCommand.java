@@ -10,6 +10,7 @@ import io.ratiskv.client.Grant;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.RoleInfo;
+import io.ratiskv.client.UserInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "  kvctl role grant orders send billing                 a queue or a topic",
             "  kvctl role grant operator operate",
             "  kvctl role test ann read orders/7                    ends with 1 if she may not",
-            "  kvctl role show"
+            "  kvctl role list"
         })
 final class RoleCommand extends CommandGroup {
     private RoleCommand() {}
@@ -44,6 +45,7 @@ final class RoleCommand extends CommandGroup {
                 .addSubcommand(new Revoke(session))
                 .addSubcommand(new Remove(session))
                 .addSubcommand(new Test(session))
+                .addSubcommand(new ListAll(session))
                 .addSubcommand(new Show(session));
     }
 
@@ -159,6 +161,34 @@ final class RoleCommand extends CommandGroup {
                 session.output(Format.SIMPLE).one(row, verdict.allowed() ? "yes" : "no" + from);
                 return verdict.allowed() ? ExitCode.OK : ExitCode.NO;
             }
+        }
+    }
+
+    @Command(name = "list", description = "Lists all roles with their users. 'kvctl role show' prints the grants.")
+    static final class ListAll extends ConnectedCommand {
+        ListAll(Session session) {
+            super(session);
+        }
+
+        @Override
+        int run(KvClient db) {
+            List<UserInfo> users = db.accessControl().users();
+            List<Row> rows = db.accessControl().roles().stream()
+                    .map(role -> row(role, users))
+                    .toList();
+            list(session, "roles", rows, "there are no roles; 'kvctl role grant' creates one");
+            return ExitCode.OK;
+        }
+
+        private static Row row(RoleInfo role, List<UserInfo> users) {
+            List<String> holders = users.stream()
+                    .filter(user -> user.roles().contains(role.name()))
+                    .map(UserInfo::name)
+                    .toList();
+            return new Row()
+                    .text("role", role.name())
+                    .number("grants", role.grants().size())
+                    .text("users", String.join(",", holders));
         }
     }
 

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "  kvctl user add ann --role orders                     known by a certificate: 'kvctl cert issue user ann'",
             "  kvctl user add shop --role orders --ask-password",
             "  kvctl user disable ann                               closes her connections, too",
-            "  kvctl user show"
+            "  kvctl user list"
         })
 final class UserCommand extends CommandGroup {
     private UserCommand() {}
@@ -44,6 +44,7 @@ final class UserCommand extends CommandGroup {
                 .addSubcommand(new Password(session))
                 .addSubcommand(new GrantRole(session))
                 .addSubcommand(new RevokeRole(session))
+                .addSubcommand(new ListAll(session))
                 .addSubcommand(new Show(session));
     }
 
@@ -211,6 +212,20 @@ final class UserCommand extends CommandGroup {
         String change(AccessControl access) {
             access.removeRoles(name, roles);
             return name + " has no longer " + String.join(", ", roles);
+        }
+    }
+
+    @Command(name = "list", description = "Lists all users with their roles.")
+    static final class ListAll extends ConnectedCommand {
+        ListAll(Session session) {
+            super(session);
+        }
+
+        @Override
+        int run(KvClient db) {
+            List<Row> rows = db.accessControl().users().stream().map(Show::row).toList();
+            list(session, "users", rows, "there are no users; 'kvctl user add' adds one");
+            return ExitCode.OK;
         }
     }
 
