@@ -30,6 +30,7 @@ import org.springframework.cache.CacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -46,6 +47,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
             "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
         })
 @EnableConfigurationProperties(KvProperties.class)
+@Import(KvMessagingConfiguration.class)
 public class KvAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(KvAutoConfiguration.class);
 

@@ -39,7 +39,57 @@ public record KvProperties(
         @DefaultValue Cache cache,
         @DefaultValue Locks locks,
         @DefaultValue Transactions transactions,
-        @DefaultValue Sagas sagas) {
+        @DefaultValue Sagas sagas,
+        @DefaultValue Map<String, KvQueueProperties> queues,
+        @DefaultValue Declarations declarations) {
+    /** Spring binds the properties with this constructor. */
+    @ConstructorBinding
+    public KvProperties {}
+
+    /** With the defaults for all further properties. */
+    public KvProperties(
+            List<String> endpoints,
+            @Nullable String name,
+            @Nullable String clusterId,
+            @Nullable String identity,
+            Duration deadline,
+            @Nullable Path certificates,
+            @Nullable Path authorities,
+            @Nullable String user,
+            @Nullable String password,
+            Unreachable ifUnreachable,
+            Listeners listeners,
+            Cache cache,
+            Locks locks,
+            Transactions transactions,
+            Sagas sagas) {
+        this(
+                endpoints,
+                name,
+                clusterId,
+                identity,
+                deadline,
+                certificates,
+                authorities,
+                user,
+                password,
+                ifUnreachable,
+                listeners,
+                cache,
+                locks,
+                transactions,
+                sagas,
+                Map.of(),
+                new Declarations(true));
+    }
+
+    /**
+     * Queues and bindings that are declared as beans or properties.
+     *
+     * @param enabled whether they are created at startup
+     */
+    public record Declarations(@DefaultValue("true") boolean enabled) {}
+
     /** What becomes of an application that starts while no member answers. */
     public enum Unreachable {
         /** It starts, and its log and its health say so. */
