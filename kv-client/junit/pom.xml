@@ -14,6 +14,7 @@
     <description>JUnit extension: a real cluster for tests.</description>
 
     <properties>
+        <spring-boot.version>3.5.16</spring-boot.version>
         <spring-framework.version>6.2.19</spring-framework.version>
         <members.jars>${project.build.outputDirectory}/META-INF/ratis-kv</members.jars>
     </properties>
@@ -43,6 +44,13 @@
             <optional>true</optional>
             <!-- Else the members' own part of it would count as Spring's, and stay out of the jar. -->
             <exclusions><exclusion><groupId>io.micrometer</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot</artifactId>
+            <version>${spring-boot.version}</version>
+            <optional>true</optional>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
         <!-- Travels inside the jar, see below, and comes on nobody's class path. -->
         <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId><scope>provided</scope></dependency>
