@@ -28,13 +28,12 @@ import java.util.stream.Collectors;
 /**
  * The liveness part of the queue workload. Healthy messages share two queues with poison messages, messages whose
  * handler hangs, and messages whose handler sends to a full queue. All arrive through pattern bindings. Once faults have
- * stopped, every healthy message must be handled within {@link #BOUND}, once in each queue whose pattern matches, while
+ * stopped, every healthy message must be handled within a bound, once in each queue whose pattern matches, while
  * the others are still there. Those that waited for the full queue must follow when it has room.
  *
  * <p>Thread: any for {@link #send}; one for the rest.
  */
 final class QueueLiveness {
-    private static final Duration BOUND = Duration.ofSeconds(60);
     private static final Duration HANDLER_TIME = Duration.ofSeconds(3);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int FINAL_BURST = 12;
@@ -68,6 +67,7 @@ final class QueueLiveness {
 
     private final KvClient client;
     private final String prefix;
+    private final Duration bound;
     private final AtomicLong numbers = new AtomicLong();
     private final Set<Sent> sent = ConcurrentHashMap.newKeySet();
     private final Set<String> failedByWaiting = ConcurrentHashMap.newKeySet();
@@ -75,10 +75,14 @@ final class QueueLiveness {
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile long lastUnderFaults = Long.MAX_VALUE;
 
-    /** @param prefix of its keys, queues and topic */
-    QueueLiveness(KvClient client, String prefix) {
+    /**
+     * @param prefix of its keys, queues and topic
+     * @param bound the time that messages have once faults have stopped
+     */
+    QueueLiveness(KvClient client, String prefix, Duration bound) {
         this.client = client;
         this.prefix = prefix;
+        this.bound = bound;
     }
 
     private synchronized void setUp() {
@@ -193,7 +197,7 @@ final class QueueLiveness {
     }
 
     private List<String> awaitEffects(Kind kind) {
-        long deadline = System.nanoTime() + BOUND.toNanos();
+        long deadline = System.nanoTime() + bound.toNanos();
         List<String> missing = sent.stream()
                 .filter(message -> message.kind() == kind && message.acknowledged())
                 .flatMap(message -> effectsOf(message).stream())
@@ -202,7 +206,7 @@ final class QueueLiveness {
             missing.removeAll(versions().keySet());
             if (missing.isEmpty() || System.nanoTime() - deadline > 0) {
                 return missing.stream()
-                        .map(key -> key + " was not handled within " + BOUND.toSeconds() + " s after the faults")
+                        .map(key -> key + " was not handled within " + bound.toSeconds() + " s after the faults")
                         .toList();
             }
             LockSupport.parkNanos(POLL_NANOS);

@@ -64,7 +64,8 @@ final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueAnswer> {
                 QueueSpec.of(prefix + "audit").messagesMax(5_000).failuresMax(5));
         consumers = new QueueConsumers(this, queues);
         // Beside the workload's prefix: every key below that must be explained by the history.
-        liveness = new QueueLiveness(setup.clients().get(0), prefix.substring(0, prefix.length() - 1) + "-live/");
+        liveness = new QueueLiveness(
+                setup.clients().get(0), prefix.substring(0, prefix.length() - 1) + "-live/", Duration.ofSeconds(60));
     }
 
     String queue(int number) {
