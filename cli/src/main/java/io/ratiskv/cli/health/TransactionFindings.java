@@ -32,15 +32,27 @@ public final class TransactionFindings {
 
     /** Asks the cluster, which needs a leader for that. If it does not answer, or not this user, that is the finding. */
     public static List<Finding> ask(KvClient db) {
+        try {
+            return examine(db);
+        } catch (KvException e) {
+            return List.of(notExamined(e));
+        }
+    }
+
+    /** @throws KvException if the cluster does not respond, or refuses this user */
+    public static List<Finding> examine(KvClient db) {
         try (Sagas sagas = Sagas.of(db)) {
             return of(TransactionAdmin.of(db).unfinished(), sagas.stuck(), sagas.withoutRunner(), Instant.now());
-        } catch (KvException e) {
-            return List.of(new Finding(
-                    Severity.NOTE,
-                    "",
-                    "transactions and sagas were not looked at: " + e.getMessage(),
-                    "if this user may not, ask as one who may read 'tx/' and see queues 'saga.'"));
         }
+    }
+
+    /** The finding for a failure of {@link #examine}. */
+    public static Finding notExamined(KvException failure) {
+        return new Finding(
+                Severity.NOTE,
+                "",
+                "transactions and sagas were not looked at: " + failure.getMessage(),
+                "if this user may not, ask as one who may read 'tx/' and see queues 'saga.'");
     }
 
     /** @param withoutRunner definitions that no process runs */

@@ -2,9 +2,14 @@ package io.ratiskv.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.cli.Kvctl;
 import io.ratiskv.cli.TestConsole;
+import io.ratiskv.cli.console.api.Api;
+import io.ratiskv.cli.console.api.ClusterView;
+import io.ratiskv.cli.console.api.Elections;
+import io.ratiskv.cli.console.api.Query;
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.server.KvServer;
@@ -96,6 +101,12 @@ final class SagaCommandIT {
                     .doesNotContain("no process runs");
             assertThat(kvctl("--endpoints", endpoint, "doctor"))
                     .contains("the first z-stuck: ship refused: address unknown", "= 1");
+            ClusterView console = ClusterView.of(db, List.of(endpoint), new Elections());
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(Api.of()
+                                    .answer("cluster", console, new Query(Map.of()))
+                                    .compact())
+                            .contains("the first z-stuck: ship refused: address unknown"));
             assertThat(kvctl("saga", "show", "z-stuck"))
                     .contains("address unknown", "Ann", "kvctl saga retry z-stuck", "kvctl saga skip z-stuck")
                     .doesNotContain("kvctl saga compensate");

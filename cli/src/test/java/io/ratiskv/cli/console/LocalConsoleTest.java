@@ -20,6 +20,8 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -91,6 +93,18 @@ final class LocalConsoleTest {
         assertThat(get("api/keys").statusCode()).isEqualTo(200);
         assertThat(post("api/logout", "{}").statusCode()).isEqualTo(200);
         assertThat(get("api/keys").statusCode()).isEqualTo(401);
+    }
+
+    @Test
+    void an_address_has_room_for_a_prefix_and_a_page_of_the_greatest_key_length() throws Exception {
+        String key = "k".repeat(16 << 10);
+        String coded = Base64.getUrlEncoder().withoutPadding().encodeToString(key.getBytes(StandardCharsets.UTF_8));
+        db.put(key, "found");
+        logIn();
+
+        assertThat(get("api/key?key=" + key).body()).contains("found");
+        assertThat(get("api/keys?prefix64=" + coded + "&page=" + coded + ".2").body())
+                .contains("found");
     }
 
     @Test

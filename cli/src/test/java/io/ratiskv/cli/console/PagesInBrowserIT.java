@@ -112,6 +112,24 @@ final class PagesInBrowserIT {
     }
 
     @Test
+    void a_key_of_the_greatest_length_is_shortened_in_the_list_and_can_be_opened() {
+        String key = "a/" + "\u00fc/".repeat(5_459) + "-last";
+        db.put(key, "its value");
+
+        show("#keys?flat=yes", "-last");
+        assertThat(Integer.parseInt(browser.evaluate("document.querySelector('main').innerText.length")))
+                .isLessThan(1_000);
+
+        browser.evaluate("[...document.querySelectorAll('td a')].find(a => a.innerText.includes('-last')).click()");
+        browser.await("document.querySelector('main').innerText.includes('its value')");
+        assertThat(browser.evaluate("document.querySelector('[aria-label=\"Whole key\"] pre').textContent"))
+                .isEqualTo(key);
+        assertThat(Integer.parseInt(browser.evaluate("document.querySelector('main .head').innerText.length")))
+                .isLessThan(1_000);
+        assertThat(browser.problems()).isEmpty();
+    }
+
+    @Test
     void the_list_of_queues_shows_how_many_messages_are_sent_per_second() {
         show("#queues", "mails");
         String rate = "parseFloat(document.querySelector('[data-label=\"Sent/s\"]').innerText)";

@@ -31,10 +31,11 @@ final class ClusterPage {
     private ClusterPage() {}
 
     static void addTo(Api api) {
-        api.read("cluster", (view, query) -> json(view.members().look()));
+        api.read("cluster", (view, query) -> json(view.members()));
     }
 
-    private static JsonValue json(MemberWatch.Look look) {
+    private static JsonValue json(MemberWatch members) {
+        MemberWatch.Look look = members.look();
         Optional<MemberStatus> leader = look.leader().flatMap(MemberView::status);
         long committed = look.members().stream()
                 .flatMap(view -> view.status().stream())
@@ -54,7 +55,7 @@ final class ClusterPage {
                 .number("term", leader.map(MemberStatus::term).orElse(0L))
                 .number("revision", leader.map(MemberStatus::revision).orElse(0L))
                 .list("members", look.members(), view -> member(view, look.pulse(view), committed))
-                .list("findings", look.findings(), ClusterPage::finding)
+                .list("findings", members.allFindings(look), ClusterPage::finding)
                 .list(
                         "elections",
                         look.elections(),

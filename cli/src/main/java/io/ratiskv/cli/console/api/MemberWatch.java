@@ -11,6 +11,7 @@ import io.ratiskv.client.MemberFigures;
 import io.ratiskv.client.PermissionDeniedException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class MemberWatch {
     private static final Duration SCRAPE_EVERY = Duration.ofSeconds(5);
 
     /** Each refusal stands in the members' audit logs. */
-    private static final Duration AFTER_DENIAL = Duration.ofMinutes(10);
+    static final Duration AFTER_DENIAL = Duration.ofMinutes(10);
 
     /**
      * What is known of all of them.
@@ -64,6 +65,7 @@ public final class MemberWatch {
     private final Map<String, Timed> before = new HashMap<>();
     private final Map<String, Timed> newest = new HashMap<>();
     private final Elections elections;
+    private final RecentTransactionFindings transactions;
     private long scrapeAtNanos = System.nanoTime();
     private boolean isDenied;
 
@@ -71,6 +73,17 @@ public final class MemberWatch {
         this.db = db;
         this.endpoints = endpoints;
         this.elections = elections;
+        this.transactions = new RecentTransactionFindings(db, System::nanoTime);
+    }
+
+    /** Everything that {@code kvctl doctor} reports, worst first. Transactions and sagas can be read only with a leader. */
+    List<Finding> allFindings(Look look) {
+        List<Finding> all = new ArrayList<>(look.findings());
+        if (look.leader().isPresent()) {
+            all.addAll(transactions.get());
+        }
+        all.sort(Comparator.comparing(Finding::severity));
+        return all;
     }
 
     /** @throws PermissionDeniedException if members tell this user nothing, which looks like a cluster that is down */

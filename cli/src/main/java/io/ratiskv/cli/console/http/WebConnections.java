@@ -21,7 +21,9 @@ public final class WebConnections implements AutoCloseable {
     /** Some for each of a hundred browsers. */
     static final int CONNECTIONS_MAX = 1_024;
 
-    private static final int LINE_BYTES_MAX = 8 << 10;
+    /** Two keys of the greatest length, 16 KiB, in base64: a prefix and the start of the next page. */
+    static final int LINE_BYTES_MAX = 48 << 10;
+
     static final int HEAD_BYTES_MAX = 16 << 10;
     /** A value of the greatest size, in base64. */
     static final int BODY_BYTES_MAX = 2 << 20;

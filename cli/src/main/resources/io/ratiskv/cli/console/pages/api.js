@@ -1,4 +1,5 @@
 // Questions to the member behind this page, and changes through it.
+import {fromBase64, toAnswer, toBase64, toBytes} from './parts/bytes.js';
 import {store} from './parts/store.js';
 
 const ANSWER_MS = 20_000;
@@ -68,18 +69,23 @@ function foreign({status, headers}, text, isChange) {
     };
 }
 
-/** `name=…` for text and `name64=…` for other bytes, as the console's questions and its own links have them. */
+/** Percent-encoding can triple the length of a key, and the member limits the length of a request's address. */
+const PERCENT_ENCODED_MAX = 1024;
+
+/** `name=…` for short text and `name64=…` for other bytes, as the console's questions and its own links have them. */
 export function bytesParameter(name, bytes) {
-    return bytes.base64 === undefined
+    return bytes.base64 === undefined && bytes.text.length <= PERCENT_ENCODED_MAX
         ? `${name}=${encodeURIComponent(bytes.text)}`
-        : `${name}64=${bytes.base64.replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '')}`;
+        : `${name}64=${(bytes.base64 ?? toBase64(toBytes(bytes))).replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '')}`;
 }
 
 /** Undoes it for the parameters of a link; null if there is no such parameter. */
 export function parameterBytes(parameters, name) {
     if (parameters.has(`${name}64`)) {
         const digits = parameters.get(`${name}64`).replaceAll('-', '+').replaceAll('_', '/');
-        return {base64: digits.padEnd(Math.ceil(digits.length / 4) * 4, '=')};
+        const base64 = digits.padEnd(Math.ceil(digits.length / 4) * 4, '=');
+        // The member reports digits that are not base64.
+        return /^[A-Za-z0-9+/]*={0,2}$/.test(base64) ? toAnswer(fromBase64(base64)) : {base64};
     }
     return parameters.has(name) ? {text: parameters.get(name)} : null;
 }

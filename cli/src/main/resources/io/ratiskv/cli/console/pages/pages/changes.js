@@ -5,14 +5,14 @@ import {useHidden} from '../live.js';
 import {now, Time} from '../parts/clock.js';
 import {count} from '../parts/format.js';
 import {Table} from '../parts/table.js';
-import {Bytes} from '../parts/text.js';
+import {Bytes, KeyName} from '../parts/text.js';
 import {link} from '../route.js';
 
 const SHOWN_MAX = 50;
 const REFUSED_MS = 5000;
 
 const COLUMNS = [
-    {head: 'Key', wide: 1, cell: ({key}) => html`<a href=${link('key', {key})}><${Bytes} of=${key} /></a>`},
+    {head: 'Key', wide: 1, cell: ({key}) => html`<a href=${link('key', {key})}><${KeyName} of=${key} /></a>`},
     {head: 'Change', wide: 2, cell: ({type, value}) =>
         type === 'delete' ? html`<strong>deleted</strong>` : html`<span class="one-line"><${Bytes} of=${value} /></span>`},
     {head: 'Seen', cell: ({seen}) => html`<${Time} at=${seen} />`},

@@ -6,8 +6,8 @@ import {confirmed, useAction} from '../parts/actions.js';
 import {toBytes} from '../parts/bytes.js';
 import {count, size} from '../parts/format.js';
 import {Answer, Empty, Problem, say} from '../parts/notices.js';
-import {Facts, Page} from '../parts/page.js';
-import {Bytes} from '../parts/text.js';
+import {Facts, Page, Section} from '../parts/page.js';
+import {KeyName, keyText, LongText, shortened} from '../parts/text.js';
 import {mayChange} from '../session.js';
 import {Editor} from './editor.js';
 import {History} from './history.js';
@@ -32,13 +32,15 @@ function Known({of: key}) {
     const bytes = useMemo(() => (entry ? toBytes(entry.value) : null), [entry]);
     const length = bytes?.length ?? 0;
     useEffect(() => setEveryMs(length > LARGE_BYTES ? 10 * LIVE_MS : LIVE_MS), [length]);
+    const wholeKey = keyText(key);
     const edit = from => setDraft({bytes: from, revision: entry?.revision ?? 0});
     const saved = revision => {
         setDraft(null);
         say(`Written at revision ${count(revision)}.`);
         answer.again();
     };
-    return html`<${Page} title=${html`<${Bytes} of=${key} />`} name=${key.text ?? 'Key'} above=${html`<${Trail} of=${key} />`}
+    return html`<${Page} title=${html`<${KeyName} of=${key} />`} name=${shortened(key.text ?? 'Key')}
+        above=${html`<${Trail} of=${key} />`}
         actions=${mayChange() && entry && !draft && html`
             <button type="button" class="main" onClick=${() => edit(bytes)}>Edit</button>
             <${Delete} of=${key} revision=${entry.revision} onDone=${answer.again} />`}>
@@ -56,6 +58,7 @@ function Known({of: key}) {
                 ? html`<${Editor} target=${key} draft=${draft} present=${entry ?? null} onRebase=${edit}
                     onStale=${answer.again} onSaved=${saved} onCancel=${() => setDraft(null)} />`
                 : entry && html`<${Value} of=${bytes} />`}
+            ${shortened(wholeKey) !== wholeKey && html`<${Section} title="Whole key"><${LongText} text=${wholeKey} /><//>`}
             <${History} of=${key} revision=${entry?.revision ?? 0} onEdit=${mayChange() && !draft ? edit : null} />
         `}<//>
     <//>`;
@@ -66,7 +69,7 @@ function Delete({of: key, revision, onDone}) {
     const remove = async () => {
         const isSure = await confirmed({
             title: 'Delete this key?',
-            text: html`<p><${Bytes} of=${key} /></p><p>Programs that read it will not find it. Its past stays readable for a while, so it can be
+            text: html`<p><${KeyName} of=${key} /></p><p>Programs that read it will not find it. Its past stays readable for a while, so it can be
                 written again from there.</p>`,
             action: 'Delete key',
         });

@@ -8,7 +8,7 @@ import {count, size} from '../parts/format.js';
 import {Answer, Empty} from '../parts/notices.js';
 import {Page} from '../parts/page.js';
 import {Table} from '../parts/table.js';
-import {Bytes} from '../parts/text.js';
+import {Bytes, KeyName, shortened} from '../parts/text.js';
 import {go, link} from '../route.js';
 import {mayChange} from '../session.js';
 import {Changes} from './changes.js';
@@ -26,7 +26,7 @@ export function Keys({parameters}) {
     const answer = useAnswer(`api/keys?${question}${page ? `&page=${encodeURIComponent(page)}` : ''}`);
     const hasFolders = answer.data?.entries.some(({folder}) => folder) === true;
     const [isWatching, setWatching] = useState(false);
-    return html`<${Page} title="Keys" name=${`Keys ${prefix.text ?? ''}`}
+    return html`<${Page} title="Keys" name=${`Keys ${shortened(prefix.text ?? '')}`}
         actions=${mayChange() && html`<a class="button" href=${link('key', {new: 'yes', key: prefix})}>New key</a>`}>
         <${Prefix} of=${prefix} />
         <div class="bar">
@@ -69,8 +69,8 @@ function Count({question}) {
 
 const COLUMNS = [
     {head: 'Key', wide: 1, cell: ({folder, key}) => (folder
-        ? html`<a href=${link('keys', {prefix: folder})}><${Bytes} of=${folder} /></a>`
-        : html`<a href=${link('key', {key})}><${Bytes} of=${key} /></a>`)},
+        ? html`<a href=${link('keys', {prefix: folder})}><${KeyName} of=${folder} /></a>`
+        : html`<a href=${link('key', {key})}><${KeyName} of=${key} /></a>`)},
     {head: 'Value', wide: 1, cell: ({folder, value}) => (folder
         ? html`<span class="hint">folder</span>`
         : html`<span class="one-line"><${Bytes} of=${value} /></span>`)},

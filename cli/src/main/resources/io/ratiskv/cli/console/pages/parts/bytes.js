@@ -23,7 +23,7 @@ export function fromBase64(text) {
     return Uint8Array.from(atob(text), character => character.charCodeAt(0));
 }
 
-function toBase64(bytes) {
+export function toBase64(bytes) {
     let binary = '';
     for (let at = 0; at < bytes.length; at += 8192) {
         binary += String.fromCharCode(...bytes.subarray(at, at + 8192));

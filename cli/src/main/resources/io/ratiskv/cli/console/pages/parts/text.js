@@ -1,7 +1,7 @@
 // Bytes of users in the page. They only ever become text nodes.
 import {html, useMemo, useState} from '../vendor/preact.js';
-import {asText, fromBase64, toHex} from './bytes.js';
-import {count} from './format.js';
+import {asText, fromBase64, toBytes, toHex} from './bytes.js';
+import {count, size} from './format.js';
 import {pieces} from './visible.js';
 
 /** More characters are shown when they are asked for: marks are elements, and a browser bears only so many. */
@@ -27,6 +27,32 @@ export function Bytes({of}) {
     return html`<span class="mono">${isText
         ? html`<${Visible} text=${of.text} />`
         : html`<span class="mark" title="not UTF-8">hex</span> ${toHex(fromBase64(of.base64))}`}${isCut && '…'}</span>`;
+}
+
+/** A key may have 16 KiB. Of a longer one than this, lists show the beginning and the end, where keys usually differ. */
+const KEY_SHOWN_MAX = 120;
+const KEY_END_SHOWN = 30;
+
+/** The text, with its middle left out if it is too long for a list or a heading. */
+export function shortened(text) {
+    const characters = [...text];
+    return characters.length <= KEY_SHOWN_MAX
+        ? text
+        : `${characters.slice(0, KEY_SHOWN_MAX - KEY_END_SHOWN).join('')}…${characters.slice(-KEY_END_SHOWN).join('')}`;
+}
+
+/** The whole key: its text, or its hexadecimal digits. */
+export const keyText = key => key.text ?? toHex(fromBase64(key.base64));
+
+/** A key in one line, shortened if it is long. */
+export function KeyName({of}) {
+    const whole = keyText(of);
+    const shown = shortened(whole);
+    if (shown === whole) {
+        return html`<${Bytes} of=${of} />`;
+    }
+    return html`<span class="mono">${of.text === undefined && html`<span class="mark" title="not UTF-8">hex</span> `}<${Visible}
+        text=${shown} /></span> <span class="hint">${size(toBytes(of).length)}</span>`;
 }
 
 /** A long text, of which the rest waits for a click. */
