@@ -301,8 +301,10 @@ public class MemoryKv implements KvClient {
     }
 
     @Override
-    public <T> Committed<T> transactReporting(TransactionBody<T> body) {
-        throw new UnsupportedOperationException();
+    public synchronized <T> Committed<T> transactReporting(TransactionBody<T> body) {
+        MemoryTransaction tx = new MemoryTransaction(this);
+        T value = body.run(tx);
+        return new Committed<>(value, txn(Txn.of(tx.writes.toArray(Op[]::new))).revision(), 1);
     }
 
     @Override

@@ -10,6 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.nio.file.StandardOpenOption;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -114,6 +117,31 @@ final class OneMemberIT {
                 .contains("\"rounds\":2", "\"failed\":0", "standardError", "versusServerCpuMicrosPerOp");
         assertThat(kvctl.here("bench", "put", "--versus", "nowhere").expect(6).err())
                 .contains("there is no cluster in", "--versus names another place");
+    }
+
+    @Test
+    @Order(2)
+    void settings_are_one_commit_up_to_the_limit_and_beyond_it_the_user_is_told() throws Exception {
+        Path file = directory.resolve("application.properties");
+        String[] load = {"load", file.toString(), "--key-prefix", "settings/"};
+        String[] prune = {"load", file.toString(), "--key-prefix", "settings/", "--prune"};
+        Files.write(file, IntStream.range(0, 4_097).mapToObj(i -> "s" + i + "=1").toList());
+
+        assertThat(kvctl.here(prune).expect(5).err()).contains("do not fit into one commit; nothing was written");
+        assertThat(count("settings/")).isZero();
+        assertThat(kvctl.here(load).expect(0).err()).contains("warning", "written in several");
+        assertThat(count("settings/")).isEqualTo(4_097);
+
+        Files.write(file, IntStream.range(1, 4_096).mapToObj(i -> "s" + i + "=2").toList());
+        Files.writeString(file, "s0=1\n", StandardOpenOption.APPEND);
+        assertThat(kvctl.here(prune).expect(0).out()).contains("loaded 4095 rows", "1 were in already; removed 1");
+        String stored = kvctl.here("range", "settings/", "--prefix", "-o", "json").expect(0).out();
+        assertThat(Pattern.compile("\"value\":\"2\",\"modRevision\":(\\d+)")
+                        .matcher(stored)
+                        .results()
+                        .map(found -> found.group(1))
+                        .distinct())
+                .hasSize(1);
     }
 
     @Test

@@ -6,11 +6,14 @@ import io.ratiskv.client.Bytes;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -32,6 +35,10 @@ final class ConfigRows implements RowSource {
     private final String prefix;
     private final String separator;
     private final SpringDocuments documents;
+    /** Names of the YAML and JSON sequences, of all documents. */
+    private final Set<String> sequences = new HashSet<>();
+
+    private List<Setting> settings = List.of();
     private long count;
     private Iterator<Setting> next = List.<Setting>of().iterator();
 
@@ -146,6 +153,11 @@ final class ConfigRows implements RowSource {
     }
 
     private void list(String name, List<?> elements) {
+        sequences.add(name);
+        if (elements.isEmpty() && !name.isEmpty()) {
+            // As in Spring: an empty value overrides the list of a source with lower precedence.
+            add(name, "");
+        }
         for (int i = 0; i < elements.size(); i++) {
             tree(name + "[" + i + "]", elements.get(i));
         }
@@ -160,7 +172,8 @@ final class ConfigRows implements RowSource {
     }
 
     private ConfigRows whole() {
-        next = documents.settings().iterator();
+        settings = documents.settings();
+        next = settings.iterator();
         return this;
     }
 
@@ -171,6 +184,15 @@ final class ConfigRows implements RowSource {
         }
         Setting setting = next.next();
         return Optional.of(new SourceRow(Bytes.of(prefix + setting.name()), Bytes.of(setting.value()), setting.line()));
+    }
+
+    @Override
+    public Set<String> lists() {
+        return settings.stream()
+                .map(Setting::root)
+                .filter(root -> !root.isEmpty() && sequences.contains(root))
+                .map(root -> prefix + root)
+                .collect(Collectors.toSet());
     }
 
     @Override

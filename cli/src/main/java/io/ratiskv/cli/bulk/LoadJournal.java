@@ -9,6 +9,7 @@ import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.OutcomeUnknownException;
+import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
@@ -22,6 +23,8 @@ import java.util.Optional;
  * How far a load has come, kept in the cluster next to the data: {@code _kvctl/load/ID} has what is loaded,
  * {@code _kvctl/load/ID/lane/N} how many rows of a lane are in. A lane's mark moves in the same transaction as its
  * rows, and only from where it was: so no row is written twice, whoever repeats what.
+ *
+ * <p>A user without access to these keys loads without a journal. A repeated batch or load then writes its rows again.
  */
 final class LoadJournal {
     /** Keys of kvctl's own; {@code dump} leaves them out. */
@@ -33,6 +36,9 @@ final class LoadJournal {
     private final KvClient db;
     private final LoadPlan plan;
     private final Bytes header;
+
+    /** Set before the lanes' threads start. */
+    private boolean isKept = true;
 
     LoadJournal(KvClient db, LoadPlan plan) {
         this.db = db;
@@ -50,7 +56,13 @@ final class LoadJournal {
         Txn begin = Txn.when(Compare.absent(header))
                 .then(Put.of(header, headerValue(plan.lanes())), Delete.prefix(lanes()))
                 .otherwise(Range.key(header));
-        TxnResult result = db.txn(begin);
+        TxnResult result;
+        try {
+            result = db.txn(begin);
+        } catch (PermissionDeniedException denied) {
+            isKept = false;
+            return new Start(plan.lanes());
+        }
         if (result.succeeded()) {
             return new Start(plan.lanes());
         }
@@ -65,8 +77,16 @@ final class LoadJournal {
         return read(fields, found.value());
     }
 
+    /** Whether the progress is recorded; known after {@link #begin}. */
+    boolean isKept() {
+        return isKept;
+    }
+
     /** Rows of the lane that are in. */
     long applied(int lane) {
+        if (!isKept) {
+            return 0;
+        }
         return db.get(laneKey(lane)).map(mark -> count(mark.value())).orElse(0L);
     }
 
@@ -79,7 +99,7 @@ final class LoadJournal {
         Put[] puts = rows.entrySet().stream()
                 .map(row -> Put.of(row.getKey(), row.getValue()))
                 .toArray(Put[]::new);
-        return txn.then(puts);
+        return isKept ? txn.then(puts) : Txn.of(puts);
     }
 
     /** Where the lane stood when {@link #batch} found that it had moved. */
@@ -89,6 +109,9 @@ final class LoadJournal {
 
     /** The load is done. */
     void end() {
+        if (!isKept) {
+            return;
+        }
         try {
             forget();
         } catch (OutcomeUnknownException lost) {

@@ -68,9 +68,10 @@ public final class Loader {
         }
         journal.end();
         List<String> notes = new ArrayList<>(rows.notes());
-        if (seen.duplicates() > 0) {
-            notes.add("repeated keys: " + seen.duplicates() + ", the first is " + seen.example()
-                    + "; the last row of a key counts");
+        seen.note().ifPresent(notes::add);
+        if (!journal.isKept()) {
+            notes.add("progress was not recorded, because this user may not read and write " + LoadJournal.OWN_PREFIX
+                    + "load/: an interrupted load starts again from the first row");
         }
         return new Report(
                 count, counters.skipped(), seen.duplicates(), notes, Duration.ofNanos(System.nanoTime() - begun));

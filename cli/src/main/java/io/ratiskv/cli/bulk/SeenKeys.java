@@ -2,6 +2,7 @@ package io.ratiskv.cli.bulk;
 
 import io.ratiskv.cli.text.Quoting;
 import io.ratiskv.client.Bytes;
+import java.util.Optional;
 
 /**
  * Counts the keys that come more than once in a file: only the last row of a key stays, and who made the file may not have
@@ -40,9 +41,12 @@ final class SeenKeys {
         return duplicates;
     }
 
-    /** The first key that came again. */
-    String example() {
-        return example;
+    /** For the user, if a key was repeated. */
+    Optional<String> note() {
+        return duplicates == 0
+                ? Optional.empty()
+                : Optional.of("repeated keys: " + duplicates + ", the first is " + example
+                        + "; the last row of a key counts");
     }
 
     private void grow() {

@@ -72,6 +72,11 @@ public enum SourceFormat {
         return this == JSONL || this == JSON || this == CSV;
     }
 
+    /** Whether the file holds an application's settings, which are written in one commit. */
+    public boolean isSettings() {
+        return this == MAP || this == PROPERTIES || this == ENV || this == YAML;
+    }
+
     /** Opens the rows of {@code in}, which the source closes. */
     public RowSource open(Reader in, Details details, KeyMapping mapping) throws IOException {
         BufferedReader buffered = new BufferedReader(in, 1 << 16);

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Documents of one file of settings. Where there are several, those that name a profile count only if it is active, as in
@@ -48,12 +49,21 @@ final class SpringDocuments {
                     .map(String::strip)
                     .toList();
             if (profiles.isEmpty() || profiles.stream().anyMatch(this::isActive)) {
+                removeOverriddenLists(settings, document);
                 document.stream().filter(setting -> !isCondition(setting)).forEach(settings::add);
             } else {
                 leftOut.addAll(profiles);
             }
         }
         return settings;
+    }
+
+    /** A later document replaces a list as a whole, as in Spring Boot. */
+    private static void removeOverriddenLists(List<Setting> earlier, List<Setting> document) {
+        Set<String> roots = document.stream().map(Setting::root).collect(Collectors.toSet());
+        Set<String> lists =
+                document.stream().filter(Setting::isInList).map(Setting::root).collect(Collectors.toSet());
+        earlier.removeIf(setting -> (setting.isInList() ? roots : lists).contains(setting.root()));
     }
 
     /** Profiles whose documents do not count. */

@@ -47,7 +47,7 @@ final class DumpCommand implements Callable<Integer> {
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Only keys that begin so.")
     private String prefix = "";
 
-    @Option(names = "--to", paramLabel = "FILE", description = "Write to this file, which appears when it is complete.")
+    @Option(names = "--to", paramLabel = "FILE", description = "Write to this file, which appears when it is complete. Only its owner can read it.")
     private @Nullable Path file;
 
     @Option(names = "--rev", paramLabel = "REVISION", description = "As of this revision. Default: the newest.")
@@ -75,12 +75,17 @@ final class DumpCommand implements Callable<Integer> {
     }
 
     private void toFile(Iterator<RangeResult> pages, Path path) throws IOException {
-        Path draft = path.resolveSibling(path.getFileName() + ".part");
-        try (OutputStream bytes = new BufferedOutputStream(Files.newOutputStream(draft));
-                PrintStream out = new PrintStream(bytes, false, StandardCharsets.UTF_8)) {
-            write(pages, out);
+        // Values may be secrets. On POSIX systems only its owner can read a temporary file, from its creation on.
+        Path draft = Files.createTempFile(path.toAbsolutePath().getParent(), path.getFileName() + ".", ".part");
+        try {
+            try (OutputStream bytes = new BufferedOutputStream(Files.newOutputStream(draft));
+                    PrintStream out = new PrintStream(bytes, false, StandardCharsets.UTF_8)) {
+                write(pages, out);
+            }
+            Files.move(draft, path, StandardCopyOption.REPLACE_EXISTING);
+        } finally {
+            Files.deleteIfExists(draft);
         }
-        Files.move(draft, path, StandardCopyOption.REPLACE_EXISTING);
     }
 
     private void write(Iterator<RangeResult> pages, PrintStream out) throws IOException {

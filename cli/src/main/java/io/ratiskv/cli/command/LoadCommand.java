@@ -3,6 +3,7 @@ package io.ratiskv.cli.command;
 import io.ratiskv.cli.bulk.BadRowException;
 import io.ratiskv.cli.bulk.LoadPlan;
 import io.ratiskv.cli.bulk.Loader;
+import io.ratiskv.cli.bulk.Publication;
 import io.ratiskv.cli.bulk.RowSource;
 import io.ratiskv.cli.bulk.SourceFile;
 import io.ratiskv.cli.output.Format;
@@ -13,6 +14,7 @@ import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.cli.text.JsonReader;
 import io.ratiskv.cli.text.TextInput;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.TooLargeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +33,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Writes each row of a file as a key with its value. A file with a mistake is refused before anything is"
                     + " written.",
-            "After an interruption run the same command again: it continues where it ended."
+            "After an interruption run the same command again: it continues where it ended.",
+            "A file of settings (yaml, properties, env, map) is written in one commit. If it is too large for that, it"
+                    + " is written in several, with a warning; with --prune it is refused."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -40,6 +44,7 @@ import picocli.CommandLine.Parameters;
             "  kvctl load zones.json --at zones --key-prefix zone/ --key-field name",
             "",
             "  kvctl load application.yml --key-prefix config/shop/              also .properties and .env",
+            "  kvctl load application.yml --key-prefix config/shop/ --prune      and delete all other keys there",
             "  kvctl load settings.json --format map --key-prefix config/shop/   the same in JSON",
             "",
             "  kvctl load all.dump                                               from 'kvctl dump'",
@@ -71,6 +76,15 @@ final class LoadCommand implements Callable<Integer> {
     @Option(names = "--forget", description = "Forget how far an interrupted load came; write nothing.")
     private boolean forget;
 
+    @Option(
+            names = "--prune",
+            description = "For settings: in the same commit, delete the keys under --key-prefix that the file does not"
+                    + " have. Keys with a lease are kept.")
+    private boolean prune;
+
+    /** Whether rows may have been written when a mistake is found: standard input cannot be checked first. */
+    private boolean isPartlyWritten;
+
     LoadCommand(Session session) {
         this.session = session;
     }
@@ -84,6 +98,9 @@ final class LoadCommand implements Callable<Integer> {
                 session.resolve(Path.of(file)),
                 file.equals("-") ? Optional.of(session.console().in()) : Optional.empty());
         SourceOptions.Reading reading = options.of(file);
+        if (prune) {
+            checkPrune(reading);
+        }
         LoadPlan plan = plan(source, reading);
         try (KvClient db = session.connect()) {
             Loader loader = new Loader(db, plan);
@@ -92,9 +109,65 @@ final class LoadCommand implements Callable<Integer> {
                 session.console().note("load '" + plan.id() + "' is forgotten; the keys it wrote stay");
                 return ExitCode.OK;
             }
-            show(load(loader, source, reading), plan);
+            String name = source.isFile() ? file : "standard input";
+            try {
+                if (reading.format().isSettings()) {
+                    publish(db, loader, source, reading, plan);
+                } else {
+                    show(load(loader, source, reading), plan, Optional.empty());
+                }
+            } catch (TextInput.UndecodableException other) {
+                throw FileEncoding.refused(name, other);
+            } catch (BadRowException | JsonReader.MalformedJsonException bad) {
+                throw new UsageException(name + ", " + bad.getMessage()
+                        + (isPartlyWritten ? "; rows before it may have been written" : "; nothing was written"));
+            }
             return ExitCode.OK;
         }
+    }
+
+    private void checkPrune(SourceOptions.Reading reading) {
+        if (!reading.format().isSettings() || forget) {
+            throw new UsageException("--prune is for loading settings: --format yaml, properties, env or map");
+        }
+        String prefix = reading.mapping().prefix();
+        if (prefix.isEmpty() || Character.isLetterOrDigit(prefix.codePointBefore(prefix.length()))) {
+            throw new UsageException("--prune needs a --key-prefix that ends with a separator, such as config/shop/;"
+                    + " otherwise it would also delete the keys of other applications");
+        }
+    }
+
+    private void publish(KvClient db, Loader loader, SourceFile source, SourceOptions.Reading reading, LoadPlan plan)
+            throws IOException, InterruptedException {
+        long begun = System.nanoTime();
+        Publication publication;
+        try (RowSource rows = reading.open(source)) {
+            publication = Publication.read(rows);
+        }
+        if (prune && publication.size() == 0) {
+            throw new UsageException("the file has no settings, so --prune would delete every key under the prefix;"
+                    + " nothing was written. 'kvctl del PREFIX --prefix' does that");
+        }
+        Publication.Result result;
+        try {
+            result = prune ? publication.replace(db, reading.mapping().prefix()) : publication.merge(db);
+        } catch (TooLargeException tooLarge) {
+            if (prune || !publication.fitsRowByRow(tooLarge)) {
+                session.console().note("kvctl: the settings do not fit into one commit; nothing was written");
+                throw tooLarge;
+            }
+            session.console()
+                    .note("warning: the settings do not fit into one commit (" + tooLarge.getMessage()
+                            + ") and are written in several. Running applications see the states in between, and no"
+                            + " list elements are deleted; run the command again with --prune for that");
+            show(loader.run(publication.rows()), plan, Optional.empty());
+            return;
+        }
+        Duration time = Duration.ofNanos(System.nanoTime() - begun);
+        show(
+                new Loader.Report(publication.size(), result.unchanged(), 0, publication.notes(), time),
+                plan,
+                Optional.of(result));
     }
 
     private LoadPlan plan(SourceFile source, SourceOptions.Reading reading) throws IOException {
@@ -109,8 +182,6 @@ final class LoadCommand implements Callable<Integer> {
 
     private Loader.Report load(Loader loader, SourceFile source, SourceOptions.Reading reading)
             throws IOException, InterruptedException {
-        String name = source.isFile() ? file : "standard input";
-        String outcome = "; nothing was written";
         try (LoadProgress progress = new LoadProgress(session.console(), source, loader.counters())) {
             progress.start();
             if (source.isFile()) {
@@ -121,17 +192,13 @@ final class LoadCommand implements Callable<Integer> {
             }
             progress.checked();
             try (RowSource rows = reading.open(source)) {
-                outcome = source.isFile() ? outcome : "; rows before it may have been written";
+                isPartlyWritten = !source.isFile();
                 return loader.run(rows);
             }
-        } catch (TextInput.UndecodableException other) {
-            throw FileEncoding.refused(name, other);
-        } catch (BadRowException | JsonReader.MalformedJsonException bad) {
-            throw new UsageException(name + ", " + bad.getMessage() + outcome);
         }
     }
 
-    private void show(Loader.Report report, LoadPlan plan) {
+    private void show(Loader.Report report, LoadPlan plan, Optional<Publication.Result> commit) {
         long written = report.rows() - report.before();
         Duration time = report.time();
         double seconds = Math.max(1, time.toMillis()) / 1000.0;
@@ -148,6 +215,11 @@ final class LoadCommand implements Callable<Integer> {
                 seconds,
                 written / seconds,
                 report.before() > 0 ? "; " + report.before() + " were in already" : "");
+        if (commit.isPresent()) {
+            Publication.Result result = commit.get();
+            row = row.number("removed", result.removed()).number("revision", result.revision());
+            simple += (result.removed() > 0 ? "; removed " + result.removed() : "") + "; revision " + result.revision();
+        }
         session.output(Format.SIMPLE).one(row, simple);
         report.notes().forEach(session.console()::note);
     }

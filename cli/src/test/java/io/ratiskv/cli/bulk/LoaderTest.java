@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ratiskv.cli.MemoryKv;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.OutcomeUnknownException;
+import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.RequestId;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
@@ -82,6 +84,32 @@ final class LoaderTest {
             assertThat(db.range(Range.prefix("_kvctl/")).entries()).isEmpty();
             assertEveryRowWrittenOnce(db, ROWS);
         }
+    }
+
+    @Test
+    void a_user_without_access_to_the_journal_loads_without_it_and_is_told_so() throws Exception {
+        MemoryKv db = new MemoryKv() {
+            @Override
+            public synchronized TxnResult txn(Txn txn) {
+                refuseJournal(txn);
+                return super.txn(txn);
+            }
+
+            @Override
+            public synchronized RangeResult range(Range range) {
+                refuseJournal(range);
+                return super.range(range);
+            }
+
+            private void refuseJournal(Object request) {
+                if (request.toString().contains("_kvctl/")) {
+                    throw new PermissionDeniedException("no role covers _kvctl/", null);
+                }
+            }
+        };
+
+        assertThat(load(db, rows(ROWS), 4).notes()).singleElement().asString().contains("progress was not recorded");
+        assertEveryRowWrittenOnce(db, ROWS);
     }
 
     private static OutcomeUnknownException unknown() {
