@@ -33,7 +33,6 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
@@ -104,12 +103,6 @@ public class KvAutoConfiguration {
         SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("kv-callback-");
         threads.setVirtualThreads(true);
         return builder -> builder.executor(threads);
-    }
-
-    @Bean
-    KvConfigRefresher kvConfigRefresher(
-            ConfigurableEnvironment environment, ApplicationContext context, ObjectProvider<KvClient> client) {
-        return new KvConfigRefresher(environment, context, client);
     }
 
     @Configuration(proxyBeanMethods = false)

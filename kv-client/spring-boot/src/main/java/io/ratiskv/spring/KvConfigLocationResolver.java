@@ -1,14 +1,18 @@
 package io.ratiskv.spring;
 
 import java.util.List;
+import java.util.regex.Pattern;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.core.Ordered;
 
-/** Understands {@code ratis-kv:PREFIX} in {@code spring.config.import}. */
+/** Resolves {@code ratis-kv:PREFIX} in {@code spring.config.import}. */
 final class KvConfigLocationResolver implements ConfigDataLocationResolver<KvConfigResource>, Ordered {
     static final String SCHEME = "ratis-kv:";
+
+    /** Includes misspellings, which Boot would take for a directory and, after {@code optional:}, ignore. */
+    private static final Pattern SIMILAR_SCHEME = Pattern.compile("(?i)ratis[-_. ]?(kv)?:");
 
     /** Before the resolver of files, which takes everything. */
     @Override
@@ -18,11 +22,17 @@ final class KvConfigLocationResolver implements ConfigDataLocationResolver<KvCon
 
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return location.hasPrefix(SCHEME);
+        return SIMILAR_SCHEME.matcher(location.getValue()).lookingAt();
     }
 
     @Override
     public List<KvConfigResource> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+        if (!location.hasPrefix(SCHEME)) {
+            throw new KvSetupException(
+                    "spring.config.import=" + location + " is misspelt.",
+                    "Begin the location with " + SCHEME + ", for instance ratis-kv:config/shop/.",
+                    null);
+        }
         String prefix = location.getNonPrefixedValue(SCHEME);
         if (prefix.isEmpty()) {
             throw new KvSetupException(
@@ -30,7 +40,14 @@ final class KvConfigLocationResolver implements ConfigDataLocationResolver<KvCon
                     "Add what the keys begin with, for instance ratis-kv:config/shop/.",
                     null);
         }
-        KvProperties properties = context.getBinder().bindOrCreate("ratis-kv", KvProperties.class);
-        return List.of(new KvConfigResource(prefix, properties, location.isOptional()));
+        List<KvPropertySource> running = KvConfigInitializer.runningImports(context.getBinder());
+        KvProperties properties = running.isEmpty()
+                ? context.getBinder().bindOrCreate("ratis-kv", KvProperties.class)
+                : running.get(0).connection();
+        KvPropertySource same = running.stream()
+                .filter(source -> source.prefix().equals(prefix))
+                .findFirst()
+                .orElse(null);
+        return List.of(new KvConfigResource(prefix, properties, location.isOptional(), same));
     }
 }

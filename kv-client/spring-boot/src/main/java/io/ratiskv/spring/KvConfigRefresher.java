@@ -1,141 +1,200 @@
 package io.ratiskv.spring;
 
-import io.ratiskv.client.KeyValue;
-import io.ratiskv.client.KvClient;
-import io.ratiskv.client.Watch;
-import io.ratiskv.client.WatchHandle;
-import io.ratiskv.client.WatchItem;
-import io.ratiskv.client.WatchListener;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
-import org.springframework.boot.context.properties.bind.BindMethod;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.beans.factory.config.Scope;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.context.ApplicationContext;
-import org.springframework.context.SmartLifecycle;
-import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
- * Follows the settings that were imported from the store: the environment has new values at once, then beans with {@code
- * @ConfigurationProperties} and setters are bound again, then {@link KvConfigChangedEvent} is published.
+ * Changes the imported settings in two steps. {@link #check} does on copies what a restart would do, and changes nothing. {@link
+ * #apply} then brings the checked values into the running beans.
+ *
+ * <p>Thread: one at a time, except for {@link #latest}.
  */
-final class KvConfigRefresher implements SmartLifecycle {
+final class KvConfigRefresher {
     private static final Logger LOG = LoggerFactory.getLogger(KvConfigRefresher.class);
 
-    private final ConfigurableEnvironment environment;
-    private final ApplicationContext context;
-    private final ObjectProvider<KvClient> client;
-    private final List<WatchHandle> watches = new ArrayList<>();
-    private volatile boolean running;
+    /** These decide which sources and beans exist, so their effect cannot be checked in a running application. */
+    private static final List<ConfigurationPropertyName> STARTUP_ONLY =
+            List.of(ConfigurationPropertyName.of("spring.profiles"), ConfigurationPropertyName.of("spring.config"));
 
-    KvConfigRefresher(
-            ConfigurableEnvironment environment, ApplicationContext context, ObjectProvider<KvClient> client) {
-        this.environment = environment;
+    private final ConfigurableApplicationContext context;
+
+    /** The beans that have missed a change, by name. */
+    private final Map<String, Outdated> outdated = new HashMap<>();
+
+    /** The newest instances of immutable beans, and the names of those that the application reads through {@link #latest}. */
+    private final Map<String, Object> newest = new ConcurrentHashMap<>();
+
+    private final Set<String> supplied = ConcurrentHashMap.newKeySet();
+    private @Nullable KvConfigValues values;
+
+    /** @param held the properties that the bean still has */
+    private record Outdated(Map<ConfigurationPropertyName, String> held, String reason) {}
+
+    /** @param copy empty if the bean cannot be created a second time */
+    private record Affected(KvConfigBean bean, Optional<KvConfigCopies.Copy> copy) {}
+
+    /** A change that a restart would accept. */
+    static final class Checked {
+        private final KvConfigSnapshot before;
+        private final KvConfigSnapshot after;
+        private final List<Affected> beans;
+        private final KvConfigLogLevels logLevels;
+
+        private Checked(
+                KvConfigSnapshot before, KvConfigSnapshot after, List<Affected> beans, KvConfigLogLevels logLevels) {
+            this.before = before;
+            this.after = after;
+            this.beans = beans;
+            this.logLevels = logLevels;
+        }
+    }
+
+    /** A restart would fail with the change. The message contains no values. */
+    static final class RejectedChangeException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        RejectedChangeException(String reason) {
+            super(reason);
+        }
+    }
+
+    KvConfigRefresher(ConfigurableApplicationContext context) {
         this.context = context;
-        this.client = client;
     }
 
-    @Override
-    public void start() {
-        environment.getPropertySources().stream()
-                .filter(KvPropertySource.class::isInstance)
-                .map(KvPropertySource.class::cast)
-                .forEach(source -> watches.add(client.getObject()
-                        .watch(
-                                Watch.prefix(source.prefix())
-                                        .from(source.revision() + 1)
-                                        .named("configuration"),
-                                new Follower(source))));
-        running = true;
+    /** @param imports the new values of the imports, by prefix */
+    Checked check(Map<String, Map<String, String>> imports) throws RejectedChangeException {
+        KvConfigSnapshot before = new KvConfigSnapshot(context.getEnvironment(), Map.of());
+        KvConfigSnapshot after = new KvConfigSnapshot(context.getEnvironment(), imports);
+        List<String> problems = new ArrayList<>(values().problems(before, after));
+        for (ConfigurationPropertyName prefix : STARTUP_ONLY) {
+            KvConfigSnapshot.differences(before.under(prefix), after.under(prefix))
+                    .forEach(name -> problems.add(name + " takes effect only at startup"));
+        }
+        List<Affected> affected = new ArrayList<>();
+        try (KvConfigCopies copies = new KvConfigCopies(context, after)) {
+            for (KvConfigBean bean : KvConfigBean.in(context.getBeanFactory())) {
+                if (before.under(bean.prefix()).equals(after.under(bean.prefix()))) {
+                    continue;
+                }
+                try {
+                    affected.add(new Affected(bean, copies.create(bean)));
+                } catch (RuntimeException failure) {
+                    LOG.debug("Bean '{}' cannot be created with the changed settings", bean.name(), failure);
+                    if (canBeCopied(bean, before)) {
+                        problems.add("bean '" + bean.name() + "': " + KvConfigFailures.describe(failure));
+                    } else {
+                        affected.add(new Affected(bean, Optional.empty()));
+                    }
+                }
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new RejectedChangeException(String.join("; ", problems));
+        }
+        return new Checked(before, after, affected, new KvConfigLogLevels(before, after));
     }
 
-    @Override
-    public void stop() {
-        running = false;
-        watches.forEach(WatchHandle::close);
-        watches.clear();
+    /** If creating a copy also fails with the current settings, the change is not the cause. */
+    private boolean canBeCopied(KvConfigBean bean, KvConfigSnapshot current) {
+        try (KvConfigCopies copies = new KvConfigCopies(context, current)) {
+            return copies.create(bean).isPresent();
+        } catch (RuntimeException failure) {
+            LOG.debug("Bean '{}' cannot be created a second time", bean.name(), failure);
+            return false;
+        }
     }
 
-    @Override
-    public boolean isRunning() {
-        return running;
+    private KvConfigValues values() {
+        if (values == null) {
+            values = new KvConfigValues(context.getBeanFactory());
+        }
+        return values;
     }
 
-    void changed(Set<String> properties) {
-        if (properties.isEmpty()) {
+    /**
+     * Updates the beans. The environment must already have the new values.
+     *
+     * @return all beans that need a restart because of this or an earlier change, with the reason
+     */
+    Map<String, String> apply(Checked change) {
+        change.beans.forEach(affected -> update(affected, change));
+        change.logLevels.apply(context);
+        refreshScope();
+        Map<String, String> restartRequired = new TreeMap<>(values().outdated(change.before, change.after));
+        outdated.forEach((bean, state) -> restartRequired.put(bean, state.reason()));
+        restartRequired.keySet().removeAll(supplied);
+        return restartRequired;
+    }
+
+    private void update(Affected affected, Checked change) {
+        KvConfigBean bean = affected.bean();
+        if (bean.isImmutable()) {
+            affected.copy().ifPresent(copy -> newest.put(bean.name(), copy.instance()));
+        }
+        Object running = bean.instance();
+        if (running == null) {
             return;
         }
-        List<ConfigurationPropertyName> names = properties.stream()
-                .map(property -> ConfigurationPropertyName.adapt(property, '.'))
-                .toList();
-        Binder binder = Binder.get(environment);
-        ConfigurationPropertiesBean.getAll(context).values().forEach(bean -> {
-            ConfigurationPropertyName prefix =
-                    ConfigurationPropertyName.of(bean.getAnnotation().prefix());
-            Bindable<?> target = bean.asBindTarget();
-            if (target.getBindMethod() != BindMethod.VALUE_OBJECT
-                    && names.stream().anyMatch(prefix::isAncestorOf)) {
-                bind(binder, prefix, target, bean.getName());
-            }
-        });
-        context.publishEvent(new KvConfigChangedEvent(this, properties));
-    }
-
-    /** One that refuses its values, or any once it is in use, keeps them from no other. */
-    private static void bind(Binder binder, ConfigurationPropertyName prefix, Bindable<?> target, String bean) {
-        try {
-            binder.bind(prefix, target);
-        } catch (RuntimeException theirs) {
-            LOG.error("Changed settings under '{}' cannot be used by the bean '{}'", prefix, bean, theirs);
+        Outdated earlier = outdated.remove(bean.name());
+        Map<ConfigurationPropertyName, String> held =
+                earlier == null ? change.before.under(bean.prefix()) : earlier.held();
+        Set<ConfigurationPropertyName> changed = KvConfigSnapshot.differences(held, change.after.under(bean.prefix()));
+        if (changed.isEmpty()) {
+            return;
         }
-    }
-
-    private final class Follower implements WatchListener {
-        private final KvPropertySource source;
-        private final List<KeyValue> whole = new ArrayList<>();
-        private long wholeRevision;
-
-        Follower(KvPropertySource source) {
-            this.source = source;
-        }
-
-        @Override
-        public void told(WatchItem item) {
+        if (affected.copy().isEmpty()) {
+            outdated.put(bean.name(), new Outdated(held, "it cannot be created a second time"));
+        } else if (!bean.isImmutable()) {
             try {
-                if (item instanceof WatchItem.Changes changes) {
-                    changed(source.apply(changes.events()));
-                } else if (item instanceof WatchItem.Reset reset) {
-                    add(reset);
-                }
-            } catch (RuntimeException theirs) {
-                // A value that a bean refuses: the next one may be right.
-                LOG.error("Changed settings under '{}' cannot be used", source.prefix(), theirs);
+                new KvConfigUpdate(bean, affected.copy().get(), changed).applyTo(running);
+            } catch (KvConfigUpdate.RestartRequiredException refused) {
+                LOG.debug("Bean '{}' cannot be updated", bean.name(), refused);
+                outdated.put(bean.name(), new Outdated(held, String.valueOf(refused.getMessage())));
             }
+        } else if (!running.equals(affected.copy().get().instance())) {
+            outdated.put(bean.name(), new Outdated(held, "it is bound through its constructor"));
         }
+    }
 
-        private void add(WatchItem.Reset reset) {
-            if (reset.revision() != wholeRevision) {
-                whole.clear();
-                wholeRevision = reset.revision();
-            }
-            whole.addAll(reset.entries());
-            if (reset.last()) {
-                changed(source.replace(whole));
-                whole.clear();
+    /** Discards the beans of Spring Cloud's {@code @RefreshScope}, if the application has it. */
+    private void refreshScope() {
+        Scope scope = context.getBeanFactory().getRegisteredScope("refresh");
+        Method refreshAll = scope == null ? null : ClassUtils.getMethodIfAvailable(scope.getClass(), "refreshAll");
+        if (refreshAll != null) {
+            try {
+                ReflectionUtils.invokeMethod(refreshAll, scope);
+            } catch (RuntimeException failure) {
+                // The scope has dropped its beans before it calls their destroy methods and its listeners.
+                LOG.error("A destroy method or a listener of the refresh scope failed", failure);
             }
         }
+    }
 
-        @Override
-        public void ended(Optional<Throwable> reason) {
-            reason.ifPresent(
-                    cause -> LOG.error("Settings under '{}' are not followed any more", source.prefix(), cause));
+    <T> Supplier<T> latest(Class<T> type) {
+        var bean = context.getAutowireCapableBeanFactory().resolveNamedBean(type);
+        String name = bean.getBeanName();
+        if (!KvConfigBean.isImmutable(context.getBeanFactory().getMergedBeanDefinition(name))) {
+            throw new IllegalArgumentException(type.getName() + " is not a @ConfigurationProperties bean with"
+                    + " constructor binding; inject it directly");
         }
+        supplied.add(name);
+        return () -> type.cast(newest.getOrDefault(name, bean.getBeanInstance()));
     }
 }

@@ -1,6 +1,6 @@
 package io.ratiskv.spring;
 
-import java.util.Objects;
+import io.ratiskv.client.KvClient;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataResource;
 
@@ -9,12 +9,20 @@ final class KvConfigResource extends ConfigDataResource {
     private final String prefix;
     private final KvProperties properties;
     private final boolean optional;
+    private final @Nullable KvPropertySource running;
 
-    KvConfigResource(String prefix, KvProperties properties, boolean optional) {
+    /** @param running the source that the running application already has for this prefix */
+    KvConfigResource(String prefix, KvProperties properties, boolean optional, @Nullable KvPropertySource running) {
         super(optional);
         this.prefix = prefix;
         this.properties = properties;
         this.optional = optional;
+        this.running = running;
+    }
+
+    /** A client for imports. It only reads, and is independent of the application's beans; the caller closes it. */
+    static KvClient connect(KvProperties properties) {
+        return KvProperties.build(properties.builder("spring-configuration"));
     }
 
     String prefix() {
@@ -29,6 +37,11 @@ final class KvConfigResource extends ConfigDataResource {
         return optional;
     }
 
+    @Nullable
+    KvPropertySource running() {
+        return running;
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof KvConfigResource resource && resource.prefix.equals(prefix);
@@ -36,7 +49,7 @@ final class KvConfigResource extends ConfigDataResource {
 
     @Override
     public int hashCode() {
-        return Objects.hash(prefix);
+        return prefix.hashCode();
     }
 
     @Override

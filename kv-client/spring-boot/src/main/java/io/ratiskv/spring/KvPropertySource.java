@@ -1,33 +1,64 @@
 package io.ratiskv.spring;
 
-import io.ratiskv.client.Event;
 import io.ratiskv.client.KeyValue;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 
-/** Settings from the store: a key's name without the prefix is the property's. Reads see changes at once. */
+/** The properties of one import: a key without the prefix is the name of a property. Thread-safe. */
 final class KvPropertySource extends EnumerablePropertySource<String> {
-    private final long revision;
+    private final KvProperties connection;
     private volatile Map<String, String> values;
+    private volatile long revision;
 
-    KvPropertySource(String prefix, Collection<KeyValue> entries, long revision) {
+    /** @param revision at which the values were read; 0 if the cluster was unreachable */
+    KvPropertySource(String prefix, KvProperties connection, Map<String, String> values, long revision) {
         super(KvConfigLocationResolver.SCHEME + prefix, prefix);
+        this.connection = connection;
+        this.values = values;
         this.revision = revision;
-        this.values = valuesOf(entries);
+    }
+
+    /** The imports of an application, highest precedence first. */
+    static List<KvPropertySource> in(ConfigurableEnvironment environment) {
+        return environment.getPropertySources().stream()
+                .filter(KvPropertySource.class::isInstance)
+                .map(KvPropertySource.class::cast)
+                .toList();
+    }
+
+    /** Keeps the order of the keys, which is the order of the entries in a bound map. */
+    static Map<String, String> valuesOf(String prefix, Collection<KeyValue> entries) {
+        Map<String, String> all = new LinkedHashMap<>();
+        entries.forEach(entry -> all.put(entry.keyText().substring(prefix.length()), entry.valueText()));
+        return Collections.unmodifiableMap(all);
     }
 
     String prefix() {
         return getSource();
     }
 
-    /** What it was read at. */
+    /** The properties with which the import connected to the cluster. */
+    KvProperties connection() {
+        return connection;
+    }
+
+    Map<String, String> values() {
+        return values;
+    }
+
     long revision() {
         return revision;
+    }
+
+    void replace(Map<String, String> newValues, long newRevision) {
+        values = newValues;
+        revision = newRevision;
     }
 
     @Override
@@ -38,43 +69,5 @@ final class KvPropertySource extends EnumerablePropertySource<String> {
     @Override
     public @Nullable Object getProperty(String property) {
         return values.get(property);
-    }
-
-    /** Returns the names of the properties that have changed. */
-    Set<String> apply(Collection<Event> events) {
-        Map<String, String> next = new HashMap<>(values);
-        Set<String> changed = new HashSet<>();
-        for (Event event : events) {
-            String property = nameOf(event.keyValue());
-            changed.add(property);
-            if (event.isPut()) {
-                next.put(property, event.keyValue().valueText());
-            } else {
-                next.remove(property);
-            }
-        }
-        values = next;
-        return changed;
-    }
-
-    /** As {@link #apply}, with all that there is. */
-    Set<String> replace(Collection<KeyValue> entries) {
-        Map<String, String> before = values;
-        Map<String, String> next = valuesOf(entries);
-        Set<String> changed = new HashSet<>(before.keySet());
-        changed.addAll(next.keySet());
-        changed.removeIf(property -> java.util.Objects.equals(before.get(property), next.get(property)));
-        values = next;
-        return changed;
-    }
-
-    private Map<String, String> valuesOf(Collection<KeyValue> entries) {
-        Map<String, String> all = new HashMap<>();
-        entries.forEach(entry -> all.put(nameOf(entry), entry.valueText()));
-        return all;
-    }
-
-    private String nameOf(KeyValue entry) {
-        return entry.keyText().substring(prefix().length());
     }
 }

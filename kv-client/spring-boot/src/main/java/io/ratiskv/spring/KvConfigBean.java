@@ -1,0 +1,117 @@
+package io.ratiskv.spring;
+
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.annotation.CommonAnnotationBeanPostProcessor;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * A bean with {@code @ConfigurationProperties}.
+ *
+ * @param instance the singleton without its proxies; null if it was not created yet, or has another scope
+ */
+record KvConfigBean(
+        String name,
+        RootBeanDefinition definition,
+        Class<?> type,
+        ConfigurationPropertyName prefix,
+        @Nullable Object instance) {
+
+    /** Creates no bean. */
+    static List<KvConfigBean> in(ConfigurableListableBeanFactory beans) {
+        List<KvConfigBean> found = new ArrayList<>();
+        for (String name : definedNames(beans)) {
+            Object instance = withoutProxies(beans.getSingleton(name));
+            Class<?> type = instance != null ? instance.getClass() : beans.getType(name, false);
+            if (type == null || !(beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition)) {
+                continue;
+            }
+            ConfigurationProperties annotation = annotation(definition.getResolvedFactoryMethod(), type);
+            if (annotation != null) {
+                found.add(new KvConfigBean(
+                        name, definition, type, ConfigurationPropertyName.of(annotation.prefix()), instance));
+            }
+        }
+        return found;
+    }
+
+    /** The names of all beans with a definition. A scoped proxy is represented by its target. */
+    static List<String> definedNames(ConfigurableListableBeanFactory beans) {
+        return Arrays.stream(beans.getBeanDefinitionNames())
+                .filter(name -> !beans.getBeanDefinition(name).isAbstract())
+                .filter(name -> !beans.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(name)))
+                .toList();
+    }
+
+    private static @Nullable ConfigurationProperties annotation(@Nullable Method factory, Class<?> type) {
+        ConfigurationProperties onMethod = factory == null
+                ? null
+                : AnnotatedElementUtils.findMergedAnnotation(factory, ConfigurationProperties.class);
+        return onMethod != null
+                ? onMethod
+                : AnnotatedElementUtils.findMergedAnnotation(type, ConfigurationProperties.class);
+    }
+
+    private static @Nullable Object withoutProxies(@Nullable Object bean) {
+        Object target = bean == null ? null : AopProxyUtils.getSingletonTarget(bean);
+        return target == null ? bean : withoutProxies(target);
+    }
+
+    /** Whether it is a record, or another class that is bound through its constructor. */
+    boolean isImmutable() {
+        return isImmutable(definition);
+    }
+
+    static boolean isImmutable(BeanDefinition definition) {
+        return definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT;
+    }
+
+    /** Whether it must be closed or stopped, as a connection pool must. A second instance of such a bean is never started. */
+    boolean isResource() {
+        List<String> destroyMethods =
+                Arrays.asList(Objects.requireNonNullElse(definition.getDestroyMethodNames(), new String[0]));
+        if (destroyMethods.contains(AbstractBeanDefinition.INFER_METHOD)) {
+            destroyMethods = List.of("close", "shutdown");
+        }
+        return AutoCloseable.class.isAssignableFrom(type)
+                || DisposableBean.class.isAssignableFrom(type)
+                || Lifecycle.class.isAssignableFrom(type)
+                || destroyMethods.stream().anyMatch(method -> ReflectionUtils.findMethod(type, method) != null)
+                || Arrays.stream(ReflectionUtils.getAllDeclaredMethods(ClassUtils.getUserClass(type)))
+                        .anyMatch(method -> MergedAnnotations.from(method).isPresent("jakarta.annotation.PreDestroy"));
+    }
+
+    /** Runs the initialization callbacks again, so that the instance derives its state from the new values. */
+    void initialize(Object target) throws Exception {
+        new CommonAnnotationBeanPostProcessor().postProcessBeforeInitialization(target, name);
+        if (target instanceof InitializingBean initializing) {
+            initializing.afterPropertiesSet();
+        }
+        for (String methodName : Objects.requireNonNullElse(definition.getInitMethodNames(), new String[0])) {
+            Method method = ReflectionUtils.findMethod(type, methodName);
+            if (method != null && !definition.isExternallyManagedInitMethod(methodName)) {
+                ReflectionUtils.makeAccessible(method);
+                ReflectionUtils.invokeMethod(method, target);
+            }
+        }
+    }
+}

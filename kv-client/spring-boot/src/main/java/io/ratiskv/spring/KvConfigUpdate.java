@@ -1,0 +1,182 @@
+package io.ratiskv.spring;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+
+/**
+ * Transfers the changed properties from a validated copy to the running bean: all of them or, if the bean refuses one, none.
+ * Properties that did not change are not touched.
+ */
+final class KvConfigUpdate {
+    private final KvConfigBean bean;
+    private final KvConfigCopies.Copy copy;
+    private final Set<ConfigurationPropertyName> changed;
+    private final List<Step> steps = new ArrayList<>();
+
+    private record Step(ConfigurationPropertyName name, Runnable apply, Runnable undo) {}
+
+    /** The running bean cannot take the change, and has its old values. The message contains no values. */
+    static final class RestartRequiredException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        RestartRequiredException(String reason, @Nullable Throwable cause) {
+            super(reason, cause);
+        }
+    }
+
+    KvConfigUpdate(KvConfigBean bean, KvConfigCopies.Copy copy, Set<ConfigurationPropertyName> changed) {
+        this.bean = bean;
+        this.copy = copy;
+        this.changed = changed;
+    }
+
+    void applyTo(Object running) throws RestartRequiredException {
+        Deque<Step> applied = new ArrayDeque<>();
+        String doing = "reading its properties";
+        try {
+            if (isContainer(running)) {
+                planContents(bean.prefix(), running, copy.instance());
+            } else {
+                planProperties(bean.prefix(), running, copy.instance());
+            }
+            for (Step step : steps) {
+                doing = "setting " + step.name();
+                step.apply().run();
+                applied.push(step);
+            }
+            if (!steps.isEmpty() && !bean.isResource()) {
+                doing = "its initialization";
+                bean.initialize(running);
+            }
+        } catch (RestartRequiredException unsupported) {
+            throw unsupported;
+        } catch (Exception refused) {
+            String reason = doing + " failed with " + KvConfigFailures.origin(refused);
+            for (Step step : applied) {
+                try {
+                    step.undo().run();
+                } catch (RuntimeException stuck) {
+                    refused.addSuppressed(stuck);
+                    reason += "; " + step.name() + " could not be reset";
+                }
+            }
+            throw new RestartRequiredException(reason, refused);
+        }
+    }
+
+    private void planProperties(ConfigurationPropertyName parent, Object running, Object wanted)
+            throws RestartRequiredException {
+        int depth = parent.getNumberOfElements();
+        Set<ConfigurationPropertyName> children = new TreeSet<>();
+        changed.stream().filter(parent::isAncestorOf).forEach(name -> children.add(name.chop(depth + 1)));
+        for (ConfigurationPropertyName name : children) {
+            KvConfigProperty property = KvConfigProperty.of(running.getClass(), name.getElement(depth, Form.UNIFORM));
+            if (property.exists()) {
+                planProperty(name, property, running, wanted);
+            }
+        }
+    }
+
+    private void planProperty(ConfigurationPropertyName name, KvConfigProperty property, Object running, Object wanted)
+            throws RestartRequiredException {
+        boolean isBound = copy.bound().containsKey(name);
+        boolean isScalar = changed.stream().noneMatch(name::isAncestorOf);
+        // The copy of a resource lacks what its factory method sets: its defaults and containers are not those of a restart.
+        if (bean.isResource() ? !(isBound && isScalar) : !(isBound || property.isReadable())) {
+            throw new RestartRequiredException("the value that " + name + " would have is not known", null);
+        }
+        Object before = property.read(running);
+        Object after = property.read(wanted);
+        if (before != null && after != null && !isScalar && isUpdatedInPlace(property, before, after)) {
+            planProperties(name, before, after);
+        } else if (property.isWritable()) {
+            Object argument = isBound ? copy.bound().get(name) : after;
+            Object contentsBefore = contentsOf(before);
+            steps.add(new Step(
+                    name,
+                    () -> write(property, running, argument, contentsOf(after)),
+                    () -> write(property, running, before, contentsBefore)));
+        } else if (before != null && after != null && isContainer(before)) {
+            planContents(name, before, after);
+        } else if (before == null ? after != null : !before.equals(after)) {
+            throw new RestartRequiredException(name + " has no setter", null);
+        }
+    }
+
+    /** A nested object keeps its identity if it is mutable, because other beans may hold it. */
+    private static boolean isUpdatedInPlace(KvConfigProperty property, Object before, Object after) {
+        Class<?> type = before.getClass();
+        if (isContainer(before) || type.isArray() || type != after.getClass()) {
+            return false;
+        }
+        return !property.isWritable()
+                || Arrays.stream(type.getDeclaredConstructors())
+                        .anyMatch(constructor -> constructor.getParameterCount() == 0);
+    }
+
+    private void planContents(ConfigurationPropertyName name, Object running, Object wanted) {
+        Object before = contentsOf(running);
+        steps.add(new Step(
+                name, () -> replaceContents(running, contentsOf(wanted)), () -> replaceContents(running, before)));
+    }
+
+    /** Some setters add to the existing container instead of replacing it, which would keep deleted entries. */
+    private static void write(
+            KvConfigProperty property, Object running, @Nullable Object value, @Nullable Object expectedContents) {
+        property.write(running, value);
+        Object result = expectedContents == null ? null : property.read(running);
+        if (result != null && expectedContents != null && size(result) > size(expectedContents)) {
+            replaceContents(result, expectedContents);
+        }
+    }
+
+    private static boolean isContainer(Object value) {
+        return value instanceof Map || value instanceof Collection;
+    }
+
+    private static int size(Object container) {
+        return container instanceof Map<?, ?> map
+                ? map.size()
+                : container instanceof Collection<?> collection ? collection.size() : 0;
+    }
+
+    /** A shallow copy of a map or collection; null for other values. */
+    private static @Nullable Object contentsOf(@Nullable Object value) {
+        return value instanceof Map<?, ?> map
+                ? new LinkedHashMap<>(map)
+                : value instanceof Collection<?> collection ? new ArrayList<>(collection) : null;
+    }
+
+    /** Never empties the container first: other threads are reading it. */
+    @SuppressWarnings("unchecked") // Both containers belong to the same property.
+    private static void replaceContents(Object container, @Nullable Object contents) {
+        if (container instanceof Map<?, ?> && contents instanceof Map<?, ?> entries) {
+            Map<Object, Object> map = (Map<Object, Object>) container;
+            map.putAll(entries);
+            map.keySet().retainAll(entries.keySet());
+        } else if (container instanceof List<?> && contents instanceof List<?> elements) {
+            List<Object> list = (List<Object>) container;
+            int common = Math.min(list.size(), elements.size());
+            for (int i = 0; i < common; i++) {
+                list.set(i, elements.get(i));
+            }
+            list.subList(common, list.size()).clear();
+            list.addAll(elements.subList(common, elements.size()));
+        } else if (container instanceof Collection<?> && contents instanceof List<?> elements) {
+            Collection<Object> collection = (Collection<Object>) container;
+            elements.stream().filter(element -> !collection.contains(element)).forEach(collection::add);
+            collection.retainAll(elements);
+        }
+    }
+}
