@@ -5,6 +5,7 @@ import io.ratiskv.client.Committed;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.Kv;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.Transaction;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ public final class Publication {
     /**
      * Writes every setting. A list in the file replaces the stored list: its other elements are deleted.
      *
-     * @throws io.ratiskv.client.TooLargeException if that does not fit into one commit; nothing was written
+     * @throws TooLargeException if that does not fit into one commit; nothing was written
      */
     public Result merge(Kv db) {
         return result(db.transactReporting(tx -> {
@@ -86,7 +87,7 @@ public final class Publication {
     /**
      * Makes the keys under the prefix equal to the file. Only the differences are written and count toward the size of the commit.
      *
-     * @throws io.ratiskv.client.TooLargeException if they do not fit into one commit; nothing was written
+     * @throws TooLargeException if they do not fit into one commit; nothing was written
      */
     public Result replace(Kv db, String prefix) {
         return result(db.transactReporting(tx -> {

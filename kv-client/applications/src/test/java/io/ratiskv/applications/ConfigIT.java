@@ -135,6 +135,32 @@ class ConfigIT {
         }
     }
 
+    /** Its initialization gives another result each time it runs on one object. */
+    @ConfigurationProperties("api")
+    static class Api {
+        final List<String> hosts = new ArrayList<>();
+        String url = "";
+        int retries;
+
+        @PostConstruct
+        void complete() {
+            hosts.add("localhost");
+            url += "/v1";
+        }
+
+        public List<String> getHosts() {
+            return hosts;
+        }
+
+        public void setUrl(String url) {
+            this.url = url;
+        }
+
+        public void setRetries(int retries) {
+            this.retries = retries;
+        }
+    }
+
     static class Mail {
         String sender = "nobody";
 
@@ -158,7 +184,7 @@ class ConfigIT {
 
     @Configuration
     @ImportAutoConfiguration({KvConfigAutoConfiguration.class, PropertyPlaceholderAutoConfiguration.class})
-    @EnableConfigurationProperties({Shop.class, Limits.class})
+    @EnableConfigurationProperties({Shop.class, Limits.class, Api.class})
     static class Base {
         @Bean
         @ConfigurationPropertiesBinding
@@ -239,6 +265,9 @@ class ConfigIT {
         @Bean
         @RefreshScope
         Greeting greeting(@Value("${greeting}") String text) {
+            if (text.isEmpty()) {
+                throw new IllegalArgumentException("no text");
+            }
             Greeting greeting = new Greeting();
             greeting.setText(text);
             return greeting;
@@ -274,6 +303,19 @@ class ConfigIT {
         assertThat(application.getBean(Greeting.class).getText()).isEqualTo("default");
         assertThat(events.get(1)).containsExactlyInAnyOrder("support.sender", "proxied.text");
         assertThat(health()).doesNotContain("restartRequired", "rejected");
+    }
+
+    @Test
+    void initialization_takes_effect_once_as_after_a_restart() {
+        commit("api.url=a", "api.hosts[0]=x");
+        start(List.of());
+        Api api = application.getBean(Api.class);
+
+        apply("api.retries=1");
+        assertThat(api.url + " " + api.hosts + " " + api.retries).isEqualTo("a/v1 [x, localhost] 1");
+
+        apply("api.url=b", "api.hosts[0]=y");
+        assertThat(api.url + " " + api.hosts + " " + api.retries).isEqualTo("b/v1 [y, localhost] 1");
     }
 
     @Test
@@ -364,6 +406,11 @@ class ConfigIT {
         reject("@Value", "greeting");
         application.getBean(ContextRefresher.class).refresh();
         assertThat(greeting.getText()).isEqualTo("two");
+
+        reject("IllegalArgumentException", "greeting=", "shop.url=new");
+        assertThat(greeting.getText()).isEqualTo("two");
+        assertThat(application.getEnvironment().getProperty("greeting")).isEqualTo("two");
+        assertThat(application.getBean(Shop.class).state()).startsWith("none NONE");
 
         apply("greeting=three");
         assertThat(greeting.getText()).isEqualTo("three");

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -74,15 +75,24 @@ public final class KvConfig {
             reject(imports, revision, KvConfigFailures.describe(failure));
             return;
         }
-        accept(imports, revision);
+        Map<String, Map<String, String>> previous = new LinkedHashMap<>();
+        sources().forEach(source -> previous.put(source.prefix(), source.values()));
+        long previousRevision = revision();
+        replace(imports, previousRevision);
         Map<String, String> outdated = refresher.apply(checked);
+        Optional<String> refusal = refresher.createScopedBeans();
+        if (refusal.isPresent()) {
+            KvConfigRefresher.Checked reversal = refresher.reversal(previous);
+            replace(previous, previousRevision);
+            report(refresher.apply(reversal));
+            boolean isCausedByChange = refresher.createScopedBeans().isEmpty();
+            // A bean that also fails with the old values may be waiting for another service: the next read tries again.
+            reject(isCausedByChange ? imports : Map.of(), revision, refusal.get());
+            return;
+        }
+        accept(imports, revision);
         LOG.info("Applied the settings of revision {}; changed: {}", revision, changed);
-        outdated.forEach((bean, reason) -> {
-            if (!reason.equals(restartRequired.get(bean))) {
-                LOG.warn("Bean '{}' keeps its old settings until the application restarts: {}", bean, reason);
-            }
-        });
-        restartRequired = outdated;
+        report(outdated);
         try {
             context.publishEvent(new KvConfigChangedEvent(this, changed));
         } catch (RuntimeException failure) {
@@ -90,8 +100,21 @@ public final class KvConfig {
         }
     }
 
-    private void accept(Map<String, Map<String, String>> imports, long revision) {
+    private void report(Map<String, String> outdated) {
+        outdated.forEach((bean, reason) -> {
+            if (!reason.equals(restartRequired.get(bean))) {
+                LOG.warn("Bean '{}' keeps its old settings until the application restarts: {}", bean, reason);
+            }
+        });
+        restartRequired = outdated;
+    }
+
+    private void replace(Map<String, Map<String, String>> imports, long revision) {
         sources().forEach(source -> source.replace(valuesOf(source, imports), revision));
+    }
+
+    private void accept(Map<String, Map<String, String>> imports, long revision) {
+        replace(imports, revision);
         rejectedImports = Map.of();
         rejection = null;
     }

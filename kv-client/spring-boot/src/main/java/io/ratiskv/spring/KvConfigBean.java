@@ -18,11 +18,11 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.Lifecycle;
-import org.springframework.context.annotation.CommonAnnotationBeanPostProcessor;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * A bean with {@code @ConfigurationProperties}.
@@ -96,22 +96,18 @@ record KvConfigBean(
                 || DisposableBean.class.isAssignableFrom(type)
                 || Lifecycle.class.isAssignableFrom(type)
                 || destroyMethods.stream().anyMatch(method -> ReflectionUtils.findMethod(type, method) != null)
-                || Arrays.stream(ReflectionUtils.getAllDeclaredMethods(ClassUtils.getUserClass(type)))
-                        .anyMatch(method -> MergedAnnotations.from(method).isPresent("jakarta.annotation.PreDestroy"));
+                || hasMethodWith("jakarta.annotation.PreDestroy");
     }
 
-    /** Runs the initialization callbacks again, so that the instance derives its state from the new values. */
-    void initialize(Object target) throws Exception {
-        new CommonAnnotationBeanPostProcessor().postProcessBeforeInitialization(target, name);
-        if (target instanceof InitializingBean initializing) {
-            initializing.afterPropertiesSet();
-        }
-        for (String methodName : Objects.requireNonNullElse(definition.getInitMethodNames(), new String[0])) {
-            Method method = ReflectionUtils.findMethod(type, methodName);
-            if (method != null && !definition.isExternallyManagedInitMethod(methodName)) {
-                ReflectionUtils.makeAccessible(method);
-                ReflectionUtils.invokeMethod(method, target);
-            }
-        }
+    /** Whether it has initialization callbacks, which may derive state from its properties. */
+    boolean hasInitialization() {
+        return InitializingBean.class.isAssignableFrom(type)
+                || StringUtils.hasText(definition.getInitMethodName())
+                || hasMethodWith("jakarta.annotation.PostConstruct");
+    }
+
+    private boolean hasMethodWith(String annotation) {
+        return Arrays.stream(ReflectionUtils.getAllDeclaredMethods(ClassUtils.getUserClass(type)))
+                .anyMatch(method -> MergedAnnotations.from(method).isPresent(annotation));
     }
 }

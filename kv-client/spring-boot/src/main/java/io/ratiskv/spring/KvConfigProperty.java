@@ -44,7 +44,7 @@ record KvConfigProperty(
                 .toList();
     }
 
-    private static String uniform(String name) {
+    static String uniform(String name) {
         return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
     }
 

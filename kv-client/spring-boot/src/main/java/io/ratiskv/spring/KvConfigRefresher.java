@@ -13,6 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.Scope;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -27,6 +29,8 @@ import org.springframework.util.ReflectionUtils;
  */
 final class KvConfigRefresher {
     private static final Logger LOG = LoggerFactory.getLogger(KvConfigRefresher.class);
+
+    private static final String REFRESH_SCOPE = "refresh";
 
     /** These decide which sources and beans exist, so their effect cannot be checked in a running application. */
     private static final List<ConfigurationPropertyName> STARTUP_ONLY =
@@ -80,9 +84,23 @@ final class KvConfigRefresher {
 
     /** @param imports the new values of the imports, by prefix */
     Checked check(Map<String, Map<String, String>> imports) throws RejectedChangeException {
+        List<String> problems = new ArrayList<>();
+        Checked checked = examine(imports, problems);
+        if (!problems.isEmpty()) {
+            throw new RejectedChangeException(String.join("; ", problems));
+        }
+        return checked;
+    }
+
+    /** Prepares the return to values with which the application has already run. */
+    Checked reversal(Map<String, Map<String, String>> imports) {
+        return examine(imports, new ArrayList<>());
+    }
+
+    private Checked examine(Map<String, Map<String, String>> imports, List<String> problems) {
         KvConfigSnapshot before = new KvConfigSnapshot(context.getEnvironment(), Map.of());
         KvConfigSnapshot after = new KvConfigSnapshot(context.getEnvironment(), imports);
-        List<String> problems = new ArrayList<>(values().problems(before, after));
+        problems.addAll(values().problems(before, after));
         for (ConfigurationPropertyName prefix : STARTUP_ONLY) {
             KvConfigSnapshot.differences(before.under(prefix), after.under(prefix))
                     .forEach(name -> problems.add(name + " takes effect only at startup"));
@@ -104,9 +122,6 @@ final class KvConfigRefresher {
                     }
                 }
             }
-        }
-        if (!problems.isEmpty()) {
-            throw new RejectedChangeException(String.join("; ", problems));
         }
         return new Checked(before, after, affected, new KvConfigLogLevels(before, after));
     }
@@ -163,7 +178,7 @@ final class KvConfigRefresher {
             outdated.put(bean.name(), new Outdated(held, "it cannot be created a second time"));
         } else if (!bean.isImmutable()) {
             try {
-                new KvConfigUpdate(bean, affected.copy().get(), changed).applyTo(running);
+                new KvConfigUpdate(bean, affected.copy().get(), changed, change.after.random()).applyTo(running);
             } catch (KvConfigUpdate.RestartRequiredException refused) {
                 LOG.debug("Bean '{}' cannot be updated", bean.name(), refused);
                 outdated.put(bean.name(), new Outdated(held, String.valueOf(refused.getMessage())));
@@ -175,7 +190,7 @@ final class KvConfigRefresher {
 
     /** Discards the beans of Spring Cloud's {@code @RefreshScope}, if the application has it. */
     private void refreshScope() {
-        Scope scope = context.getBeanFactory().getRegisteredScope("refresh");
+        Scope scope = context.getBeanFactory().getRegisteredScope(REFRESH_SCOPE);
         Method refreshAll = scope == null ? null : ClassUtils.getMethodIfAvailable(scope.getClass(), "refreshAll");
         if (refreshAll != null) {
             try {
@@ -185,6 +200,31 @@ final class KvConfigRefresher {
                 LOG.error("A destroy method or a listener of the refresh scope failed", failure);
             }
         }
+    }
+
+    /**
+     * Creates the beans of {@code @RefreshScope} that a restart would create. They are not tried on copies, because they may
+     * depend on the updated beans and open resources.
+     *
+     * @return why one of them cannot be created
+     */
+    Optional<String> createScopedBeans() {
+        ConfigurableListableBeanFactory beans = context.getBeanFactory();
+        if (beans.getRegisteredScope(REFRESH_SCOPE) == null) {
+            return Optional.empty();
+        }
+        for (String name : KvConfigBean.definedNames(beans)) {
+            BeanDefinition definition = beans.getBeanDefinition(name);
+            if (REFRESH_SCOPE.equals(definition.getScope()) && !definition.isLazyInit()) {
+                try {
+                    beans.getBean(name);
+                } catch (RuntimeException failure) {
+                    LOG.debug("Bean '{}' cannot be created", name, failure);
+                    return Optional.of("bean '" + name + "': " + KvConfigFailures.describe(failure));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     <T> Supplier<T> latest(Class<T> type) {

@@ -99,6 +99,17 @@ final class KvConfigSnapshot {
         return found;
     }
 
+    /** The properties that contain {@code ${random.*}}. */
+    Set<ConfigurationPropertyName> random() {
+        Set<ConfigurationPropertyName> names = new HashSet<>();
+        effective.forEach((name, value) -> {
+            if (value.contains("${" + RANDOM_SOURCE + ".")) {
+                names.add(name);
+            }
+        });
+        return names;
+    }
+
     /** The keys that were added, changed or removed. */
     static <K> Set<K> differences(Map<K, String> before, Map<K, String> after) {
         Set<K> keys = new HashSet<>(before.keySet());

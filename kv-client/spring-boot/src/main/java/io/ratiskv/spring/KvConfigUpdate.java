@@ -1,28 +1,43 @@
 package io.ratiskv.spring;
 
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Transfers the changed properties from a validated copy to the running bean: all of them or, if the bean refuses one, none.
- * Properties that did not change are not touched.
+ * Properties that did not change are not touched, unless the bean has initialization callbacks. These never run twice on one
+ * object: the running bean takes the fields of the copy, on which they have run once.
  */
 final class KvConfigUpdate {
+    private static final String READING = "reading its properties";
+
     private final KvConfigBean bean;
     private final KvConfigCopies.Copy copy;
     private final Set<ConfigurationPropertyName> changed;
-    private final List<Step> steps = new ArrayList<>();
+    private final Set<ConfigurationPropertyName> random;
+    private final Deque<Step> steps = new ArrayDeque<>();
+    private String doing = READING;
 
     private record Step(ConfigurationPropertyName name, Runnable apply, Runnable undo) {}
 
@@ -35,7 +50,13 @@ final class KvConfigUpdate {
         }
     }
 
-    KvConfigUpdate(KvConfigBean bean, KvConfigCopies.Copy copy, Set<ConfigurationPropertyName> changed) {
+    /** @param random the properties that get another value each time they are bound */
+    KvConfigUpdate(
+            KvConfigBean bean,
+            KvConfigCopies.Copy copy,
+            Set<ConfigurationPropertyName> changed,
+            Set<ConfigurationPropertyName> random) {
+        this.random = random;
         this.bean = bean;
         this.copy = copy;
         this.changed = changed;
@@ -43,25 +64,18 @@ final class KvConfigUpdate {
 
     void applyTo(Object running) throws RestartRequiredException {
         Deque<Step> applied = new ArrayDeque<>();
-        String doing = "reading its properties";
         try {
             if (isContainer(running)) {
                 planContents(bean.prefix(), running, copy.instance());
             } else {
                 planProperties(bean.prefix(), running, copy.instance());
             }
-            for (Step step : steps) {
-                doing = "setting " + step.name();
-                step.apply().run();
-                applied.push(step);
+            runSteps(applied);
+            if (bean.hasInitialization() && !bean.isResource() && !isContainer(running)) {
+                planFields(bean.prefix(), running, copy.instance(), Collections.newSetFromMap(new IdentityHashMap<>()));
+                runSteps(applied);
             }
-            if (!steps.isEmpty() && !bean.isResource()) {
-                doing = "its initialization";
-                bean.initialize(running);
-            }
-        } catch (RestartRequiredException unsupported) {
-            throw unsupported;
-        } catch (Exception refused) {
+        } catch (RuntimeException refused) {
             String reason = doing + " failed with " + KvConfigFailures.origin(refused);
             for (Step step : applied) {
                 try {
@@ -73,6 +87,61 @@ final class KvConfigUpdate {
             }
             throw new RestartRequiredException(reason, refused);
         }
+    }
+
+    private void runSteps(Deque<Step> applied) {
+        for (Step step = steps.poll(); step != null; step = steps.poll()) {
+            doing = "setting " + step.name();
+            step.apply().run();
+            applied.push(step);
+        }
+        doing = READING;
+    }
+
+    private void planFields(ConfigurationPropertyName parent, Object running, Object wanted, Set<Object> visited) {
+        if (visited.add(running) && running.getClass() == wanted.getClass()) {
+            ReflectionUtils.doWithFields(
+                    ClassUtils.getUserClass(running),
+                    field -> planField(parent, field, running, wanted, visited),
+                    field -> !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic() && field.trySetAccessible());
+        }
+    }
+
+    private void planField(
+            ConfigurationPropertyName parent, Field field, Object running, Object wanted, Set<Object> visited) {
+        String element = KvConfigProperty.uniform(field.getName());
+        ConfigurationPropertyName name = parent.append(element);
+        Object before = ReflectionUtils.getField(field, running);
+        Object after = ReflectionUtils.getField(field, wanted);
+        // The copy's context and environment are temporary.
+        if (Objects.deepEquals(before, after)
+                || after instanceof BeanFactory
+                || after instanceof Environment
+                || (random.contains(name) && !changed.contains(name))) {
+            return;
+        }
+        KvConfigProperty property = KvConfigProperty.of(running.getClass(), element);
+        if (before != null && after != null && isNestedProperties(name, property, before, after)) {
+            planFields(name, before, after, visited);
+        } else if (!Modifier.isFinal(field.getModifiers())) {
+            steps.add(new Step(
+                    name,
+                    () -> ReflectionUtils.setField(field, running, after),
+                    () -> ReflectionUtils.setField(field, running, before)));
+        } else if (before != null && after != null && isContainer(before)) {
+            planContents(name, before, after);
+        }
+    }
+
+    /** Tells a group of properties from an object that the initialization has created, such as a compiled pattern. */
+    private boolean isNestedProperties(
+            ConfigurationPropertyName name, KvConfigProperty property, Object before, Object after) {
+        return property.exists()
+                && isUpdatedInPlace(property, before, after)
+                && (before.getClass().isMemberClass()
+                        || Stream.concat(changed.stream(), copy.bound().keySet().stream())
+                                .anyMatch(name::isAncestorOf))
+                && !(before instanceof Record || before instanceof Enum<?>);
     }
 
     private void planProperties(ConfigurationPropertyName parent, Object running, Object wanted)
