@@ -94,7 +94,8 @@ public final class Publication {
             List<KeyValue> stored = tx.range(Range.prefix(prefix)).entries();
             Set<Bytes> unchanged = new HashSet<>();
             for (KeyValue entry : stored) {
-                if (entry.lease() == 0 && entry.value().equals(values.get(entry.key()))) {
+                Bytes wanted = values.get(entry.key());
+                if (entry.lease() == 0 && wanted != null && wanted.equals(entry.value())) {
                     unchanged.add(entry.key());
                 }
             }

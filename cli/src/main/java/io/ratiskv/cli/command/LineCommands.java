@@ -32,6 +32,11 @@ final class LineCommands implements AutoCloseable {
         public int read() {
             throw new UsageException("standard input is not available here; name a file instead");
         }
+
+        @Override
+        public int read(byte[] buffer, int offset, int length) {
+            return read();
+        }
     };
 
     private final Session session;
