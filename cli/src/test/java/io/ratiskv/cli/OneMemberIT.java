@@ -7,10 +7,10 @@ import io.ratiskv.cli.RealKvctl.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.nio.file.StandardOpenOption;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -125,17 +125,21 @@ final class OneMemberIT {
         Path file = directory.resolve("application.properties");
         String[] load = {"load", file.toString(), "--key-prefix", "settings/"};
         String[] prune = {"load", file.toString(), "--key-prefix", "settings/", "--prune"};
-        Files.write(file, IntStream.range(0, 4_097).mapToObj(i -> "s" + i + "=1").toList());
+        Files.write(
+                file, IntStream.range(0, 4_097).mapToObj(i -> "s" + i + "=1").toList());
 
         assertThat(kvctl.here(prune).expect(5).err()).contains("do not fit into one commit; nothing was written");
         assertThat(count("settings/")).isZero();
         assertThat(kvctl.here(load).expect(0).err()).contains("warning", "written in several");
         assertThat(count("settings/")).isEqualTo(4_097);
 
-        Files.write(file, IntStream.range(1, 4_096).mapToObj(i -> "s" + i + "=2").toList());
+        Files.write(
+                file, IntStream.range(1, 4_096).mapToObj(i -> "s" + i + "=2").toList());
         Files.writeString(file, "s0=1\n", StandardOpenOption.APPEND);
         assertThat(kvctl.here(prune).expect(0).out()).contains("loaded 4095 rows", "1 were in already; removed 1");
-        String stored = kvctl.here("range", "settings/", "--prefix", "-o", "json").expect(0).out();
+        String stored = kvctl.here("range", "settings/", "--prefix", "-o", "json")
+                .expect(0)
+                .out();
         assertThat(Pattern.compile("\"value\":\"2\",\"modRevision\":(\\d+)")
                         .matcher(stored)
                         .results()

@@ -32,7 +32,10 @@ class ComposeFileTest {
         services.fieldNames().forEachRemaining(name -> {
             Map<String, String> environment = new HashMap<>();
             JsonNode variables = services.get(name).get("environment");
-            variables.fieldNames().forEachRemaining(key -> environment.put(key, variables.get(key).asText()));
+            variables
+                    .fieldNames()
+                    .forEachRemaining(
+                            key -> environment.put(key, variables.get(key).asText()));
             String[] flags = PodSettings.from(environment).flags().toArray(String[]::new);
             members.put(name, ServerConfig.parse(flags, environment));
         });

@@ -114,7 +114,8 @@ public final class Publication {
                 || refusal.field().equals("commit.reads")
                 || (refusal.field().equals("request")
                         && rows.stream()
-                                .allMatch(row -> (long) row.key().length() + row.value().length() < refusal.limit()));
+                                .allMatch(row ->
+                                        (long) row.key().length() + row.value().length() < refusal.limit()));
     }
 
     /** The rows once more, for a {@link Loader}. */

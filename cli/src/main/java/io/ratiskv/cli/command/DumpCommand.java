@@ -47,7 +47,10 @@ final class DumpCommand implements Callable<Integer> {
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Only keys that begin so.")
     private String prefix = "";
 
-    @Option(names = "--to", paramLabel = "FILE", description = "Write to this file, which appears when it is complete. Only its owner can read it.")
+    @Option(
+            names = "--to",
+            paramLabel = "FILE",
+            description = "Write to this file, which appears when it is complete. Only its owner can read it.")
     private @Nullable Path file;
 
     @Option(names = "--rev", paramLabel = "REVISION", description = "As of this revision. Default: the newest.")

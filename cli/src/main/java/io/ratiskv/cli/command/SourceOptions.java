@@ -30,7 +30,10 @@ final class SourceOptions {
             description = "Where in a JSON file the rows are, such as data/countries.")
     private String at = "";
 
-    @Option(names = {"--key-prefix", "--prefix"}, paramLabel = "TEXT", description = "In front of every key.")
+    @Option(
+            names = {"--key-prefix", "--prefix"},
+            paramLabel = "TEXT",
+            description = "In front of every key.")
     private String prefix = "";
 
     @Option(

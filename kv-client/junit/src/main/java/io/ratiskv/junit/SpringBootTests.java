@@ -41,7 +41,8 @@ final class SpringBootTests implements ApplicationListener<ApplicationEvent>, Or
             // Boot's test support adds this source, and makes the test class the main class.
             MutablePropertySources sources = prepared.getEnvironment().getPropertySources();
             Class<?> testClass = prepared.getSpringApplication().getMainApplicationClass();
-            if (testClass != null && sources.contains(TestPropertySourceUtils.INLINED_PROPERTIES_PROPERTY_SOURCE_NAME)) {
+            if (testClass != null
+                    && sources.contains(TestPropertySourceUtils.INLINED_PROPERTIES_PROPERTY_SOURCE_NAME)) {
                 sources.addFirst(new MapPropertySource(SOURCE, properties(testClass)));
             }
         } else if (event instanceof ApplicationPreparedEvent || event instanceof ApplicationFailedEvent) {

@@ -45,7 +45,7 @@ final class SpringTests implements ContextCustomizerFactory {
             // The first to be registered is the last to be destroyed: beans still use it when they end.
             ((DefaultSingletonBeanRegistry) context.getBeanFactory()).registerDisposableBean(ENDPOINTS, cluster::leave);
             sources.addFirst(new MapPropertySource(
-                            "KvCluster of the test", Map.of(ENDPOINTS, String.join(",", cluster.endpoints()))));
+                    "KvCluster of the test", Map.of(ENDPOINTS, String.join(",", cluster.endpoints()))));
         }
     }
 }

@@ -66,7 +66,8 @@ final class KvConfigInitializer implements ApplicationContextInitializer<Configu
             List<String> used = source.connection().endpoints();
             if (Collections.disjoint(used, expected)) {
                 throw new KvSetupException(
-                        "spring.config.import=" + source.getName() + " used ratis-kv.endpoints=" + String.join(",", used)
+                        "spring.config.import=" + source.getName() + " used ratis-kv.endpoints="
+                                + String.join(",", used)
                                 + ", but that property was overridden afterwards with " + String.join(",", expected)
                                 + ". The application would run with the settings of another cluster.",
                         "Set the endpoints in an environment variable, on the command line, or in the same document as"

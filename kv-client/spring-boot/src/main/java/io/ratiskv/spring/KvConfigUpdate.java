@@ -103,7 +103,9 @@ final class KvConfigUpdate {
             ReflectionUtils.doWithFields(
                     ClassUtils.getUserClass(running),
                     field -> planField(parent, field, running, wanted, visited),
-                    field -> !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic() && field.trySetAccessible());
+                    field -> !Modifier.isStatic(field.getModifiers())
+                            && !field.isSynthetic()
+                            && field.trySetAccessible());
         }
     }
 
@@ -161,7 +163,8 @@ final class KvConfigUpdate {
             throws RestartRequiredException {
         boolean isBound = copy.bound().containsKey(name);
         boolean isScalar = changed.stream().noneMatch(name::isAncestorOf);
-        // The copy of a resource lacks what its factory method sets: its defaults and containers are not those of a restart.
+        // The copy of a resource lacks what its factory method sets: its defaults and containers are not those of a
+        // restart.
         if (bean.isResource() ? !(isBound && isScalar) : !(isBound || property.isReadable())) {
             throw new RestartRequiredException("the value that " + name + " would have is not known", null);
         }

@@ -77,7 +77,11 @@ final class KvConfigValues {
 
     private void scanParameters(String bean, Executable executable) {
         for (var parameter : executable.getParameters()) {
-            add(bean, parameter.getName(), parameter, () -> new TypeDescriptor(MethodParameter.forParameter(parameter)));
+            add(
+                    bean,
+                    parameter.getName(),
+                    parameter,
+                    () -> new TypeDescriptor(MethodParameter.forParameter(parameter)));
         }
     }
 
@@ -114,7 +118,8 @@ final class KvConfigValues {
         }
         try {
             if (!text.contains("#{")) {
-                beans.getTypeConverter().convertIfNecessary(text, injection.type().getType(), injection.type());
+                beans.getTypeConverter()
+                        .convertIfNecessary(text, injection.type().getType(), injection.type());
             }
             return null;
         } catch (RuntimeException invalid) {
