@@ -92,9 +92,9 @@ final class Coordinator implements AutoCloseable {
     /**
      * The block of a service that was called has returned.
      *
-     * @return its vote: everything is prepared, and stays so until the transaction is decided
+     * @return the branches for its vote: everything is prepared, and stays so until the transaction is decided
      */
-    String prepare(OpenTransaction t) {
+    List<BranchName> prepare(OpenTransaction t) {
         List<Part> parts = sealed(t);
         prepare(t, parts);
         List<BranchName> branches = new ArrayList<>(t.calls().branches());
@@ -103,7 +103,7 @@ final class Coordinator implements AutoCloseable {
             part.branch().release();
             branches.add(part.name());
         }
-        return RemoteCalls.vote(t.context(), branches);
+        return branches;
     }
 
     /** Rolls back what is not prepared, and lets others know that they need not wait. */

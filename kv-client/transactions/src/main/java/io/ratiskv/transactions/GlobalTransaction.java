@@ -1,6 +1,7 @@
 package io.ratiskv.transactions;
 
 import io.ratiskv.client.Transaction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,4 +41,28 @@ public interface GlobalTransaction extends Transaction {
      * process; at the transaction's deadline at the latest.
      */
     void awaitAll();
+
+    /**
+     * Registers a callback for the outcome of the whole transaction. Callbacks run once, in the order of registration and
+     * outside the transaction; an exception is logged. They are held in memory, so work that must survive a crash needs a
+     * {@linkplain #send message} instead.
+     *
+     * <p>In the service that began the transaction they run on its thread, before {@link Transactions#call} returns. In a
+     * service that has {@linkplain Transactions#join joined} and voted, they run later on a background thread.
+     *
+     * @param callback receives {@link TransactionOutcome#UNDECIDED} if this process cannot learn the outcome
+     * @throws IllegalStateException if the block has ended
+     */
+    default void afterCompletion(Consumer<TransactionOutcome> callback) {
+        throw new UnsupportedOperationException("afterCompletion");
+    }
+
+    /** As {@link #afterCompletion}, only for a commit. If the outcome is unknown, a warning is logged instead. */
+    default void afterCommit(Runnable callback) {
+        afterCompletion(outcome -> {
+            if (outcome == TransactionOutcome.COMMITTED) {
+                callback.run();
+            }
+        });
+    }
 }

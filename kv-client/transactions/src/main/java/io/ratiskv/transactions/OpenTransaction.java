@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The transaction that a thread is in: what it has done so far, in this process and by calls of others. */
@@ -20,6 +21,7 @@ final class OpenTransaction implements GlobalTransaction {
     private final Context context;
     private final @Nullable StoreWork store;
     private final RemoteCalls calls;
+    private final Callbacks callbacks;
     private final Map<Keeper, Branch> branches = new LinkedHashMap<>();
     private volatile @Nullable String refusal;
     private boolean awaitsAll;
@@ -30,6 +32,7 @@ final class OpenTransaction implements GlobalTransaction {
         this.context = context;
         this.store = store;
         this.calls = new RemoteCalls(context);
+        this.callbacks = new Callbacks(context.id());
     }
 
     Context context() {
@@ -38,6 +41,10 @@ final class OpenTransaction implements GlobalTransaction {
 
     RemoteCalls calls() {
         return calls;
+    }
+
+    Callbacks callbacks() {
+        return callbacks;
     }
 
     /** In the order in which they were first used. */
@@ -119,6 +126,11 @@ final class OpenTransaction implements GlobalTransaction {
     @Override
     public void awaitAll() {
         awaitsAll = true;
+    }
+
+    @Override
+    public void afterCompletion(Consumer<TransactionOutcome> callback) {
+        callbacks.add(callback);
     }
 
     StoreWork store() {

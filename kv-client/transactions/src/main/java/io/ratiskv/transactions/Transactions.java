@@ -8,6 +8,7 @@ import io.ratiskv.transactions.jdbc.BranchDataSource;
 import io.ratiskv.transactions.jdbc.Database;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,6 +57,7 @@ public final class Transactions implements AutoCloseable {
     private final ProcessLease names;
     private final Upkeep upkeep;
     private final Coordinator coordinator;
+    private final OutcomePoller outcomes;
     private final Map<String, Keeper> keepers = new ConcurrentHashMap<>();
 
     @SuppressWarnings("ThreadLocalUsage") // Transactions of one instance are not those of another.
@@ -86,6 +88,7 @@ public final class Transactions implements AutoCloseable {
         ToDoDeleter done = new ToDoDeleter(store);
         this.upkeep = new Upkeep(store, names, done, timing.retention());
         this.coordinator = new Coordinator(store, names, upkeep, done);
+        this.outcomes = new OutcomePoller(store);
         upkeep.start();
     }
 
@@ -192,21 +195,31 @@ public final class Transactions implements AutoCloseable {
         SpringTransactions.checkNone();
         BranchDataSource.checkNoLocalTransaction();
         long begun = System.nanoTime();
-        Context context = begin(timeout);
-        TransactionOutcome outcome = TransactionOutcome.ROLLED_BACK;
+        OpenTransaction t = new OpenTransaction(begin(timeout), new StoreWork(store));
+        TransactionOutcome[] outcome = {TransactionOutcome.ROLLED_BACK};
         try {
-            T result = within(new OpenTransaction(context, new StoreWork(store)), work, coordinator::commit);
-            outcome = TransactionOutcome.COMMITTED;
-            return result;
-        } catch (DecisionUnknownException e) {
-            outcome = TransactionOutcome.UNDECIDED;
-            throw e;
-        } catch (DamagedException e) {
-            outcome = TransactionOutcome.COMMITTED;
-            throw e;
+            return within(t, work, ending -> {
+                outcome[0] = TransactionOutcome.UNDECIDED;
+                try {
+                    coordinator.commit(ending);
+                    outcome[0] = TransactionOutcome.COMMITTED;
+                } catch (TransactionException e) {
+                    outcome[0] = outcomeOf(e);
+                    throw e;
+                }
+            });
         } finally {
-            metrics.ended(outcome, Duration.ofNanos(System.nanoTime() - begun));
+            metrics.ended(outcome[0], Duration.ofNanos(System.nanoTime() - begun));
+            t.callbacks().run(outcome[0]);
         }
+    }
+
+    private static TransactionOutcome outcomeOf(TransactionException failure) {
+        return switch (failure.outcome()) {
+            case APPLIED -> TransactionOutcome.COMMITTED;
+            case NOT_APPLIED -> TransactionOutcome.ROLLED_BACK;
+            case UNKNOWN -> TransactionOutcome.UNDECIDED;
+        };
     }
 
     private Context begin(Duration timeout) {
@@ -264,8 +277,23 @@ public final class Transactions implements AutoCloseable {
         SpringTransactions.checkNone();
         BranchDataSource.checkNoLocalTransaction();
         String[] vote = new String[1];
-        T result = within(new OpenTransaction(context, null), work, t -> vote[0] = coordinator.prepare(t));
-        return new Joined<>(result, vote[0]);
+        OpenTransaction t = new OpenTransaction(context, null);
+        try {
+            T result = within(t, work, ending -> vote[0] = prepare(ending));
+            return new Joined<>(result, vote[0]);
+        } catch (Throwable e) {
+            // Without a vote, nothing of this block can commit.
+            t.callbacks().run(TransactionOutcome.ROLLED_BACK);
+            throw e;
+        }
+    }
+
+    private String prepare(OpenTransaction t) {
+        List<BranchName> branches = coordinator.prepare(t);
+        if (t.callbacks().seal()) {
+            outcomes.await(t.context(), t.callbacks(), branches);
+        }
+        return RemoteCalls.vote(t.context(), branches);
     }
 
     private interface End {
@@ -325,6 +353,7 @@ public final class Transactions implements AutoCloseable {
     /** Ends the keepers; open transactions of this process can only roll back. Pools and the client stay open. */
     @Override
     public void close() {
+        outcomes.close();
         keepers.values().forEach(Keeper::stop);
         keepers.values().forEach(Keeper::close);
         coordinator.close();

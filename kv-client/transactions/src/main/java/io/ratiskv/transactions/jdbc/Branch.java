@@ -79,6 +79,11 @@ public final class Branch {
         return connection.proxy();
     }
 
+    /** Whether its commits take effect at once; see {@link IndependentWork}. */
+    boolean isIndependent() {
+        return isIndependent;
+    }
+
     private BranchSession session() {
         return Objects.requireNonNull(session, "the branch has no connection");
     }

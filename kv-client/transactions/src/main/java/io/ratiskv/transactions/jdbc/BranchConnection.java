@@ -307,6 +307,9 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
     }
 
     private boolean isWrapperFor(Object self, Class<?> type) throws SQLException {
+        if (type == BranchConnection.class) { // BranchDataSource.takesPart asks through the wrappers of frameworks.
+            return !branch.isIndependent();
+        }
         return type.isInstance(self)
                 || (type.isInterface() && session.connection().isWrapperFor(type));
     }

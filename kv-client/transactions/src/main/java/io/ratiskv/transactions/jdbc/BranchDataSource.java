@@ -40,6 +40,11 @@ public final class BranchDataSource implements DataSource {
         }
     }
 
+    /** Whether a commit on this connection takes effect only with a transaction across databases. */
+    public static boolean takesPart(Connection connection) throws SQLException {
+        return connection.isWrapperFor(BranchConnection.class);
+    }
+
     @Override
     public Connection getConnection() throws SQLException {
         Branch branch = current.branch();
