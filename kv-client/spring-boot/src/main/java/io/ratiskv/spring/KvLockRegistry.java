@@ -1,30 +1,47 @@
 package io.ratiskv.spring;
 
+import io.ratiskv.client.Consistency;
+import io.ratiskv.client.Fence;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.KvException;
+import io.ratiskv.client.Range;
 import io.ratiskv.client.recipes.FencedLock;
+import io.ratiskv.client.recipes.LockLostException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Locks of all instances of an application, for Spring Integration. Each is a {@link FencedLock} of the key's text. */
+/**
+ * Locks of all instances of an application, for Spring Integration. Each is a {@link FencedLock} of the key's text.
+ *
+ * <p>The registry remembers exactly the locks that are held, so any number of keys can be obtained. Thread-safe.
+ */
 public final class KvLockRegistry implements LockRegistry {
-    /** As many as Spring's own registries keep: whoever holds a lock must get the same one when it asks again. */
-    private static final int KNOWN_MAX = 100_000;
+    private static final Logger LOG = LoggerFactory.getLogger(KvLockRegistry.class);
+
+    /** How long unlocking waits for the store to confirm the hold. */
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(1);
 
     private final KvClient client;
     private final String prefix;
     private final Duration timeToLive;
 
-    private final Map<String, Lock> known = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Lock> eldest) {
-            return size() > KNOWN_MAX;
-        }
-    };
+    /** Bounded by the leases of the client. Only the thread of a holder reads or changes its entry. */
+    private final Map<Holder, Hold> holds = new ConcurrentHashMap<>();
+
+    private record Holder(String name, Thread thread) {}
+
+    private record Hold(FencedLock lock, int count) {}
+
+    private interface Attempt {
+        OptionalLong on(FencedLock lock) throws InterruptedException;
+    }
 
     /** @param timeToLive how long others wait for a holder that has crashed */
     public KvLockRegistry(KvClient client, String prefix, Duration timeToLive) {
@@ -33,59 +50,135 @@ public final class KvLockRegistry implements LockRegistry {
         this.timeToLive = timeToLive;
     }
 
+    /** @throws io.ratiskv.client.InvalidArgumentException if the key's text is empty or ends with a slash */
     @Override
-    public Lock obtain(Object key) {
-        synchronized (known) {
-            return known.computeIfAbsent(
-                    key.toString(), name -> new KvLock(FencedLock.of(client, prefix + name, timeToLive)));
-        }
+    public KvLock obtain(Object key) {
+        return new NamedLock(this, FencedLock.of(client, prefix + key.toString(), timeToLive).name());
     }
 
-    private record KvLock(FencedLock fenced) implements Lock {
-        @Override
-        public void lock() {
-            boolean interrupted = false;
+    private boolean acquire(String name, Attempt attempt) throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException("interrupted before lock '" + name + "' was acquired");
+        }
+        Holder holder = new Holder(name, Thread.currentThread());
+        Hold hold = holds.getOrDefault(holder, new Hold(FencedLock.of(client, name, timeToLive), 0));
+        boolean acquired = attempt.on(hold.lock()).isPresent();
+        if (acquired) {
+            holds.put(holder, new Hold(hold.lock(), hold.count() + 1));
+        }
+        return acquired;
+    }
+
+    private boolean acquireUninterruptibly(String name, Attempt attempt) {
+        boolean interrupted = false;
+        try {
             while (true) {
                 try {
-                    lockInterruptibly();
-                    break;
+                    return acquire(name, attempt);
                 } catch (InterruptedException e) {
                     interrupted = true;
                 }
             }
+        } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    private void release(String name) {
+        Holder holder = new Holder(name, Thread.currentThread());
+        Hold hold = holdOf(name);
+        FencedLock lock = hold.lock();
+        long fence = lock.fence().token();
+        boolean held = lock.isHeld();
+        boolean interrupted = Thread.interrupted();
+        try {
+            held = held && (hold.count() > 1 || !isRevoked(name, fence));
+        } finally {
+            holds.compute(holder, (same, now) -> hold.count() == 1 ? null : new Hold(lock, hold.count() - 1));
+            try {
+                lock.unlock();
+            } finally {
+                if (interrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+        if (!held) {
+            throw new LockLostException(
+                    name, fence, "was lost before it was unlocked; another holder may have run at the same time");
+        }
+    }
+
+    /** The client learns of a revoked lease only at its next renewal, so this asks the store. */
+    private boolean isRevoked(String name, long fence) {
+        Range own = Range.prefix(name + "/q/")
+                .createdBetween(fence, fence)
+                .withKeysOnly()
+                .consistency(Consistency.LINEARIZABLE);
+        try {
+            return client.withDeadline(CONFIRMATION_TIMEOUT).range(own).entries().isEmpty();
+        } catch (KvException failure) {
+            LOG.debug("The store did not confirm the hold of '{}'; its lease has not expired", name, failure);
+            return false;
+        }
+    }
+
+    private Hold holdOf(String name) {
+        Hold hold = holds.get(new Holder(name, Thread.currentThread()));
+        if (hold == null) {
+            throw new IllegalMonitorStateException("lock '" + name + "' is not held by thread '"
+                    + Thread.currentThread().getName() + "'");
+        }
+        return hold;
+    }
+
+    private record NamedLock(KvLockRegistry registry, String name) implements KvLock {
+        @Override
+        public void lock() {
+            registry.acquireUninterruptibly(name, lock -> OptionalLong.of(lock.lockAndGetFence()));
+        }
 
         @Override
         public void lockInterruptibly() throws InterruptedException {
-            fenced.lockAndGetFence();
+            registry.acquire(name, lock -> OptionalLong.of(lock.lockAndGetFence()));
         }
 
         @Override
         public boolean tryLock() {
-            try {
-                return fenced.tryLock().isPresent();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return false;
-            }
+            return registry.acquireUninterruptibly(name, FencedLock::tryLock);
         }
 
         @Override
         public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-            return fenced.tryLock(Duration.ofNanos(unit.toNanos(time))).isPresent();
+            return registry.acquire(name, lock -> lock.tryLock(Duration.ofNanos(unit.toNanos(time))));
         }
 
         @Override
         public void unlock() {
-            fenced.unlock();
+            registry.release(name);
+        }
+
+        @Override
+        public Fence fence() {
+            return registry.holdOf(name).lock().fence();
+        }
+
+        @Override
+        public boolean isHeld() {
+            Hold hold = registry.holds.get(new Holder(name, Thread.currentThread()));
+            return hold != null && hold.lock().isHeld();
         }
 
         @Override
         public Condition newCondition() {
             throw new UnsupportedOperationException("locks of the cluster have no conditions; use a watch");
+        }
+
+        @Override
+        public String toString() {
+            return "KvLock[" + name + "]";
         }
     }
 }

@@ -10,7 +10,8 @@ public final class LockLostException extends RuntimeException {
     private final String name;
     private final long fence;
 
-    LockLostException(String name, long fence, String message) {
+    /** @param message what happened; it follows the name and the fence */
+    public LockLostException(String name, long fence, String message) {
         super("'" + name + "' (fence " + fence + ") " + message);
         this.name = name;
         this.fence = fence;
