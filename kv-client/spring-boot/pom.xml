@@ -90,6 +90,7 @@
                 <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
             </exclusions>
         </dependency>
+        <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-core</artifactId><version>7.9.0</version><optional>true</optional></dependency>
         <!-- Annotations on classes of health. -->
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>

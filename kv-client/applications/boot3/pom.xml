@@ -76,6 +76,7 @@
                 <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
             </exclusions>
         </dependency>
+        <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-spring</artifactId><version>7.9.0</version><scope>test</scope></dependency>
         <!-- Real databases. -->
         <dependency>
             <groupId>io.ratiskv</groupId>

@@ -1,0 +1,181 @@
+package io.ratiskv.applications;
+
+import static java.time.Duration.ZERO;
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.recipes.LockLostException;
+import io.ratiskv.junit.KvCluster;
+import io.ratiskv.spring.KvLock;
+import io.ratiskv.spring.KvLockProvider;
+import io.ratiskv.spring.KvLockRegistry;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** The locks of Spring Integration and of ShedLock. */
+class LocksIT {
+    @RegisterExtension
+    static final KvCluster cluster = KvCluster.members(1);
+
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    private final KvLockRegistry registry = new KvLockRegistry(cluster.client(), "locks/", LIMIT);
+
+    private boolean isFreeForAnotherThread(String key) {
+        return CompletableFuture.supplyAsync(() -> {
+                    boolean free = registry.obtain(key).tryLock();
+                    if (free) {
+                        registry.obtain(key).unlock();
+                    }
+                    return free;
+                })
+                .join();
+    }
+
+    @Test
+    void a_held_lock_is_reentrant_and_is_released_however_many_others_were_obtained() {
+        registry.obtain("stock").lock();
+        for (int order = 0; order <= 100_000; order++) {
+            registry.obtain("order-" + order);
+        }
+        assertThat(registry.obtain("stock").tryLock()).isTrue();
+
+        registry.obtain("stock").unlock();
+        assertThat(isFreeForAnotherThread("stock")).isFalse();
+        registry.obtain("stock").unlock();
+        assertThat(isFreeForAnotherThread("stock")).isTrue();
+        assertThatThrownBy(registry.obtain("stock")::unlock).isInstanceOf(IllegalMonitorStateException.class);
+    }
+
+    @Test
+    void unlocking_a_lost_lock_reports_its_fence_and_the_next_hold_has_a_greater_one(KvClient db) {
+        KvLock lock = registry.obtain("lost");
+        lock.lock();
+        long fence = lock.fence().token();
+        db.leases().revoke(db.range(Range.prefix("locks/lost/")).entries().get(0).lease());
+
+        assertThatThrownBy(lock::unlock)
+                .isInstanceOfSatisfying(LockLostException.class, lost -> assertThat(lost.fence()).isEqualTo(fence));
+
+        assertThat(lock.isHeld()).isFalse();
+        assertThat(lock.tryLock()).isTrue();
+        assertThat(lock.fence().token()).isGreaterThan(fence);
+        lock.unlock();
+    }
+
+    @Test
+    void only_the_interruptible_methods_give_way_to_an_interrupt() {
+        KvLock lock = registry.obtain("interrupted");
+
+        Thread.currentThread().interrupt();
+        assertThat(lock.tryLock()).isTrue();
+        assertThatThrownBy(() -> lock.tryLock(1, TimeUnit.SECONDS)).isInstanceOf(InterruptedException.class);
+        Thread.currentThread().interrupt();
+        lock.unlock();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(isFreeForAnotherThread("interrupted")).isTrue();
+    }
+
+    private static Optional<SimpleLock> lockJob(String name, Duration atMost, Duration atLeast) {
+        return new KvLockProvider(cluster.client(), "locks/shedlock/")
+                .lock(new LockConfiguration(Instant.now(), name, atMost, atLeast));
+    }
+
+    @Test
+    void a_job_is_locked_until_it_ends_for_any_duration() {
+        for (Duration atMost : new Duration[] {ofHours(1), ofDays(3)}) {
+            SimpleLock lock = lockJob("import", atMost, ZERO).orElseThrow();
+            assertThat(lockJob("import", atMost, ZERO)).isEmpty();
+            SimpleLock extended = lock.extend(atMost, ZERO).orElseThrow();
+            assertThat(lockJob("import", atMost, ZERO)).isEmpty();
+
+            Thread.currentThread().interrupt();
+            extended.unlock();
+            assertThat(Thread.interrupted()).isTrue();
+            lockJob("import", atMost, ZERO).orElseThrow().unlock();
+        }
+    }
+
+    @Test
+    void a_job_that_outlasts_its_lock_cannot_release_or_extend_that_of_its_successor() {
+        for (Duration atMost : new Duration[] {ofMillis(10), ofMillis(1_500)}) {
+            SimpleLock unlocked = lockJob("slow", atMost, ZERO).orElseThrow();
+            SimpleLock extended = await().atMost(LIMIT)
+                    .until(() -> lockJob("slow", atMost, ZERO), Optional::isPresent)
+                    .orElseThrow();
+            SimpleLock successor = await().atMost(LIMIT)
+                    .until(() -> lockJob("slow", ofHours(1), ZERO), Optional::isPresent)
+                    .orElseThrow();
+
+            unlocked.unlock();
+            assertThat(extended.extend(ofHours(1), ZERO)).isEmpty();
+
+            assertThat(lockJob("slow", ofHours(1), ZERO)).isEmpty();
+            successor.unlock();
+        }
+    }
+
+    static class Report {
+        private final AtomicInteger runs = new AtomicInteger();
+
+        @SchedulerLock(name = "report", lockAtLeastFor = "30m")
+        public void write() {
+            runs.incrementAndGet();
+        }
+
+        public int runs() {
+            return runs.get();
+        }
+    }
+
+    @Configuration
+    @EnableAutoConfiguration
+    @EnableSchedulerLock(defaultLockAtMostFor = "1h")
+    static class Jobs {
+        @Bean
+        Report report() {
+            return new Report();
+        }
+    }
+
+    @Test
+    void an_annotated_job_runs_once_within_its_minimum_duration() {
+        try (ConfigurableApplicationContext jobs = new SpringApplicationBuilder(Jobs.class)
+                .web(WebApplicationType.NONE)
+                .run(
+                        "--spring.main.banner-mode=off",
+                        Arguments.NO_DATABASE,
+                        "--ratis-kv.endpoints=" + String.join(",", cluster.endpoints()))) {
+            Report report = jobs.getBean(Report.class);
+
+            report.write();
+            report.write();
+
+            assertThat(report.runs()).isEqualTo(1);
+        }
+        assertThat(lockJob("report", ofHours(1), ZERO)).isEmpty();
+    }
+}
