@@ -124,6 +124,7 @@ class StarterIT {
                 "--spring.main.banner-mode=off",
                 Arguments.NO_DATABASE,
                 "--shop.orders=orders",
+                "--ratis-kv.cache.timeout=60s",
                 "--ratis-kv.cache.prefix=cache/"));
         arguments.addAll(List.of(more));
         return new SpringApplicationBuilder(sources).run(arguments.toArray(String[]::new));

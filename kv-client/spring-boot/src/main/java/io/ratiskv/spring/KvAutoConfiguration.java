@@ -26,7 +26,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.system.JavaVersion;
-import org.springframework.cache.CacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -46,7 +45,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
             "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
         })
 @EnableConfigurationProperties(KvProperties.class)
-@Import(KvMessagingConfiguration.class)
+@Import({KvMessagingConfiguration.class, KvCacheConfiguration.class})
 public class KvAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(KvAutoConfiguration.class);
 
@@ -166,20 +165,6 @@ public class KvAutoConfiguration {
         @ConditionalOnMissingBean(name = "ratisKvHealthIndicator")
         KvHealthOfBoot4 ratisKvHealthIndicator(ListableBeanFactory beans, KvListeners listeners) {
             return new KvHealthOfBoot4(beans, listeners);
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnProperty("ratis-kv.cache.prefix")
-    static class Caching {
-        @Bean
-        @ConditionalOnMissingBean(CacheManager.class)
-        KvCacheManager kvCacheManager(KvClient client, KvProperties properties) {
-            return new KvCacheManager(
-                    client,
-                    java.util.Objects.requireNonNull(properties.cache().prefix()),
-                    properties.cache().timeToLive(),
-                    new JavaObjects());
         }
     }
 }

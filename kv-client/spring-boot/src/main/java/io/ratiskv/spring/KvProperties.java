@@ -112,12 +112,39 @@ public record KvProperties(
      *
      * @param prefix of its keys; null: there is none
      * @param timeToLive of entries; zero: until they are evicted
+     * @param timesToLive by cache name, instead of {@code timeToLive}
+     * @param timeout how long a caller waits for a lookup or a write
+     * @param legacyKeys whether instances of release 0.2 can share the caches
+     * @param serialFilter pattern of the classes that the Java format may load; null: all
      */
     public record Cache(
-            @Nullable String prefix, @DefaultValue("1h") Duration timeToLive) {}
+            @Nullable String prefix,
+            @DefaultValue("1h") Duration timeToLive,
+            @DefaultValue Map<String, Duration> timesToLive,
+            @DefaultValue("1s") Duration timeout,
+            @DefaultValue("JAVA") Format format,
+            @DefaultValue("true") boolean legacyKeys,
+            @Nullable String serialFilter) {
+        /** How values are stored. */
+        public enum Format {
+            /** Java serialization. */
+            JAVA,
+            /** JSON, with the application's mapper. */
+            JSON
+        }
+
+        /** Spring binds the properties with this constructor. */
+        @ConstructorBinding
+        public Cache {}
+
+        /** With the defaults for all further properties. */
+        public Cache(@Nullable String prefix, Duration timeToLive) {
+            this(prefix, timeToLive, Map.of(), Duration.ofSeconds(1), Format.JAVA, true, null);
+        }
+    }
 
     /**
-     * Locks of Spring Integration.
+     * Locks of Spring Integration and of ShedLock.
      *
      * @param prefix of their keys
      * @param timeToLive how long others wait for a holder that has crashed
