@@ -35,6 +35,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** The locks of Spring Integration and of ShedLock. */
+@SuppressWarnings("LockNotBeforeTry") // unlocking is what these tests examine
 class LocksIT {
     @RegisterExtension
     static final KvCluster cluster = KvCluster.members(1);

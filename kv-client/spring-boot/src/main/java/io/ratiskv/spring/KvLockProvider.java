@@ -118,7 +118,7 @@ public final class KvLockProvider implements ExtensibleLockProvider {
             Duration rest = Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil());
             boolean interrupted = Thread.interrupted();
             try {
-                boolean held = rest.isNegative() || rest.isZero()
+                boolean held = rest.compareTo(Duration.ZERO) <= 0
                         ? client.txn(Txn.when(Compare.modRevision(key).equalTo(claim.revision()))
                                         .then(Delete.key(key)))
                                 .succeeded()
