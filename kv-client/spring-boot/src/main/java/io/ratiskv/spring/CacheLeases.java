@@ -154,8 +154,8 @@ final class CacheLeases {
         return client.async()
                 .leases()
                 .keepAlive(lease)
-                .thenAccept(valid ->
-                        renewals.merge(lease, new Renewal(0, nowMillis + valid.toMillis()), Renewal::merge))
+                .thenAccept(
+                        valid -> renewals.merge(lease, new Renewal(0, nowMillis + valid.toMillis()), Renewal::merge))
                 .exceptionally(failure -> {
                     if (CacheFailure.causeOf(failure) instanceof LeaseNotFoundException) {
                         renewals.remove(lease);

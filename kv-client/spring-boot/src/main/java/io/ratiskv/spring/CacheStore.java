@@ -122,9 +122,11 @@ final class CacheStore {
         Bytes legacy = key.legacy();
         Put own = Put.of(key.entry(), entry.stored(legacy != null));
         List<Put> puts = legacy == null ? List.of(own) : List.of(own, Put.of(legacy, entry.payload()));
-        return leases.withLease(puts, entry.writtenMillis(), leased -> client.async()
-                .txn(txn.apply(leased.toArray(Op[]::new)))
-                .thenApply(TxnResult::succeeded));
+        return leases.withLease(
+                puts,
+                entry.writtenMillis(),
+                leased ->
+                        client.async().txn(txn.apply(leased.toArray(Op[]::new))).thenApply(TxnResult::succeeded));
     }
 
     /** Deletes an entry, also if the store is too full for the marker, and returns whether there was one. */

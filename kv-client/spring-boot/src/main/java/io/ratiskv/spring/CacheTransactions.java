@@ -39,7 +39,9 @@ final class CacheTransactions {
 
     /** Whether this thread reads only committed data although it is in a transaction. */
     boolean isReadOnly() {
-        return HAS_LOCAL && Local.isReadOnly() && global.flatMap(Global::current).isEmpty();
+        return HAS_LOCAL
+                && Local.isReadOnly()
+                && global.flatMap(Global::current).isEmpty();
     }
 
     private static boolean isPresent(String className) {

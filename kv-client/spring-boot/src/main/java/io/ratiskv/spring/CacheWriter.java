@@ -257,8 +257,9 @@ final class CacheWriter {
             attempts.add(attemptClear());
         }
         return CompletableFuture.allOf(attempts.toArray(CompletableFuture<?>[]::new))
-                .thenCompose(attempted ->
-                        pendingEvictions() < before ? retryWhileProgressing() : CompletableFuture.completedFuture(null));
+                .thenCompose(attempted -> pendingEvictions() < before
+                        ? retryWhileProgressing()
+                        : CompletableFuture.completedFuture(null));
     }
 
     /** Counts the failure of a call to the store, including one that is thrown at once. */

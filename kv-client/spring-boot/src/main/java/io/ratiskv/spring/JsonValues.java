@@ -48,7 +48,8 @@ final class JsonValues implements CacheFormat {
     @Override
     public byte[] encode(Object value) {
         RuntimeException failure = null;
-        for (ValueType type : types.known().filter(known -> known.accepts(value)).toList()) {
+        for (ValueType type :
+                types.known().filter(known -> known.accepts(value)).toList()) {
             try {
                 return encode(value, type);
             } catch (IllegalArgumentException | IllegalStateException e) {

@@ -359,7 +359,8 @@ final class KvCache implements Cache {
 
     /** Decodes on the calling thread. An interrupted caller misses and keeps its interrupt status. */
     private Result lookUp(CacheKey key) {
-        return deferredResultOf(key).orElseGet(() -> resultOf(await(read(key, Runnable::run)).orElse(Lookup.SKIPPED)));
+        return deferredResultOf(key)
+                .orElseGet(() -> resultOf(await(read(key, Runnable::run)).orElse(Lookup.SKIPPED)));
     }
 
     private CompletableFuture<Result> lookUpAsync(CacheKey key) {
@@ -398,8 +399,9 @@ final class KvCache implements Cache {
             return CompletableFuture.completedFuture(Lookup.SKIPPED);
         }
         return writer.writesOf(key)
-                .thenCompose(written ->
-                        writer.isEvictionPending(key) ? CompletableFuture.completedFuture(Lookup.SKIPPED) : store.read(key))
+                .thenCompose(written -> writer.isEvictionPending(key)
+                        ? CompletableFuture.completedFuture(Lookup.SKIPPED)
+                        : store.read(key))
                 .orTimeout(waits.timeout().toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionallyAsync(this::readFailed, afterFailure);
     }

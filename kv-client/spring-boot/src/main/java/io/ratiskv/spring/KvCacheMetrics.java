@@ -16,7 +16,11 @@ final class KvCacheMetrics extends CacheMeterBinder<KvCache> {
         super(
                 cache,
                 cache.getName(),
-                Tags.of("name", cache.getName(), "cache.manager", managerBean.replaceFirst("(?i)(.)cacheManager$", "$1")));
+                Tags.of(
+                        "name",
+                        cache.getName(),
+                        "cache.manager",
+                        managerBean.replaceFirst("(?i)(.)cacheManager$", "$1")));
         this.cache = cache;
     }
 

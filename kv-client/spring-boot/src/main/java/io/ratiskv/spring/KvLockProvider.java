@@ -133,7 +133,8 @@ public final class KvLockProvider implements ExtensibleLockProvider {
                 }
             } catch (KvException failure) {
                 throw new LockException(
-                        "could not release lock '" + key + "'; it ends by " + claim.until() + ": " + failure.getMessage(),
+                        "could not release lock '" + key + "'; it ends by " + claim.until() + ": "
+                                + failure.getMessage(),
                         failure);
             } finally {
                 if (interrupted) {

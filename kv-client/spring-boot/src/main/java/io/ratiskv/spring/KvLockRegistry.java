@@ -53,7 +53,8 @@ public final class KvLockRegistry implements LockRegistry {
     /** @throws io.ratiskv.client.InvalidArgumentException if the key's text is empty or ends with a slash */
     @Override
     public KvLock obtain(Object key) {
-        return new NamedLock(this, FencedLock.of(client, prefix + key.toString(), timeToLive).name());
+        return new NamedLock(
+                this, FencedLock.of(client, prefix + key.toString(), timeToLive).name());
     }
 
     private boolean acquire(String name, Attempt attempt) throws InterruptedException {
@@ -118,7 +119,10 @@ public final class KvLockRegistry implements LockRegistry {
                 .withKeysOnly()
                 .consistency(Consistency.LINEARIZABLE);
         try {
-            return client.withDeadline(CONFIRMATION_TIMEOUT).range(own).entries().isEmpty();
+            return client.withDeadline(CONFIRMATION_TIMEOUT)
+                    .range(own)
+                    .entries()
+                    .isEmpty();
         } catch (KvException failure) {
             LOG.debug("The store did not confirm the hold of '{}'; its lease has not expired", name, failure);
             return false;

@@ -196,8 +196,8 @@ final class ObjectDigest {
             for (Class<?> level = type; level != null; level = level.getSuperclass()) {
                 Arrays.stream(level.getDeclaredFields())
                         .filter(field -> !Modifier.isStatic(field.getModifiers()))
-                        .filter(field -> isJdkClass(field.getDeclaringClass())
-                                || !Modifier.isTransient(field.getModifiers()))
+                        .filter(field ->
+                                isJdkClass(field.getDeclaringClass()) || !Modifier.isTransient(field.getModifiers()))
                         .sorted(Comparator.comparing(Field::getName))
                         .forEachOrdered(fields::add);
             }

@@ -76,7 +76,8 @@ record ValueType(Class<?> raw, List<ValueType> arguments) {
             return arguments.get(0).acceptsFirst(elements);
         }
         if (value instanceof Map<?, ?> map && arguments.size() == 2) {
-            return arguments.get(0).acceptsFirst(map.keySet()) && arguments.get(1).acceptsFirst(map.values());
+            return arguments.get(0).acceptsFirst(map.keySet())
+                    && arguments.get(1).acceptsFirst(map.values());
         }
         return true;
     }
@@ -113,6 +114,8 @@ record ValueType(Class<?> raw, List<ValueType> arguments) {
     public String toString() {
         return arguments.isEmpty()
                 ? raw.getTypeName()
-                : arguments.stream().map(ValueType::toString).collect(Collectors.joining(",", raw.getName() + "<", ">"));
+                : arguments.stream()
+                        .map(ValueType::toString)
+                        .collect(Collectors.joining(",", raw.getName() + "<", ">"));
     }
 }

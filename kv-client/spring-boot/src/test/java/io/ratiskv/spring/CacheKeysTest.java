@@ -84,7 +84,8 @@ class CacheKeysTest {
     /** Instances with different digests do not see each other's evictions. */
     @Test
     void the_digest_is_the_same_on_every_jdk_and_in_every_release() {
-        assertThat(entryOf(new SimpleKey("a", 7L))).hasToString("cache/names/\\xfftucdL34paY7WbK19VWo6TzYaU16epII3S9YpnL7P2bs");
+        assertThat(entryOf(new SimpleKey("a", 7L)))
+                .hasToString("cache/names/\\xfftucdL34paY7WbK19VWo6TzYaU16epII3S9YpnL7P2bs");
     }
 
     @Test
