@@ -176,7 +176,7 @@ class StarterIT {
             assertThat(meters.get("ratis.kv.client.watch.lag").timeGauge().value())
                     .isNotNegative();
             assertThat(meters.get("ratis.kv.client.calls")
-                            .tag("db.operation.name", "put")
+                            .tag("db.operation.name", "txn")
                             .tag("ratis_kv.outcome", "success")
                             .timers())
                     .isNotEmpty();
