@@ -1,5 +1,11 @@
 package io.ratiskv.applications;
 
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -105,6 +111,60 @@ class ListenersIT {
                 assertThat(reasons(db, queue)).as(queue).containsExactly("java.lang.AssertionError: no invoice");
             }
         });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void only_the_async_listener_causes_a_warning_at_startup(CapturedOutput log) {
+        start(Asynchronous.class, "--ratis-kv.listeners.enabled=false").close();
+
+        assertThat(log.getAll().lines().filter(line -> line.contains("is @Async")))
+                .singleElement()
+                .asString()
+                .contains("WARN", "Asynchronous.async", "counts as handler time", "set workers");
+    }
+
+    static class LazyBean {
+        @Bean
+        @Lazy
+        Slow slow() {
+            return new Slow();
+        }
+    }
+
+    @Test
+    void a_listener_in_a_lazy_bean_runs_although_nothing_asks_for_the_bean(KvClient db) {
+        db.queues().declare(QueueSpec.of("slow"));
+
+        run(
+                LazyBean.class,
+                application -> assertThat(application.getBean(KvClient.class).queues().consumers())
+                        .hasSize(1));
+    }
+
+    static class PrototypeBean {
+        @Bean
+        @Scope("prototype")
+        Slow slow() {
+            return new Slow();
+        }
+    }
+
+    static class ScopedProxy {
+        @Bean
+        @Scope(scopeName = "request", proxyMode = ScopedProxyMode.TARGET_CLASS)
+        Slow slow() {
+            return new Slow();
+        }
+    }
+
+    @Test
+    void an_application_with_a_listener_in_a_bean_that_is_no_singleton_does_not_start() {
+        for (Class<?> configuration : List.of(PrototypeBean.class, ScopedProxy.class)) {
+            assertThatThrownBy(() -> run(configuration, application -> {}))
+                    .isInstanceOf(KvSetupException.class)
+                    .hasMessageContainingAll("Slow.handle", "not a singleton");
+        }
     }
 
     static class OneClientThread {

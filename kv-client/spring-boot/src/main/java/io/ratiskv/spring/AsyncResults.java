@@ -59,6 +59,11 @@ final class AsyncResults {
                 && contents.stream().anyMatch(inner -> isAwaitable(inner.toClass()) || containsWork(inner, depth - 1));
     }
 
+    /** Whether this is the hidden parameter of a Kotlin suspend function. */
+    static boolean isContinuation(Class<?> parameter) {
+        return parameter.getName().equals("kotlin.coroutines.Continuation");
+    }
+
     static boolean isAwaitable(Class<?> type) {
         return CompletionStage.class.isAssignableFrom(type)
                 || Future.class.isAssignableFrom(type)

@@ -1,5 +1,13 @@
 package io.ratiskv.spring;
 
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.CannotLoadBeanClassException;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.util.function.SingletonSupplier;
 import static java.util.Objects.requireNonNull;
 
 import io.ratiskv.client.KvClient;
@@ -14,12 +22,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -27,7 +35,9 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.env.Environment;
 
 /** Finds methods with {@link KvListener}, has them called while the application runs, and reports those that are stalled. */
-final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartLifecycle {
+final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton, SmartLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(KvListener.class);
+
     private final ObjectProvider<KvClient> client;
     private final ObjectProvider<KvProperties> properties;
     private final Environment environment;
@@ -37,7 +47,8 @@ final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartLif
     private final Map<Listener, String> notStarted = new ConcurrentHashMap<>();
 
     private final Openings openings = new Openings("listeners");
-    private @Nullable BeanFactory beans;
+    private final Supplier<KvJson> json = SingletonSupplier.of(() -> beans().getBean(KvJson.class));
+    private @Nullable ConfigurableListableBeanFactory beans;
 
     KvListeners(ObjectProvider<KvClient> client, ObjectProvider<KvProperties> properties, Environment environment) {
         this.client = client;
@@ -55,17 +66,44 @@ final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartLif
 
     @Override
     public void setBeanFactory(BeanFactory newBeans) {
-        beans = newBeans;
+        beans = (ConfigurableListableBeanFactory) newBeans;
+    }
+
+    private ConfigurableListableBeanFactory beans() {
+        return requireNonNull(beans);
+    }
+
+    /** Finds the listeners of beans that have not been created, and might never be: lazy ones, and other scopes. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        for (String name : beans().getBeanDefinitionNames()) {
+            boolean exists = beans().containsSingleton(name) && !beans().isFactoryBean(name);
+            if (!exists && !beans().getBeanDefinition(name).isAbstract()) {
+                declaredListener(name).ifPresent(method -> {
+                    requireSingleton(name, method);
+                    beans().getBean(name);
+                });
+            }
+        }
+    }
+
+    private Optional<Method> declaredListener(String bean) {
+        try {
+            Class<?> type = beans().getType(bean, false);
+            return type == null ? Optional.empty() : methods(type).keySet().stream().findFirst();
+        } catch (CannotLoadBeanClassException | IllegalStateException | LinkageError unloadable) {
+            LOG.debug("The class of the bean '{}' cannot be searched for listeners", bean, unloadable);
+            return Optional.empty();
+        }
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        methods(AopUtils.getTargetClass(bean)).forEach((declared, settings) -> {
-            ListenerMethod method = new ListenerMethod(bean, declared);
-            requireSingleton(name, method);
-            Listener listener = listener(method, settings);
+        methods(AopProxyUtils.ultimateTargetClass(bean)).forEach((declared, settings) -> {
+            requireSingleton(name, declared);
+            Listener listener = listener(new ListenerMethod(bean, declared), settings);
             add(listener);
-            if (isRunning()) { // A lazy bean.
+            if (isRunning()) { // A lazy bean whose declared type did not show the listener.
                 openings.start(List.of(opening(listener)));
             }
         });
@@ -73,11 +111,13 @@ final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartLif
     }
 
     /** Each instance of another bean would be called for as long as the application runs. */
-    private void requireSingleton(String name, ListenerMethod method) {
-        if (beans != null && beans.containsBean(name) && !beans.isSingleton(name)) {
-            throw method.refusal(
-                    "belongs to the bean '" + name + "', of which there are several.",
-                    "Move the method to a bean of scope singleton.");
+    private void requireSingleton(String name, Method method) {
+        if (beans().containsBean(name) && !beans().isSingleton(name)) {
+            throw new KvSetupException(
+                    "@KvListener on " + method.getDeclaringClass().getSimpleName() + "." + method.getName()
+                            + " belongs to the bean '" + name + "', which is not a singleton.",
+                    "Move the method to a bean of scope singleton, which can call this one.",
+                    null);
         }
     }
 
@@ -90,8 +130,8 @@ final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartLif
                     "Set either queue or watch.");
         }
         return queue.isEmpty()
-                ? new ChangeListener(method, settings, watch)
-                : new QueueListener(method, settings, this::resolved, requireNonNull(beans));
+                ? new ChangeListener(method, settings, watch, json)
+                : new QueueListener(method, settings, this::resolved, beans(), json);
     }
 
     private synchronized void add(Listener listener) {
@@ -103,6 +143,14 @@ final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartLif
     synchronized void observe(Consumer<Listener> observer) {
         observers.add(observer);
         listeners.forEach(observer);
+    }
+
+    /** The queues that listeners create with {@link KvListener#declare}. */
+    Set<String> declaredQueues() {
+        return listeners.stream()
+                .filter(listener -> listener instanceof QueueListener queue && queue.declares())
+                .map(Listener::source)
+                .collect(Collectors.toSet());
     }
 
     /** For health: the reason of each stalled listener. */
@@ -162,8 +210,7 @@ final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartLif
     }
 
     private String resolved(String text) {
-        String value =
-                beans instanceof ConfigurableBeanFactory configurable ? configurable.resolveEmbeddedValue(text) : text;
+        String value = beans().resolveEmbeddedValue(text);
         return value == null ? "" : value;
     }
 }

@@ -1,5 +1,8 @@
 package io.ratiskv.spring;
 
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import org.springframework.core.ResolvableType;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -31,15 +34,15 @@ final class ListenerMethod {
         this.declared = declared;
         this.invocable = AopUtils.selectInvocableMethod(declared, bean.getClass());
         invocable.setAccessible(true);
-        if (parameters().stream().anyMatch(ListenerMethod::isContinuation)) {
+        if (AopUtils.isCglibProxy(bean) && Modifier.isFinal(declared.getModifiers())) {
+            throw refusal(
+                    "is final, so it would run on the bean's proxy, whose fields are not set.", "Remove final.");
+        }
+        if (parameters().stream().map(MethodParameter::getParameterType).anyMatch(AsyncResults::isContinuation)) {
             throw refusal(
                     "is a Kotlin suspend function, which is not supported.",
                     "Use an ordinary function that calls runBlocking { ... }, or returns future { ... } or mono { ... }.");
         }
-    }
-
-    private static boolean isContinuation(MethodParameter parameter) {
-        return parameter.getParameterType().getName().equals("kotlin.coroutines.Continuation");
     }
 
     String name() {
@@ -49,6 +52,25 @@ final class ListenerMethod {
     /** With the annotations that they inherit from interfaces. */
     List<MethodParameter> parameters() {
         return List.of(new AnnotatedMethod(declared).getMethodParameters());
+    }
+
+    /** With the type variables of a generic base class resolved by the bean's class. */
+    ResolvableType typeOf(MethodParameter parameter) {
+        return ResolvableType.forMethodParameter(
+                declared, parameter.getParameterIndex(), AopProxyUtils.ultimateTargetClass(bean));
+    }
+
+    /**
+     * The type to which a body or value is decoded.
+     *
+     * @throws KvSetupException if the declaration does not determine it
+     */
+    Type payloadType(ResolvableType type) {
+        return Payloads.concrete(type)
+                .orElseThrow(() -> refusal(
+                        "takes " + type + ", which does not name the type to decode.",
+                        "Name a class with all its type arguments. For a generic listener, make the bean a subclass"
+                                + " that binds them. For arbitrary JSON, take JsonNode or Map<String, Object>."));
     }
 
     MethodParameter result() {

@@ -31,6 +31,7 @@ final class Openings {
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
 
     private final String name;
+    private final boolean daemon;
     private final List<AutoCloseable> open = new ArrayList<>();
     private final BlockingQueue<Opening> later = new LinkedBlockingQueue<>();
     private volatile boolean running;
@@ -46,7 +47,17 @@ final class Openings {
 
     /** @param name of its thread */
     Openings(String name) {
+        this(name, false);
+    }
+
+    private Openings(String name, boolean daemon) {
         this.name = name;
+        this.daemon = daemon;
+    }
+
+    /** One that does not keep the process running. */
+    static Openings inBackground(String name) {
+        return new Openings(name, true);
     }
 
     /** How long Spring waits at shutdown for work that is running. */
@@ -70,14 +81,14 @@ final class Openings {
                 if (!mayPass(refused)) {
                     throw refused;
                 }
-                LOG.warn("{} gets nothing until the cluster answers: {}", opening.name(), refused.getMessage());
+                LOG.warn("{} is postponed until the cluster answers: {}", opening.name(), refused.getMessage());
                 later.add(opening);
             }
         }
         if (!all.isEmpty() && opener == null) {
-            // No daemon, as the threads of the client are.
+            // The threads of the client are daemons, and do not keep the process running.
             opener = new Thread(this::openLater, "kv-" + name);
-            opener.setDaemon(false);
+            opener.setDaemon(daemon);
             opener.start();
         }
     }
@@ -112,7 +123,7 @@ final class Openings {
             return true;
         } catch (RuntimeException e) {
             if (!(e instanceof KvException refused && mayPass(refused)) && reported.add(opening)) {
-                LOG.error("{} gets nothing, and is tried again", opening.name(), e);
+                LOG.error("{} cannot start, and is retried", opening.name(), e);
             }
             return false;
         }

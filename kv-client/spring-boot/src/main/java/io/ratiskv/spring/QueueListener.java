@@ -1,12 +1,15 @@
 package io.ratiskv.spring;
 
+import io.ratiskv.client.BatchHandler;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.BeanNotOfRequiredTypeException;
+import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.ConsumeHandle;
 import io.ratiskv.client.InvalidRequestException;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.QueueNotFoundException;
-import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Queues;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.Transaction;
@@ -23,7 +26,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.convert.DurationStyle;
-import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
@@ -39,35 +41,11 @@ final class QueueListener implements Listener {
     private static final String RETURN_A_RESULT = "Finish the work before the method returns, or return one"
             + " CompletableFuture or Mono that completes when all of the work has ended.";
 
-    /** What a parameter receives. */
-    private enum Argument {
-        TRANSACTION,
-        MESSAGE,
-        BODY,
-        ROUTING_KEY,
-        MESSAGES,
-        BODIES;
-
-        boolean isBatch() {
-            return this == MESSAGES || this == BODIES;
-        }
-
-        Object of(List<ReceivedMessage> messages, Transaction tx) {
-            return switch (this) {
-                case TRANSACTION -> tx;
-                case MESSAGE -> messages.get(0);
-                case BODY -> messages.get(0).bodyText();
-                case ROUTING_KEY -> messages.get(0).routingKey();
-                case MESSAGES -> messages;
-                case BODIES -> messages.stream().map(ReceivedMessage::bodyText).toList();
-            };
-        }
-    }
-
     private final ListenerMethod method;
     private final BeanFactory beans;
     private final boolean declares;
-    private final List<Argument> arguments;
+    private final MessageArguments arguments;
+    private final String errorHandler;
     private final Consume consume;
     private volatile @Nullable ConsumeHandle consumer;
 
@@ -75,14 +53,17 @@ final class QueueListener implements Listener {
      * @param placeholders resolves {@code ${...}}
      * @throws KvSetupException if the method or the settings are not supported
      */
-    QueueListener(ListenerMethod method, KvListener settings, UnaryOperator<String> placeholders, BeanFactory beans) {
+    QueueListener(
+            ListenerMethod method,
+            KvListener settings,
+            UnaryOperator<String> placeholders,
+            BeanFactory beans,
+            Supplier<KvJson> json) {
         this.method = method;
         this.beans = beans;
         this.declares = settings.declare();
-        this.arguments = method.parameters().stream().map(this::argument).toList();
-        if (isBatch() && !arguments.stream().allMatch(each -> each.isBatch() || each == Argument.TRANSACTION)) {
-            throw unsupportedParameters();
-        }
+        this.arguments = new MessageArguments(method, placeholders, json);
+        this.errorHandler = placeholders.apply(settings.errorHandler());
         requireObservableOutcome();
         try {
             this.consume = consume(settings, placeholders);
@@ -91,36 +72,9 @@ final class QueueListener implements Listener {
         }
     }
 
-    private Argument argument(MethodParameter parameter) {
-        Class<?> type = parameter.getParameterType();
-        Class<?> element = ResolvableType.forMethodParameter(parameter).resolveGeneric(0);
-        if (parameter.hasParameterAnnotation(KvRoutingKey.class)) {
-            if (type == String.class) {
-                return Argument.ROUTING_KEY;
-            }
-        } else if (type == Transaction.class) {
-            return Argument.TRANSACTION;
-        } else if (type == ReceivedMessage.class) {
-            return Argument.MESSAGE;
-        } else if (type == String.class) {
-            return Argument.BODY;
-        } else if (type == List.class && element == ReceivedMessage.class) {
-            return Argument.MESSAGES;
-        } else if (type == List.class && element == String.class) {
-            return Argument.BODIES;
-        }
-        throw unsupportedParameters();
-    }
-
-    private KvSetupException unsupportedParameters() {
-        return method.refusal(
-                "has parameters that it cannot be given.",
-                "A queue gives ReceivedMessage, Transaction, String (the body) and @KvRoutingKey String; or, for a"
-                        + " batch, List<ReceivedMessage>, List<String> and Transaction.");
-    }
-
-    private boolean isBatch() {
-        return arguments.stream().anyMatch(Argument::isBatch);
+    /** Whether it creates its queue. */
+    boolean declares() {
+        return declares;
     }
 
     private void requireObservableOutcome() {
@@ -153,12 +107,14 @@ final class QueueListener implements Listener {
     private Consume consume(KvListener settings, UnaryOperator<String> placeholders) {
         Consume plain = Consume.from(placeholders.apply(settings.queue()))
                 .workers(settings.workers())
-                .noRetryOn(settings.noRetryOn());
+                .noRetryOn(settings.noRetryOn())
+                .noRetryOn(UndecodableMessageException.class, ListenerErrors.DeadLetterException.class);
+        Consume prefetching = settings.prefetch() == 0 ? plain : plain.prefetch(settings.prefetch());
         Consume extending = duration("extendUpTo", placeholders.apply(settings.extendUpTo()))
-                .map(plain::extendUpTo)
-                .orElse(plain);
+                .map(prefetching::extendUpTo)
+                .orElse(prefetching);
         Optional<Duration> wait = duration("batchWait", placeholders.apply(settings.batchWait()));
-        if (isBatch()) {
+        if (arguments.isBatch()) {
             int size = settings.batchSize() != 0
                     ? settings.batchSize()
                     : Math.min(BATCH_SIZE, MESSAGES_MAX / settings.workers());
@@ -167,7 +123,7 @@ final class QueueListener implements Listener {
         if (settings.batchSize() != 0 || wait.isPresent()) {
             throw method.refusal(
                     "sets batchSize or batchWait, but takes no batch.",
-                    "Give it a parameter List<ReceivedMessage> or List<String>.");
+                    "Give it a List of bodies, or List<ReceivedMessage>.");
         }
         return extending;
     }
@@ -199,14 +155,18 @@ final class QueueListener implements Listener {
         if (queues == null) {
             return null;
         }
+        arguments.requireMapper();
+        Optional<KvErrorHandler> errors = errorHandler();
+        KvDeclarations declarations = beans.getBean(KvDeclarations.class);
+        declarations.ensure();
         if (declares) {
-            queues.declare(spec());
+            queues.declare(declarations.spec(source()));
         }
         // A worker that waits for a result must not occupy the client's executor, on which the result may complete. The
         // pool has no threads until it is used, and the consumer limits its tasks.
         ExecutorService threads = Executors.newCachedThreadPool(threadFactory());
         boolean waits = AsyncResults.isAwaitable(method.result().getParameterType());
-        ConsumeHandle opened = register(queues, waits ? consume.executor(threads) : consume);
+        ConsumeHandle opened = register(queues, waits ? consume.executor(threads) : consume, errors);
         consumer = opened;
         return () -> {
             consumer = null;
@@ -223,36 +183,47 @@ final class QueueListener implements Listener {
         return factory;
     }
 
-    private QueueSpec spec() {
-        List<QueueSpec> specs = beans.getBeanProvider(QueueSpec.class).stream()
-                .filter(spec -> spec.name().equals(source()))
-                .distinct()
-                .toList();
-        if (specs.size() > 1) {
+    private Optional<KvErrorHandler> errorHandler() {
+        try {
+            return errorHandler.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(beans.getBean(errorHandler, KvErrorHandler.class));
+        } catch (NoSuchBeanDefinitionException | BeanNotOfRequiredTypeException missing) {
             throw method.refusal(
-                    "declares the queue '" + source() + "', for which several QueueSpec beans have different settings.",
-                    "Keep one of these beans.");
+                    "names the error handler '" + errorHandler + "', which is not a bean of type KvErrorHandler.",
+                    "Define that bean, or correct errorHandler.",
+                    missing);
         }
-        return specs.isEmpty() ? QueueSpec.of(source()) : specs.get(0);
     }
 
-    private ConsumeHandle register(Queues queues, Consume settings) {
+    private ConsumeHandle register(Queues queues, Consume settings, Optional<KvErrorHandler> errors) {
+        BatchHandler handler = (messages, tx) -> {
+            try {
+                handle(messages, tx);
+            } catch (Exception | Error failure) {
+                // The consumer splits a batch that fails, until the message that is to blame is alone.
+                if (messages.size() == 1 && errors.isPresent()) {
+                    ListenerErrors.consult(errors.get(), messages.get(0), failure);
+                }
+                throw failure;
+            }
+        };
         try {
-            return isBatch()
-                    ? queues.consumeBatches(settings, this::handle)
-                    : queues.consume(settings, (message, tx) -> handle(List.of(message), tx));
+            return arguments.isBatch()
+                    ? queues.consumeBatches(settings, handler)
+                    : queues.consume(settings, (message, tx) -> handler.handle(List.of(message), tx));
         } catch (QueueNotFoundException missing) {
             throw new KvSetupException(
                     "There is no queue '" + source() + "', which @KvListener on " + name() + " names.",
-                    "Set declare = true, or create it with 'kvctl queue define " + source() + "'.",
+                    "Set declare = true, declare it as a QueueSpec bean, or create it with 'kvctl queue define "
+                            + source() + "'.",
                     missing);
         }
     }
 
     /** Returns only if the work has succeeded. */
     private void handle(List<ReceivedMessage> messages, Transaction tx) throws Exception {
-        Object result = method.callAndAwait(
-                arguments.stream().map(argument -> argument.of(messages, tx)).toArray());
+        Object result = method.callAndAwait(arguments.of(messages, tx));
         // A declared type such as Object did not show this at startup.
         if (result != null && AsyncResults.isUnobservable(result.getClass())) {
             throw unobservable(ResolvableType.forClass(result.getClass()));

@@ -1,5 +1,7 @@
 package io.ratiskv.spring;
 
+import java.util.function.Function;
+import java.util.function.Supplier;
 import io.ratiskv.client.Event;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchListener;
@@ -17,13 +19,18 @@ final class WatchCalls implements WatchListener, AutoCloseable {
 
     private final ListenerMethod method;
     private final boolean wantsItems;
+    private final Function<Event, Object> argument;
     private final Duration shutdownTimeout;
     private final ReentrantLock calling = new ReentrantLock();
     private volatile boolean closed;
     private volatile @Nullable Throwable failure;
 
-    /** @param wantsItems the method takes everything that a watch delivers, not only changes */
-    WatchCalls(ListenerMethod method, boolean wantsItems, Duration shutdownTimeout) {
+    /**
+     * @param wantsItems the method takes everything that a watch delivers, not only changes
+     * @param argument converts a change for the method
+     */
+    WatchCalls(ListenerMethod method, boolean wantsItems, Function<Event, Object> argument, Duration shutdownTimeout) {
+        this.argument = argument;
         this.method = method;
         this.wantsItems = wantsItems;
         this.shutdownTimeout = shutdownTimeout;
@@ -32,10 +39,10 @@ final class WatchCalls implements WatchListener, AutoCloseable {
     @Override
     public void told(WatchItem item) {
         if (wantsItems) {
-            call(item);
+            call(() -> item);
         } else if (item instanceof WatchItem.Changes changes) {
             for (Event event : changes.events()) {
-                call(event);
+                call(() -> argument.apply(event));
             }
         } else if (item instanceof WatchItem.Reset reset && reset.last()) {
             LOG.warn(
@@ -45,12 +52,12 @@ final class WatchCalls implements WatchListener, AutoCloseable {
         }
     }
 
-    private void call(Object change) {
+    private void call(Supplier<Object> change) {
         calling.lock();
         try {
             if (!closed) {
                 // No waiting: this is a thread of the client's executor, which the result may need.
-                AsyncResults.follow(method.call(change), this::failed);
+                AsyncResults.follow(method.call(change.get()), this::failed);
             }
         } catch (Exception | Error theirs) {
             failed(theirs);

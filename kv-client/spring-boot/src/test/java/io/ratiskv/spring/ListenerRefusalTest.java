@@ -1,5 +1,6 @@
 package io.ratiskv.spring;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -88,9 +89,62 @@ class ListenerRefusalTest {
         public void handle(List<String> bodies, ReceivedMessage message) {}
     }
 
-    static class ListOfNumbers {
+    static class Untyped {
         @KvListener(queue = "q")
-        public void handle(List<Integer> numbers) {}
+        public void handle(Object body) {}
+    }
+
+    static class UnboundVariable<T> {
+        @KvListener(queue = "q")
+        public void handle(List<T> bodies) {}
+    }
+
+    static class SetOfNumbers {
+        @KvListener(queue = "q")
+        public void handle(Set<Integer> numbers) {}
+    }
+
+    static class TwoBodies {
+        @KvListener(queue = "q")
+        public void handle(Integer amount, String tenant) {}
+    }
+
+    static class TakesTheClient {
+        @KvListener(queue = "q")
+        public void handle(KvClient client) {}
+    }
+
+    static class HeaderOfABatch {
+        @KvListener(queue = "q")
+        public void handle(List<Integer> amounts, @KvHeader("tenant") String tenant) {}
+    }
+
+    static class OptionalPrimitive {
+        @KvListener(queue = "q")
+        public void handle(@KvHeader(value = "n", required = false) int n) {}
+    }
+
+    static class HeaderOfNoTextualType {
+        @KvListener(queue = "q")
+        public void handle(@KvHeader("n") Runnable n) {}
+    }
+
+    static class TooMuchPrefetch {
+        @KvListener(queue = "q", prefetch = 1_001)
+        public void handle(String body) {}
+    }
+
+    static class WatchWithoutDeletions {
+        @KvListener(watch = "prices/")
+        public void handle(Integer price) {}
+    }
+
+    static class FinalBehindAProxy {
+        @KvListener(queue = "q")
+        public final void handle(String body) {}
+
+        @Async
+        public void other() {}
     }
 
     static class BatchSizeWithoutList {
@@ -124,7 +178,17 @@ class ListenerRefusalTest {
                 arguments(ReturnsNestedMono.class, "would be acknowledged", "return one CompletableFuture"),
                 arguments(SubscribesItself.class, "Disposable", "return one CompletableFuture"),
                 arguments(BatchAndMessage.class, "parameters", "List<ReceivedMessage>"),
-                arguments(ListOfNumbers.class, "parameters", "List<String>"),
+                arguments(Untyped.class, "does not name the type", "JsonNode"),
+                arguments(UnboundVariable.class, "does not name the type", "subclass"),
+                arguments(SetOfNumbers.class, "a batch or one body", "array"),
+                arguments(TwoBodies.class, "several parameters for the body", "@KvHeader"),
+                arguments(TakesTheClient.class, "parameters", "the body"),
+                arguments(HeaderOfABatch.class, "parameters", "List<ReceivedMessage>"),
+                arguments(OptionalPrimitive.class, "cannot be null", "Optional"),
+                arguments(HeaderOfNoTextualType.class, "cannot be converted", "String"),
+                arguments(TooMuchPrefetch.class, "prefetch", "Correct"),
+                arguments(WatchWithoutDeletions.class, "parameters", "KvChange"),
+                arguments(FinalBehindAProxy.class, "is final", "Remove final"),
                 arguments(BatchSizeWithoutList.class, "takes no batch", "List<ReceivedMessage>"),
                 arguments(NoWorkers.class, "workers", "Correct"),
                 arguments(NoDuration.class, "extendUpTo = 'long'", "30s"),

@@ -1,0 +1,103 @@
+package io.ratiskv.spring;
+
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.Codec;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Message;
+import io.ratiskv.client.Transaction;
+import java.lang.reflect.Type;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.springframework.core.ParameterizedTypeReference;
+
+/**
+ * Sends objects to queues and stores them as values. {@code String}, {@code byte[]} and {@link Bytes} are stored
+ * unchanged; every other type is converted by {@link KvJson}.
+ *
+ * <p>Each call commits by itself, with two exceptions: inside a global transaction ({@link KvTransactional}) it is part
+ * of that transaction, and {@link #in} binds it to a store transaction. Failures are those of {@link KvClient} and {@link
+ * KvJson}. Thread-safe.
+ */
+public class KvTemplate {
+    private static final String CONTENT_TYPE = "content-type";
+
+    /** The transaction of the calling thread. */
+    interface CurrentTransaction {
+        Optional<? extends Transaction> get();
+    }
+
+    private final KvClient client;
+    private final Supplier<KvJson> json;
+    private final Runnable declareQueues;
+    private final CurrentTransaction transaction;
+
+    KvTemplate(
+            KvClient client, Supplier<KvJson> json, Runnable declareQueues, CurrentTransaction transaction) {
+        this.client = client;
+        this.json = json;
+        this.declareQueues = declareQueues;
+        this.transaction = transaction;
+    }
+
+    /** A template whose calls are part of this transaction, such as that of a listener or of {@link KvClient#transact}. */
+    public KvTemplate in(Transaction tx) {
+        return new KvTemplate(client, json, declareQueues, () -> Optional.of(tx));
+    }
+
+    /** Sends an object to a queue. */
+    public void send(String queue, Object body) {
+        send(Message.to(queue), body);
+    }
+
+    /**
+     * Sends an object as the body of this message, which names the queue or topic and has the headers, group and delay. A
+     * JSON body gets the header {@code content-type: application/json}, unless the message has that header.
+     */
+    public void send(Message message, Object body) {
+        if (body instanceof Message) {
+            throw new IllegalArgumentException("the body is itself a Message: call send(message, body)");
+        }
+        Message plain = message.body(encode(body));
+        Message complete = Payloads.isJson(body.getClass()) && !message.headers().containsKey(CONTENT_TYPE)
+                ? plain.header(CONTENT_TYPE, "application/json")
+                : plain;
+        // After an outage at startup, a topic whose bindings are still missing would drop the message.
+        declareQueues.run();
+        transaction
+                .get()
+                .ifPresentOrElse(
+                        tx -> tx.send(complete), () -> client.queues().send(complete));
+    }
+
+    /** Reads a value; empty if the key does not exist. */
+    public <T> Optional<T> get(String key, Class<T> type) {
+        return read(key, type);
+    }
+
+    /** Reads a value of a generic type, such as {@code List<Order>}. */
+    public <T> Optional<T> get(String key, ParameterizedTypeReference<T> type) {
+        return read(key, type.getType());
+    }
+
+    /** Writes a value. */
+    public void put(String key, Object value) {
+        Bytes bytes = encode(value);
+        transaction
+                .get()
+                .ifPresentOrElse(
+                        tx -> tx.put(Bytes.of(key), bytes), () -> client.put(Bytes.of(key), bytes));
+    }
+
+    private <T> Optional<T> read(String key, Type type) {
+        Codec<T> codec = Payloads.codec(type, json);
+        return transaction
+                .get()
+                .map(tx -> tx.get(key))
+                .orElseGet(() -> client.get(key))
+                .map(found -> codec.decode(found.value().toArray()));
+    }
+
+    private Bytes encode(Object value) {
+        return Bytes.of(Payloads.codec(value.getClass(), json).encode(value));
+    }
+}
