@@ -1,5 +1,45 @@
 package io.ratiskv.applications;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
+import com.zaxxer.hikari.HikariDataSource;
+import feign.Client;
+import feign.Feign;
+import feign.RequestLine;
+import feign.Response;
+import io.ratiskv.spring.KvFeignCapability;
+import io.ratiskv.spring.KvFeignConfiguration;
+import io.ratiskv.spring.KvTemplate;
+import io.ratiskv.spring.KvTransactional;
+import io.ratiskv.spring.KvTransactionsAutoConfiguration;
+import io.ratiskv.transactions.DecisionUnknownException;
+import io.ratiskv.transactions.TransactionHeaders;
+import jakarta.servlet.http.HttpServletRequest;
+import java.lang.reflect.Proxy;
+import javax.sql.DataSource;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cloud.openfeign.EnableFeignClients;
+import org.springframework.cloud.openfeign.FeignClient;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.SimpleDriverDataSource;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -61,6 +101,8 @@ class TransactionsIT {
     @RegisterExtension
     static final KvCluster cluster = KvCluster.members(1);
 
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
     private static PostgresServer postgres;
     private static ConfigurableApplicationContext shop;
     private static ConfigurableApplicationContext warehouse;
@@ -71,6 +113,9 @@ class TransactionsIT {
 
     @Configuration
     @EnableAutoConfiguration
+    @EnableAsync
+    @EnableFeignClients(clients = {WarehouseClient.class, Outsider.class})
+    @Import({Checkout.class, Receipts.class, Audit.class, Outcomes.class, ThreadedCircuitBreakers.class})
     static class Shop {
         @Bean
         Orders orders() {
@@ -136,19 +181,22 @@ class TransactionsIT {
 
     @Configuration
     @EnableAutoConfiguration
+    @Import(Outcomes.class)
     static class Warehouse {
         @Bean
-        Shelves shelves(JdbcTemplate sql) {
-            return new Shelves(sql);
+        Shelves shelves(JdbcTemplate sql, ApplicationEventPublisher events) {
+            return new Shelves(sql, events);
         }
     }
 
     @RestController
     static class Shelves {
         private final JdbcTemplate sql;
+        private final ApplicationEventPublisher events;
 
-        Shelves(JdbcTemplate sql) {
+        Shelves(JdbcTemplate sql, ApplicationEventPublisher events) {
             this.sql = sql;
+            this.events = events;
         }
 
         @Transactional
@@ -158,6 +206,18 @@ class TransactionsIT {
                 throw new ResponseStatusException(HttpStatus.CONFLICT);
             }
             return "taken";
+        }
+
+        @Transactional
+        @PostMapping("/announce/{item}")
+        public String announce(@PathVariable("item") String item) {
+            events.publishEvent(new Sold(item, () -> sql.queryForObject("SELECT sum(amount) FROM stock", Long.class)));
+            return take(item);
+        }
+
+        @GetMapping("/joined")
+        public String joined(HttpServletRequest request) {
+            return String.valueOf(request.getHeader(TransactionHeaders.TRANSACTION) != null);
         }
 
         @Transactional
@@ -181,6 +241,94 @@ class TransactionsIT {
         }
     }
 
+    @FeignClient(
+            name = "warehouse",
+            url = "http://127.0.0.1:${warehouse.port}",
+            configuration = KvFeignConfiguration.class)
+    interface WarehouseClient {
+        @PostMapping("/announce/{item}")
+        String take(@PathVariable("item") String item);
+
+        @GetMapping("/joined")
+        String joined();
+    }
+
+    @FeignClient(name = "outsider", url = "http://127.0.0.1:${warehouse.port}")
+    interface Outsider {
+        @GetMapping("/joined")
+        String joined();
+    }
+
+    /** @param count what a listener sees in the database */
+    record Sold(String item, Supplier<Long> count) {}
+
+    static class Outcomes {
+        private final List<String> told = new CopyOnWriteArrayList<>();
+
+        @TransactionalEventListener
+        void committed(Sold sold) {
+            told.add("committed " + sold.item() + " " + sold.count().get());
+        }
+
+        @TransactionalEventListener(phase = TransactionPhase.AFTER_ROLLBACK)
+        void rolledBack(Sold sold) {
+            told.add("rolled back " + sold.item());
+        }
+    }
+
+    static class Checkout {
+        private final Orders orders;
+        private final WarehouseClient warehouse;
+        private final KvTemplate kv;
+        private final ApplicationEventPublisher events;
+
+        Checkout(Orders orders, WarehouseClient warehouse, KvTemplate kv, ApplicationEventPublisher events) {
+            this.orders = orders;
+            this.warehouse = warehouse;
+            this.kv = kv;
+            this.events = events;
+        }
+
+        @KvTransactional(timeout = "${checkout.timeout:2m}", noRollbackFor = TimeoutException.class)
+        public void buy(String item, Callable<?> last) throws Exception {
+            orders.add(item);
+            warehouse.take(item);
+            kv.put("bought/" + item, List.of(1));
+            kv.send("receipts", List.of(item));
+            events.publishEvent(new Sold(item, orders::count));
+            last.call();
+        }
+
+        @Async
+        @KvTransactional
+        public CompletableFuture<String> addInBackground(String item, CompletableFuture<String> result) {
+            orders.add(item);
+            return result;
+        }
+    }
+
+    @KvTransactional
+    @Transactional
+    static class Receipts {
+        private final Orders orders;
+
+        Receipts(Orders orders) {
+            this.orders = orders;
+        }
+
+        public Object add(String item, Callable<?> last) throws Exception {
+            orders.add(item);
+            return last.call();
+        }
+    }
+
+    static class Audit {
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
+        public void record(Runnable work) {
+            work.run();
+        }
+    }
+
     @BeforeAll
     static void start() throws Exception {
         postgres = PostgresServer.start(20);
@@ -193,7 +341,13 @@ class TransactionsIT {
                 "--spring.jpa.hibernate.ddl-auto=none");
         warehouse.getBean(JdbcTemplate.class).execute("CREATE TABLE stock (item varchar(20) PRIMARY KEY, amount int)");
         String port = warehouse.getEnvironment().getProperty("local.server.port");
-        shop = run(Shop.class, "shop", "--warehouse.port=" + port, "--spring.jpa.hibernate.ddl-auto=create");
+        shop = run(
+                Shop.class,
+                "shop",
+                "--warehouse.port=" + port,
+                "--spring.jpa.hibernate.ddl-auto=create",
+                "--spring.cloud.openfeign.circuitbreaker.enabled=true",
+                "--ratis-kv.queues.receipts.declare=true");
     }
 
     private static ConfigurableApplicationContext run(Class<?> service, String database, String... more) {
@@ -223,6 +377,8 @@ class TransactionsIT {
     void fill() {
         stock.update("DELETE FROM stock");
         stock.update("INSERT INTO stock VALUES ('apple', 1)");
+        told(shop).clear();
+        told(warehouse).clear();
     }
 
     private void buy(String item) {
@@ -250,6 +406,222 @@ class TransactionsIT {
 
         assertThat(orders.count()).isEqualTo(before + 1);
         assertThat(db.get("sold/pear")).isEmpty();
+    }
+
+    @Test
+    void an_annotated_method_commits_databases_feign_calls_and_the_template_and_then_runs_event_listeners(KvClient db)
+            throws Exception {
+        long before = orders.count();
+        long receipts = db.queues().find("receipts").orElseThrow().messages();
+
+        shop.getBean(Checkout.class).buy("apple", () -> {
+            assertThat(told(shop)).isEmpty();
+            assertThat(told(warehouse)).isEmpty();
+            return null;
+        });
+
+        assertThat(told(shop)).containsExactly("committed apple " + (before + 1));
+        assertThat(db.get("bought/apple").map(KeyValue::valueText)).contains("[1]");
+        assertThat(db.queues().find("receipts").orElseThrow().messages()).isEqualTo(receipts + 1);
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(told(warehouse)).containsExactly("committed apple 0"));
+    }
+
+    @Test
+    void a_checked_exception_rolls_back_everything_including_a_feign_call_on_the_thread_of_a_circuit_breaker(
+            KvClient db) {
+        stock.update("INSERT INTO stock VALUES ('fig', 1)");
+        long before = orders.count();
+        long receipts = db.queues().find("receipts").orElseThrow().messages();
+        int breakerCalls = shop.getBean(ThreadedCircuitBreakers.class).calls();
+
+        assertThatThrownBy(() -> shop.getBean(Checkout.class).buy("fig", failWith(new IOException("no paper"))))
+                .isInstanceOf(IOException.class);
+
+        assertThat(shop.getBean(ThreadedCircuitBreakers.class).calls()).isEqualTo(breakerCalls + 1);
+        assertThat(told(shop)).containsExactly("rolled back fig");
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(told(warehouse)).containsExactly("rolled back fig"));
+        await().untilAsserted(() -> assertThat(prepared()).isZero());
+        assertThat(left("fig")).isEqualTo(1);
+        assertThat(orders.count()).isEqualTo(before);
+        assertThat(db.get("bought/fig")).isEmpty();
+        assertThat(db.queues().find("receipts").orElseThrow().messages()).isEqualTo(receipts);
+    }
+
+    @Test
+    void an_exception_that_is_exempt_from_rollback_is_thrown_after_the_commit() {
+        long before = orders.count();
+
+        assertThatThrownBy(() -> shop.getBean(Checkout.class).buy("apple", failWith(new TimeoutException())))
+                .isInstanceOf(TimeoutException.class);
+
+        assertThat(orders.count()).isEqualTo(before + 1);
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(told(warehouse)).hasSize(1));
+    }
+
+    @Test
+    void only_feign_clients_with_the_configuration_send_the_transaction_and_only_inside_one() {
+        WarehouseClient client = shop.getBean(WarehouseClient.class);
+
+        assertThat(tx.call(t -> client.joined())).isEqualTo("true");
+        assertThat(tx.call(t -> shop.getBean(Outsider.class).joined())).isEqualTo("false");
+        assertThat(client.joined()).isEqualTo("false");
+        assertThat(new ArrayList<>(List.of(client)).indexOf(client)).isZero();
+    }
+
+    interface Retried {
+        @RequestLine("POST /take/apple")
+        String take();
+    }
+
+    @Test
+    void a_feign_retry_after_a_lost_response_cannot_commit() {
+        List<String> headers = new ArrayList<>();
+        Client loseFirstResponse = (request, options) -> {
+            String header = request.headers().get(TransactionHeaders.TRANSACTION).iterator().next();
+            headers.add(header);
+            if (headers.size() == 1) {
+                throw new IOException("connection reset");
+            }
+            String vote = warehouse.getBean(Transactions.class).join(header, t -> "").vote();
+            return Response.builder()
+                    .request(request)
+                    .status(200)
+                    .headers(Map.of(TransactionHeaders.VOTE, List.of(vote)))
+                    .build();
+        };
+        Retried client = Feign.builder()
+                .client(loseFirstResponse)
+                .addCapability(new KvFeignCapability(tx))
+                .target(Retried.class, "http://127.0.0.1:" + shop.getEnvironment().getProperty("warehouse.port"));
+
+        assertThatThrownBy(() -> tx.run(t -> client.take()))
+                .isInstanceOf(RolledBackException.class)
+                .hasMessageContaining("not answered with a vote");
+
+        assertThat(headers).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void the_global_transaction_begins_outside_the_local_one_and_a_nested_failure_rolls_back_the_whole()
+            throws Exception {
+        Receipts receipts = shop.getBean(Receipts.class);
+        long before = orders.count();
+
+        receipts.add("first", () -> receipts.add("nested", () -> tx.current().orElseThrow()));
+        assertThat(orders.count()).isEqualTo(before + 2);
+
+        assertThatThrownBy(() -> receipts.add(
+                        "outer", () -> catchThrowable(() -> receipts.add("inner", failWith(new IOException())))))
+                .isInstanceOf(RolledBackException.class);
+        assertThatThrownBy(() -> shop.getBean(Audit.class).record(() -> tx.run(t -> {})))
+                .hasMessageContaining("within a @Transactional method");
+        assertThatThrownBy(() -> receipts.add("unfinished", CompletableFuture::new))
+                .hasMessageContaining("unfinished work");
+        assertThat(orders.count()).isEqualTo(before + 2);
+    }
+
+    @Test
+    void an_async_method_has_its_transaction_on_the_executor_and_a_failed_future_rolls_it_back() {
+        Checkout checkout = shop.getBean(Checkout.class);
+        long before = orders.count();
+
+        assertThat(checkout.addInBackground("kept", CompletableFuture.completedFuture("done")))
+                .succeedsWithin(LIMIT);
+        assertThat(checkout.addInBackground("lost", CompletableFuture.failedFuture(new IOException())))
+                .failsWithin(LIMIT)
+                .withThrowableOfType(ExecutionException.class);
+
+        assertThat(orders.count()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void synchronizations_wait_for_the_decision_with_their_resources_unless_their_commit_is_independent() {
+        List<String> told = told(shop);
+        TransactionTemplate local = shop.getBean(TransactionTemplate.class);
+
+        tx.run(t -> {
+            local.executeWithoutResult(status -> {
+                collect("first", told);
+                shop.getBean(Audit.class).record(() -> collect("independent", told));
+            });
+            local.executeWithoutResult(status -> collect("second", told));
+            told.add("end of block");
+        });
+        assertThatThrownBy(() -> tx.run(t -> {
+                    local.executeWithoutResult(status -> collect("undone", told));
+                    t.rollBack("changed my mind");
+                }))
+                .isInstanceOf(RolledBackException.class);
+
+        assertThat(told)
+                .containsExactly(
+                        "afterCommit independent",
+                        "status 0 independent",
+                        "end of block",
+                        "afterCommit first",
+                        "status 0 first",
+                        "afterCommit second",
+                        "status 0 second",
+                        "status 1 undone");
+    }
+
+    /** As libraries do that keep state for each transaction. */
+    private static void collect(String name, List<String> told) {
+        String key = name.equals("independent") ? "other resource" : "resource";
+        TransactionSynchronizationManager.bindResource(key, name);
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                told.add("afterCommit " + TransactionSynchronizationManager.getResource(key));
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                told.add("status " + status + " " + TransactionSynchronizationManager.unbindResource(key));
+            }
+        });
+    }
+
+    @Test
+    void an_unknown_outcome_reaches_synchronizations_as_unknown(KvClient db) {
+        AtomicBoolean deciding = new AtomicBoolean();
+        KvClient failing = (KvClient) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {KvClient.class}, (self, method, args) -> {
+                    if (deciding.get() && method.getName().equals("withDeadline")) {
+                        throw new DecisionUnknownException("no response", "id", null);
+                    }
+                    return method.invoke(db, args);
+                });
+        List<String> told = new ArrayList<>();
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(KvTransactionsAutoConfiguration.class))
+                .withBean(Transactions.class, () -> Transactions.of(failing, "test"))
+                .withBean(DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(new SimpleDriverDataSource()))
+                .run(context -> {
+                    Transactions global = context.getBean(Transactions.class);
+                    DataSourceTransactionManager manager = context.getBean(DataSourceTransactionManager.class);
+                    manager.setDataSource(global.database(
+                            "shop", shop.getBean(DataSource.class).unwrap(HikariDataSource.class)));
+
+                    assertThatThrownBy(() -> global.run(t -> {
+                                new TransactionTemplate(manager).executeWithoutResult(status -> collect("x", told));
+                                t.put("undecided", "1");
+                                deciding.set(true);
+                            }))
+                            .isInstanceOf(DecisionUnknownException.class);
+                });
+
+        assertThat(told).containsExactly("status " + TransactionSynchronization.STATUS_UNKNOWN + " x");
+    }
+
+    private static Callable<?> failWith(Exception failure) {
+        return () -> {
+            throw failure;
+        };
+    }
+
+    private static List<String> told(ConfigurableApplicationContext service) {
+        return service.getBean(Outcomes.class).told;
     }
 
     @Test

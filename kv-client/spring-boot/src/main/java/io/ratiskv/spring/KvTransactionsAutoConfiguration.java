@@ -1,5 +1,15 @@
 package io.ratiskv.spring;
 
+import org.springframework.aop.config.AopConfigUtils;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.event.TransactionalEventListener;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
@@ -36,6 +46,56 @@ import org.springframework.web.reactive.function.client.WebClient;
 public class KvTransactionsAutoConfiguration {
     private static final String GROUP = "ratis-kv.transactions.group";
     private static final String JOIN = "ratis-kv.transactions.join";
+
+    @Bean
+    static TransactionalChecks kvTransactionalChecks(ConfigurableListableBeanFactory beans) {
+        return new TransactionalChecks(beans);
+    }
+
+    /** Not conditional on the group, because an application may have a {@link Transactions} bean of its own. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(Transactions.class)
+    @Import(Annotations.Proxies.class)
+    static class Annotations {
+        /** Also with {@code spring.aop.auto=false}. */
+        static class Proxies implements ImportBeanDefinitionRegistrar {
+            @Override
+            public void registerBeanDefinitions(AnnotationMetadata importing, BeanDefinitionRegistry registry) {
+                AopConfigUtils.registerAutoProxyCreatorIfNecessary(registry);
+            }
+        }
+
+        @Bean(TransactionalAdvisor.BEAN_NAME)
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static TransactionalAdvisor kvTransactionalAdvisor(ConfigurableListableBeanFactory beans) {
+            return new TransactionalAdvisor(beans);
+        }
+
+        @Bean
+        CurrentGlobalTransaction kvCurrentTransaction(ObjectProvider<Transactions> transactions) {
+            return new CurrentGlobalTransaction(transactions);
+        }
+    }
+
+    /** These beans are created before ordinary ones, and must not depend on any. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({Transactions.class, TransactionalEventListener.class})
+    static class Callbacks {
+        @Bean
+        static GlobalEventListenerFactory kvEventListenerFactory(
+                ConfigurableListableBeanFactory beans, ObjectProvider<Transactions> transactions) {
+            return new GlobalEventListenerFactory(beans, new CurrentGlobalTransaction(transactions));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({Transactions.class, ConnectionHolder.class})
+    static class LocalTransactions {
+        @Bean
+        static SynchronizationDeferral kvSynchronizationDeferral(ObjectProvider<Transactions> transactions) {
+            return new SynchronizationDeferral(new CurrentGlobalTransaction(transactions));
+        }
+    }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnMissingClass("io.ratiskv.transactions.Transactions")

@@ -1,0 +1,36 @@
+package io.ratiskv.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a method in a global transaction, as {@link io.ratiskv.transactions.Transactions#call} does. The work of its
+ * thread in the participating databases, in {@link KvTemplate}, and in the participating services that it calls commits
+ * or rolls back as a whole. On a class, it applies to the methods of that class and its subclasses that are neither
+ * private nor static.
+ *
+ * <p>Every exception causes a rollback, including a checked one. If a global transaction is already running, the method
+ * becomes part of it, and its failure rolls back the whole even if the caller catches the exception.
+ *
+ * <p>The global transaction begins before a {@code @Transactional} on the same method. It cannot begin inside a local
+ * transaction of a participating database. A call through {@code this} bypasses the proxy and begins no transaction.
+ * Methods that a proxy cannot intercept, and methods that return asynchronous work, are refused at startup.
+ */
+@Documented
+@Inherited
+@Target({ElementType.METHOD, ElementType.TYPE})
+@Retention(RetentionPolicy.RUNTIME)
+public @interface KvTransactional {
+    /**
+     * The time limit, such as {@code 2m} or <code>${checkout.timeout}</code>, up to 10 minutes; empty = 30 seconds. It has no
+     * effect if a transaction is already running.
+     */
+    String timeout() default "";
+
+    /** Exceptions, with their subclasses, after which the transaction commits. The exception is then rethrown. */
+    Class<? extends Exception>[] noRollbackFor() default {};
+}
