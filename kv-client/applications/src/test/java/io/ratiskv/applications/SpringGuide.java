@@ -1,25 +1,32 @@
 package io.ratiskv.applications;
 
-import io.ratiskv.client.Event;
+import io.ratiskv.client.Binding;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
-import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.RetryLaterException;
-import io.ratiskv.client.Transaction;
 import io.ratiskv.junit.KvCluster;
+import io.ratiskv.spring.KvChange;
+import io.ratiskv.spring.KvErrorHandler;
+import io.ratiskv.spring.KvErrorHandler.Action;
+import io.ratiskv.spring.KvFeignConfiguration;
+import io.ratiskv.spring.KvHeader;
 import io.ratiskv.spring.KvListener;
-import io.ratiskv.spring.KvRoutingKey;
-import io.ratiskv.spring.KvTransactionInterceptor;
-import io.ratiskv.transactions.Transactions;
+import io.ratiskv.spring.KvTemplate;
+import io.ratiskv.spring.KvTransactional;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.cloud.openfeign.FeignClient;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.stereotype.Component;
 import org.springframework.stereotype.Service;
-import org.springframework.web.client.RestClient;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
 
 /** The examples of docs/spring.md in their order; {@link SpringGuideTest} compares the two. */
 @SuppressWarnings("ClassCanBeStatic") // as they stand in files of their own
@@ -37,8 +44,7 @@ final class SpringGuide {
 
         void raise(String item) {
             db.transact(tx -> {
-                int price =
-                        Integer.parseInt(tx.get("prices/" + item).orElseThrow().valueText());
+                int price = Integer.parseInt(tx.get("prices/" + item).orElseThrow().valueText());
                 tx.put("prices/" + item, Integer.toString(price + 1));
                 return null;
             });
@@ -47,16 +53,36 @@ final class SpringGuide {
     // guide:end
 
     // guide:begin
+    record Order(String id, String item) {}
+
     @Component
     class Shipping {
-        @KvListener(queue = "orders", workers = 4)
-        void ship(ReceivedMessage order, Transaction tx) {
-            tx.put("shipped/" + order.bodyText(), "1");
+        @KvListener(queue = "orders", declare = true)
+        void ship(Order order) {
+            System.out.println("shipping " + order.item());
+        }
+    }
+
+    @Service
+    class Shop {
+        private final KvClient db;
+        private final KvTemplate kv;
+
+        Shop(KvClient db, KvTemplate kv) {
+            this.db = db;
+            this.kv = kv;
         }
 
-        @KvListener(watch = "prices/")
-        void changed(Event price) {
-            System.out.println(price.key() + " " + price.keyValue().valueText());
+        void place(Order order) {
+            kv.send("orders", order);
+        }
+
+        void placeAndStore(Order order) {
+            db.transact(tx -> {
+                kv.in(tx).put("orders/" + order.id(), order);
+                kv.in(tx).send(Message.to("orders").group(order.item()), order);
+                return null;
+            });
         }
     }
     // guide:end
@@ -70,55 +96,68 @@ final class SpringGuide {
             this.billing = billing;
         }
 
-        @Bean
-        static QueueSpec invoices() {
-            return QueueSpec.of("invoices").failuresMax(5);
-        }
-
-        @KvListener(queue = "invoices", declare = true, workers = 8, noRetryOn = IllegalArgumentException.class)
-        CompletableFuture<Void> bill(String order, @KvRoutingKey String event) {
+        @KvListener(queue = "invoices", workers = 8, errorHandler = "invoiceErrors")
+        CompletableFuture<Void> bill(Order order, @KvHeader("tenant") String tenant) {
             if (billing.isClosed()) {
                 throw new RetryLaterException(Duration.ofHours(1));
             }
-            return billing.charge(order, event);
+            return billing.charge(order, tenant);
+        }
+
+        @Bean
+        static KvErrorHandler invoiceErrors() {
+            return (message, failure) -> message.failures() >= 3 ? Action.DEAD_LETTER : Action.DEFAULT;
+        }
+
+        @KvListener(watch = "prices/")
+        void changed(KvChange<BigDecimal> price) {
+            System.out.println(price.key() + " " + price.value());
         }
     }
     // guide:end
-
-    interface Billing {
-        boolean isClosed();
-
-        CompletableFuture<Void> charge(String order, String event);
-    }
 
     // guide:begin
-    @Service
-    class Checkout {
-        private final Transactions transactions;
-        private final Orders orders;
-        private final RestClient stock;
-
-        Checkout(Transactions transactions, Orders orders, KvTransactionInterceptor interceptor) {
-            this.transactions = transactions;
-            this.orders = orders;
-            this.stock = RestClient.builder()
-                    .baseUrl("http://stock:8080")
-                    .requestInterceptor(interceptor)
-                    .build();
+    @Configuration
+    class Topology {
+        @Bean
+        QueueSpec invoices() {
+            return QueueSpec.of("invoices").failuresMax(5);
         }
 
-        void buy(String item) {
-            transactions.run(t -> {
-                orders.add(item); // @Transactional
-                stock.post().uri("/take/" + item).retrieve().toBodilessEntity(); // another service, with its own database
-            });
+        @Bean
+        Binding paidOrders() {
+            return new Binding("shop", "invoices", "order.paid");
         }
     }
     // guide:end
 
-    interface Orders {
-        void add(String item);
+    // guide:begin
+    @FeignClient(name = "stock", configuration = KvFeignConfiguration.class)
+    interface Stock {
+        @PostMapping("/take/{item}")
+        void take(@PathVariable("item") String item);
     }
+
+    @Service
+    class Checkout {
+        private final Orders orders;
+        private final Stock stock;
+        private final KvTemplate kv;
+
+        Checkout(Orders orders, Stock stock, KvTemplate kv) {
+            this.orders = orders;
+            this.stock = stock;
+            this.kv = kv;
+        }
+
+        @KvTransactional
+        public void buy(Order order) {
+            orders.add(order); // @Transactional
+            stock.take(order.item()); // another service, with its own database
+            kv.send("orders", order); // sent if and only if the transaction commits
+        }
+    }
+    // guide:end
 
     // guide:begin
     @SpringBootTest
@@ -132,4 +171,14 @@ final class SpringGuide {
         }
     }
     // guide:end
+
+    interface Billing {
+        boolean isClosed();
+
+        CompletableFuture<Void> charge(Order order, String tenant);
+    }
+
+    interface Orders {
+        void add(Order order);
+    }
 }

@@ -16,7 +16,7 @@ class SpringGuideTest {
         String source = Files.readString(Path.of("..", "src/test/java/io/ratiskv/applications/SpringGuide.java"));
 
         assertThat(between(page, "```java", "```"))
-                .hasSize(5)
+                .hasSize(6)
                 .isEqualTo(between(source, "// guide:begin", "// guide:end"));
     }
 

@@ -106,7 +106,7 @@ class ShopIT {
 
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(client.scan(Range.prefix("orders/many-"))
-                                    .filter(order -> order.valueText().equals("shipped")))
+                                    .filter(order -> order.valueText().contains("\"shipped\"")))
                             .hasSize(customer.placed.get()));
             System.out.printf(
                     "%d orders placed and shipped, none failed; the slowest took %d ms%n",

@@ -1,11 +1,11 @@
 package io.ratiskv.examples.shop.orders;
 
-import io.ratiskv.client.Event;
-import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
-import io.ratiskv.client.QueueSpec;
+import io.ratiskv.examples.shop.Order;
+import io.ratiskv.spring.KvChange;
 import io.ratiskv.spring.KvListener;
+import io.ratiskv.spring.KvTemplate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Service;
@@ -16,42 +16,43 @@ public class Orders {
     private static final Logger LOG = LoggerFactory.getLogger(Orders.class);
 
     private final KvClient db;
+    private final KvTemplate kv;
 
-    Orders(KvClient db) {
+    Orders(KvClient db, KvTemplate kv) {
         this.db = db;
-        db.queues().declare(QueueSpec.of("shipments"));
+        this.kv = kv;
     }
 
     /**
-     * Safe to repeat, here or at another instance: an id stands for one order.
+     * Idempotent across all instances: an id stands for one order.
      *
-     * @throws SoldOutException if nothing of it is left
+     * @throws SoldOutException if the item is out of stock
      */
     public void place(String id, String item) {
         db.transact(tx -> {
-            if (tx.get("orders/" + id).isPresent()) {
+            KvTemplate shop = kv.in(tx);
+            if (shop.get("orders/" + id, Order.class).isPresent()) {
                 return false;
             }
-            int left = tx.get("stock/" + item)
-                    .map(stock -> Integer.parseInt(stock.valueText()))
-                    .orElse(0);
+            int left = shop.get("stock/" + item, Integer.class).orElse(0);
             if (left == 0) {
                 throw new SoldOutException(item);
             }
-            tx.put("stock/" + item, Integer.toString(left - 1));
-            tx.put("orders/" + id, "placed");
-            tx.send(Message.to("shipments").group(item).body(id));
+            Order order = new Order(id, item, "placed");
+            shop.put("stock/" + item, left - 1);
+            shop.put("orders/" + id, order);
+            shop.send(Message.to("shipments").group(item), order);
             return true;
         });
     }
 
     public String state(String id) {
-        return db.get("orders/" + id).map(KeyValue::valueText).orElse("unknown");
+        return kv.get("orders/" + id, Order.class).map(Order::state).orElse("unknown");
     }
 
-    /** Whoever changes an order, in this service or another. */
+    /** Receives the changes of both services. */
     @KvListener(watch = "orders/")
-    void changed(Event order) {
-        LOG.info("{} is {}", order.key().utf8(), order.keyValue().valueText());
+    void changed(KvChange<Order> change) {
+        LOG.info("{} is {}", change.key(), change.value().map(Order::state).orElse("deleted"));
     }
 }
