@@ -1,8 +1,6 @@
 package io.ratiskv.applications;
 
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
@@ -114,14 +112,19 @@ class ListenersIT {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void only_the_async_listener_causes_a_warning_at_startup(CapturedOutput log) {
-        start(Asynchronous.class, "--ratis-kv.listeners.enabled=false").close();
+    void only_the_async_listener_causes_a_warning_at_startup() {
+        ApplicationContextRunner application = new ApplicationContextRunner()
+                .withUserConfiguration(Application.class, Asynchronous.class)
+                .withPropertyValues(
+                        "ratis-kv.listeners.enabled=false",
+                        "ratis-kv.endpoints=" + String.join(",", cluster.endpoints()));
 
-        assertThat(log.getAll().lines().filter(line -> line.contains("is @Async")))
+        assertThat(Warnings.of(
+                        KvListener.class,
+                        () -> application.run(context -> assertThat(context).hasNotFailed())))
                 .singleElement()
                 .asString()
-                .contains("WARN", "Asynchronous.async", "counts as handler time", "set workers");
+                .contains("Asynchronous.async is @Async", "counts as handler time", "set workers");
     }
 
     static class LazyBean {

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.aop.framework.Advised;
@@ -21,8 +20,6 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.Ordered;
@@ -178,11 +175,10 @@ class TransactionalRefusalTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void a_call_that_bypasses_the_proxy_causes_a_warning_unless_the_caller_has_a_transaction(CapturedOutput log) {
-        application.withBean(CallsItself.class).run(context -> assertThat(context).hasNotFailed());
+    void a_call_that_bypasses_the_proxy_causes_a_warning_unless_the_caller_has_a_transaction() {
+        Runnable start = () -> application.withBean(CallsItself.class).run(context -> assertThat(context).hasNotFailed());
 
-        assertThat(log.getAll().lines().filter(line -> line.contains("bypasses the proxy")))
+        assertThat(Warnings.of(KvTransactional.class, start))
                 .singleElement()
                 .asString()
                 .contains("CallsItself.buyAll calls the @KvTransactional method buy ");

@@ -462,8 +462,10 @@ class TransactionsIT {
     void only_feign_clients_with_the_configuration_send_the_transaction_and_only_inside_one() {
         WarehouseClient client = shop.getBean(WarehouseClient.class);
 
-        assertThat(tx.call(t -> client.joined())).isEqualTo("true");
-        assertThat(tx.call(t -> shop.getBean(Outsider.class).joined())).isEqualTo("false");
+        tx.run(t -> {
+            assertThat(client.joined()).isEqualTo("true");
+            assertThat(shop.getBean(Outsider.class).joined()).isEqualTo("false");
+        });
         assertThat(client.joined()).isEqualTo("false");
         assertThat(new ArrayList<>(List.of(client)).indexOf(client)).isZero();
     }

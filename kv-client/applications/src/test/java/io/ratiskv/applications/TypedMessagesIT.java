@@ -1,5 +1,6 @@
 package io.ratiskv.applications;
 
+import org.springframework.context.SmartLifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -366,6 +367,43 @@ class TypedMessagesIT {
                         new Binding("shop", "tuned", "order.*"),
                         new Binding("shop", "tuned", "refund.#"),
                         new Binding("shop.eu", "audit.eu", Binding.ALL));
+    }
+
+    static class EarlyLifecycle implements SmartLifecycle {
+        private final KvClient db;
+        private final List<Object> seen = new CopyOnWriteArrayList<>();
+
+        EarlyLifecycle(KvClient db) {
+            this.db = db;
+        }
+
+        @Override
+        public void start() {
+            seen.add(db.queues().find("early").isPresent());
+            seen.add(db.queues().consumers().size());
+        }
+
+        @Override
+        public int getPhase() {
+            return 0;
+        }
+
+        @Override
+        public void stop() {}
+
+        @Override
+        public boolean isRunning() {
+            return false;
+        }
+    }
+
+    @Test
+    void lifecycle_beans_start_after_the_declarations_and_before_the_listeners() {
+        withoutMapper
+                .withUserConfiguration(EarlyLifecycle.class, Headers.class)
+                .withPropertyValues("ratis-kv.queues.early.declare=true")
+                .run(context ->
+                        assertThat(context.getBean(EarlyLifecycle.class).seen).containsExactly(true, 0));
     }
 
     @Test

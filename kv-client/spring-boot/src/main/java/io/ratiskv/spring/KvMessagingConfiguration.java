@@ -23,8 +23,9 @@ class KvMessagingConfiguration {
     }
 
     @Bean
-    KvDeclarations kvDeclarations(ListableBeanFactory beans, KvProperties properties, KvListeners listeners) {
-        return new KvDeclarations(beans, properties, listeners::declaredQueues);
+    KvDeclarations kvDeclarations(ListableBeanFactory beans, KvProperties properties, ObjectProvider<KvListeners> listeners) {
+        // Spring would start a direct dependency in the early phase of this bean.
+        return new KvDeclarations(beans, properties, () -> listeners.getObject().declaredQueues());
     }
 
     /** Lazy, so that an application with several clients and no primary one starts unless it uses the template. */

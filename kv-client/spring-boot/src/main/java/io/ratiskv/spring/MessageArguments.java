@@ -1,5 +1,6 @@
 package io.ratiskv.spring;
 
+import java.util.Objects;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.ReceivedMessage;
@@ -69,7 +70,7 @@ final class MessageArguments {
     /** @throws KvSetupException if the body is JSON and the application has no mapper */
     void requireMapper() {
         if (needsJson()) {
-            json.get();
+            Objects.requireNonNull(json.get());
         }
     }
 
