@@ -1,17 +1,17 @@
 package io.ratiskv.spring;
 
 import io.ratiskv.client.Codec;
-import java.lang.reflect.Type;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import io.ratiskv.client.Event;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchHandle;
 import io.ratiskv.client.WatchItem;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,9 +1,9 @@
 package io.ratiskv.spring;
 
-import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Binding;
 import io.ratiskv.client.InvalidRequestException;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.QueueNotFoundException;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Queues;

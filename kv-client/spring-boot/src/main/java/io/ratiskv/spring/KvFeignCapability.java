@@ -1,6 +1,5 @@
 package io.ratiskv.spring;
 
-import org.springframework.util.ReflectionUtils;
 import feign.AsyncClient;
 import feign.Capability;
 import feign.Client;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Lets the service behind a Feign client take part in the caller's global transaction: {@code
@@ -108,9 +108,11 @@ public final class KvFeignCapability implements Capability {
                 options);
         if (response.status() < 400) {
             try {
-                TransactionHeaders.readVote(t, name -> response.headers().getOrDefault(name, List.of()).stream()
-                        .findFirst()
-                        .orElse(null));
+                TransactionHeaders.readVote(
+                        t,
+                        name -> response.headers().getOrDefault(name, List.of()).stream()
+                                .findFirst()
+                                .orElse(null));
             } catch (RolledBackException noVote) {
                 response.close();
                 throw noVote;

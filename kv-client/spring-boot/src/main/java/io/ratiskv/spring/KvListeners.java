@@ -1,13 +1,5 @@
 package io.ratiskv.spring;
 
-import java.util.Set;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.CannotLoadBeanClassException;
-import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.util.function.SingletonSupplier;
 import static java.util.Objects.requireNonNull;
 
 import io.ratiskv.client.KvClient;
@@ -17,15 +9,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.CannotLoadBeanClassException;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
@@ -33,6 +32,7 @@ import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Finds methods with {@link KvListener}, has them called while the application runs, and reports those that are stalled. */
 final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton, SmartLifecycle {
@@ -90,7 +90,9 @@ final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartIni
     private Optional<Method> declaredListener(String bean) {
         try {
             Class<?> type = beans().getType(bean, false);
-            return type == null ? Optional.empty() : methods(type).keySet().stream().findFirst();
+            return type == null
+                    ? Optional.empty()
+                    : methods(type).keySet().stream().findFirst();
         } catch (CannotLoadBeanClassException | IllegalStateException | LinkageError unloadable) {
             LOG.debug("The class of the bean '{}' cannot be searched for listeners", bean, unloadable);
             return Optional.empty();

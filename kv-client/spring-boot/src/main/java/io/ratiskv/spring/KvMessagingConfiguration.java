@@ -2,14 +2,14 @@ package io.ratiskv.spring;
 
 import io.ratiskv.client.KvClient;
 import java.util.Optional;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.util.function.SingletonSupplier;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 
 /** The part of {@link KvAutoConfiguration} for typed messages and values, and for declared queues. */
 @Configuration(proxyBeanMethods = false)
@@ -23,7 +23,8 @@ class KvMessagingConfiguration {
     }
 
     @Bean
-    KvDeclarations kvDeclarations(ListableBeanFactory beans, KvProperties properties, ObjectProvider<KvListeners> listeners) {
+    KvDeclarations kvDeclarations(
+            ListableBeanFactory beans, KvProperties properties, ObjectProvider<KvListeners> listeners) {
         // Spring would start a direct dependency in the early phase of this bean.
         return new KvDeclarations(beans, properties, () -> listeners.getObject().declaredQueues());
     }

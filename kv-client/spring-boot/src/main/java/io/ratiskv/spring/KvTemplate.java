@@ -31,8 +31,7 @@ public class KvTemplate {
     private final Runnable declareQueues;
     private final CurrentTransaction transaction;
 
-    KvTemplate(
-            KvClient client, Supplier<KvJson> json, Runnable declareQueues, CurrentTransaction transaction) {
+    KvTemplate(KvClient client, Supplier<KvJson> json, Runnable declareQueues, CurrentTransaction transaction) {
         this.client = client;
         this.json = json;
         this.declareQueues = declareQueues;
@@ -58,15 +57,15 @@ public class KvTemplate {
             throw new IllegalArgumentException("the body is itself a Message: call send(message, body)");
         }
         Message plain = message.body(encode(body));
-        Message complete = Payloads.isJson(body.getClass()) && !message.headers().containsKey(CONTENT_TYPE)
-                ? plain.header(CONTENT_TYPE, "application/json")
-                : plain;
+        Message complete =
+                Payloads.isJson(body.getClass()) && !message.headers().containsKey(CONTENT_TYPE)
+                        ? plain.header(CONTENT_TYPE, "application/json")
+                        : plain;
         // After an outage at startup, a topic whose bindings are still missing would drop the message.
         declareQueues.run();
         transaction
                 .get()
-                .ifPresentOrElse(
-                        tx -> tx.send(complete), () -> client.queues().send(complete));
+                .ifPresentOrElse(tx -> tx.send(complete), () -> client.queues().send(complete));
     }
 
     /** Reads a value; empty if the key does not exist. */
@@ -82,10 +81,7 @@ public class KvTemplate {
     /** Writes a value. */
     public void put(String key, Object value) {
         Bytes bytes = encode(value);
-        transaction
-                .get()
-                .ifPresentOrElse(
-                        tx -> tx.put(Bytes.of(key), bytes), () -> client.put(Bytes.of(key), bytes));
+        transaction.get().ifPresentOrElse(tx -> tx.put(Bytes.of(key), bytes), () -> client.put(Bytes.of(key), bytes));
     }
 
     private <T> Optional<T> read(String key, Type type) {

@@ -1,10 +1,9 @@
 package io.ratiskv.spring;
 
-import java.lang.reflect.Modifier;
-import java.lang.reflect.Type;
-import org.springframework.core.ResolvableType;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +14,7 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.MethodParameter;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotatedMethod;
 import org.springframework.scheduling.annotation.Async;
@@ -35,8 +35,7 @@ final class ListenerMethod {
         this.invocable = AopUtils.selectInvocableMethod(declared, bean.getClass());
         invocable.setAccessible(true);
         if (AopUtils.isCglibProxy(bean) && Modifier.isFinal(declared.getModifiers())) {
-            throw refusal(
-                    "is final, so it would run on the bean's proxy, whose fields are not set.", "Remove final.");
+            throw refusal("is final, so it would run on the bean's proxy, whose fields are not set.", "Remove final.");
         }
         if (parameters().stream().map(MethodParameter::getParameterType).anyMatch(AsyncResults::isContinuation)) {
             throw refusal(

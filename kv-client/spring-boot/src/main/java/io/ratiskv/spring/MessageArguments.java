@@ -1,6 +1,5 @@
 package io.ratiskv.spring;
 
-import java.util.Objects;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.ReceivedMessage;
@@ -9,6 +8,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;

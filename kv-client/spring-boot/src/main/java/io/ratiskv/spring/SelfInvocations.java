@@ -85,7 +85,8 @@ final class SelfInvocations extends ClassVisitor {
         Set<String> callees = calls.computeIfAbsent(name + descriptor, any -> new HashSet<>());
         return new MethodVisitor(api) {
             @Override
-            public void visitMethodInsn(int opcode, String type, String callee, String parameters, boolean isInterface) {
+            public void visitMethodInsn(
+                    int opcode, String type, String callee, String parameters, boolean isInterface) {
                 if (type.equals(owner)) {
                     callees.add(callee + parameters);
                 }

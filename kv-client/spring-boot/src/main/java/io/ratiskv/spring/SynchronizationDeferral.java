@@ -83,7 +83,8 @@ final class SynchronizationDeferral implements BeanPostProcessor {
                         ? BranchDataSource.takesPart(holder.getConnection())
                         : source.isWrapperFor(BranchDataSource.class);
             } catch (SQLException e) {
-                throw new TransactionSystemException("Cannot tell whether the connection is in a global transaction", e);
+                throw new TransactionSystemException(
+                        "Cannot tell whether the connection is in a global transaction", e);
             }
         }
     }

@@ -1,7 +1,5 @@
 package io.ratiskv.spring;
 
-import org.springframework.core.PriorityOrdered;
-import org.springframework.beans.factory.BeanFactoryUtils;
 import io.ratiskv.transactions.Transactions;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -15,10 +13,12 @@ import java.util.stream.Stream;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.Ordered;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotation;
@@ -142,7 +142,9 @@ final class TransactionalChecks implements BeanPostProcessor, PriorityOrdered, S
         boolean isAsyncResult = Future.class.isAssignableFrom(result.toClass())
                 && annotation(method, Async.class.getName()).isPresent();
         boolean suspends = Stream.of(method.getParameterTypes()).anyMatch(AsyncResults::isContinuation);
-        if (suspends || AsyncResults.hidesWork(result) || (AsyncResults.isAwaitable(result.toClass()) && !isAsyncResult)) {
+        if (suspends
+                || AsyncResults.hidesWork(result)
+                || (AsyncResults.isAwaitable(result.toClass()) && !isAsyncResult)) {
             throw transactional.refusal(
                     (suspends ? "is a Kotlin suspend function" : "returns " + result)
                             + ", whose work would run outside the transaction.",

@@ -40,7 +40,8 @@ record TransactionalMethod(Method method, KvTransactional settings) {
         try {
             return text == null || text.isEmpty() ? Optional.empty() : Optional.of(DurationStyle.detectAndParse(text));
         } catch (IllegalArgumentException malformed) {
-            throw refusal("has timeout = '" + text + "', which is not a duration.", "Write it like 10s or 2m.", malformed);
+            throw refusal(
+                    "has timeout = '" + text + "', which is not a duration.", "Write it like 10s or 2m.", malformed);
         }
     }
 

@@ -1,7 +1,5 @@
 package io.ratiskv.spring;
 
-import java.util.function.Function;
-import java.util.function.Supplier;
 import io.ratiskv.client.Event;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchListener;
@@ -9,6 +7,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

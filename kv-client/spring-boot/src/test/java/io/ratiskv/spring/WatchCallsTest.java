@@ -27,7 +27,8 @@ class WatchCallsTest {
     void the_call_that_runs_at_the_end_is_waited_for_and_is_the_last() throws Exception {
         Slow bean = new Slow();
         var method = Slow.class.getDeclaredMethod("changed", WatchItem.class);
-        WatchCalls calls = new WatchCalls(new ListenerMethod(bean, method), true, event -> event, Duration.ofMinutes(1));
+        WatchCalls calls =
+                new WatchCalls(new ListenerMethod(bean, method), true, event -> event, Duration.ofMinutes(1));
         CompletableFuture<Void> items = CompletableFuture.runAsync(() -> {
             calls.told(new WatchItem.Progress(1));
             calls.told(new WatchItem.Progress(2));

@@ -55,7 +55,8 @@ final class CallbacksTest {
             t.afterCommit(() -> {
                 throw new AssertionError("no mail server");
             });
-            t.afterCompletion(outcome -> told.addAll(List.of(outcome, shop.current().isEmpty())));
+            t.afterCompletion(
+                    outcome -> told.addAll(List.of(outcome, shop.current().isEmpty())));
             t.put("sold", "1");
             return t;
         });
