@@ -120,7 +120,7 @@ final class PagesInBrowserIT {
         assertThat(Integer.parseInt(browser.evaluate("document.querySelector('main').innerText.length")))
                 .isLessThan(1_000);
 
-        browser.evaluate("[...document.querySelectorAll('td a')].find(a => a.innerText.includes('-last')).click()");
+        browser.evaluate("[...document.querySelectorAll('tbody a')].find(a => a.innerText.includes('-last')).click()");
         browser.await("document.querySelector('main').innerText.includes('its value')");
         assertThat(browser.evaluate("document.querySelector('[aria-label=\"Whole key\"] pre').textContent"))
                 .isEqualTo(key);
