@@ -15,10 +15,13 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.serializer.support.SerializingConverter;
@@ -28,7 +31,7 @@ import org.springframework.util.ReflectionUtils;
  * Computes a SHA-256 digest of the classes and contents of an object graph that is the same in every process.
  *
  * <p>Lists, sets and maps are described by their elements, regardless of their implementation and, for sets and maps,
- * of their order. Other objects are described by their class and their non-transient fields. Stored cache keys contain
+ * of their order. Other objects are described by their class and their fields, except a cached hash code. Stored cache keys contain
  * this digest: if it changes, two releases no longer see each other's evictions.
  */
 final class ObjectDigest {
@@ -54,8 +57,8 @@ final class ObjectDigest {
     /**
      * The digest of a cache key.
      *
-     * @throws IllegalArgumentException if the key has a cycle, is too large, or has a part that cannot be read or that
-     *     has nothing but its identity
+     * @throws IllegalArgumentException if the key has a cycle, is too large, or has a part that cannot be read, that
+     *     has nothing but its identity, or that has transient state
      */
     static byte[] ofKey(Object key) {
         return new ObjectDigest(true).digest(key, 0);
@@ -89,6 +92,9 @@ final class ObjectDigest {
             throw new IllegalArgumentException(
                     "it has a cycle, more than " + DEPTH_MAX + " levels or more than " + OBJECTS_MAX + " objects");
         }
+        if (value instanceof Collection || value instanceof Map) {
+            addStateBesidesElements(out, value, depth);
+        }
         if (value == null) {
             addText(out, "null");
         } else if (value instanceof Enum<?> constant) {
@@ -118,6 +124,28 @@ final class ObjectDigest {
             addOrdered(out, "optional", optional.stream().toList(), depth);
         } else {
             addObject(out, value, depth);
+        }
+    }
+
+    /** The fields that a subclass adds to a collection of the JDK and, unless it is a key, whether it has a comparator. */
+    private void addStateBesidesElements(MessageDigest out, Object collection, int depth) {
+        addFields(out, collection, LAYOUTS.get(collection.getClass()).addedToJdkClass(), depth);
+        boolean hasComparator = (collection instanceof SortedMap<?, ?> map && map.comparator() != null)
+                || (collection instanceof SortedSet<?> set && set.comparator() != null);
+        if (hasComparator && !requiresValues) {
+            addText(out, "comparator");
+        }
+    }
+
+    private void addFields(MessageDigest out, Object value, List<Field> fields, int depth) {
+        for (Field field : fields) {
+            // It may be the key's whole content, or a lazily filled copy that differs between equal keys.
+            if (requiresValues && Modifier.isTransient(field.getModifiers())) {
+                throw new IllegalArgumentException(
+                        value.getClass().getName() + " has the transient field " + field.getName());
+            }
+            addText(out, field.getName());
+            add(out, ReflectionUtils.getField(field, value), depth + 1);
         }
     }
 
@@ -159,10 +187,7 @@ final class ObjectDigest {
         }
         if (layout.readable()) {
             addHeader(out, name, layout.fields().size());
-            for (Field field : layout.fields()) {
-                addText(out, field.getName());
-                add(out, ReflectionUtils.getField(field, value), depth + 1);
-            }
+            addFields(out, value, layout.fields(), depth);
         } else if (value instanceof Serializable) {
             byte[] serialized = new SerializingConverter().convert(value);
             addHeader(out, name, serialized.length);
@@ -187,23 +212,43 @@ final class ObjectDigest {
     /**
      * How the instances of a class are described.
      *
+     * @param addedToJdkClass the fields of a class that extends a concrete class of the JDK, without the inherited ones
      * @param readable false if the state is in fields of the JDK or of a closed module
      * @param isValue whether the class indicates that its contents matter, and not the identity of an instance
      */
-    private record Layout(List<Field> fields, boolean readable, boolean isValue) {
+    private record Layout(List<Field> fields, List<Field> addedToJdkClass, boolean readable, boolean isValue) {
         static Layout of(Class<?> type) {
             List<Field> fields = new ArrayList<>();
             for (Class<?> level = type; level != null; level = level.getSuperclass()) {
                 Arrays.stream(level.getDeclaredFields())
                         .filter(field -> !Modifier.isStatic(field.getModifiers()))
-                        .filter(field ->
-                                isJdkClass(field.getDeclaringClass()) || !Modifier.isTransient(field.getModifiers()))
+                        .filter(field -> isJdkClass(field.getDeclaringClass()) || !isDerived(field))
                         .sorted(Comparator.comparing(Field::getName))
                         .forEachOrdered(fields::add);
             }
             boolean readable = fields.stream()
                     .allMatch(field -> !isJdkClass(field.getDeclaringClass()) && field.trySetAccessible());
-            return new Layout(fields, readable, overrides(type, "equals", Object.class) || overrides(type, "toString"));
+            List<Field> added = fields.stream()
+                    .filter(field -> extendsConcreteJdkClass(type) && !isJdkClass(field.getDeclaringClass()))
+                    .filter(field -> !field.isSynthetic() && field.trySetAccessible())
+                    .toList();
+            return new Layout(
+                    fields, added, readable, overrides(type, "equals", Object.class) || overrides(type, "toString"));
+        }
+
+        /** A cached hash code, or a field that a compiler has added. */
+        private static boolean isDerived(Field field) {
+            boolean isHash = field.getType() == int.class
+                    && field.getName().toLowerCase(Locale.ROOT).contains("hash");
+            return Modifier.isTransient(field.getModifiers()) && (isHash || field.isSynthetic());
+        }
+
+        private static boolean extendsConcreteJdkClass(Class<?> type) {
+            Class<?> base = type;
+            while (!isJdkClass(base)) {
+                base = Objects.requireNonNull(base.getSuperclass());
+            }
+            return base != Object.class && !Modifier.isAbstract(base.getModifiers());
         }
 
         private static boolean overrides(Class<?> type, String method, Class<?>... parameters) {

@@ -29,6 +29,31 @@ class CacheKeysTest {
         }
     }
 
+    /** As the multimaps of common libraries, which serialize their content themselves. */
+    private static final class Filter {
+        private final transient List<String> terms;
+
+        Filter(String term) {
+            terms = List.of(term);
+        }
+
+        @Override
+        public String toString() {
+            return terms.toString();
+        }
+    }
+
+    private static final class Page extends ArrayList<String> {
+        private static final long serialVersionUID = 1;
+
+        @SuppressWarnings("UnusedVariable") // The digest reads it.
+        private final long total;
+
+        Page(long total) {
+            this.total = total;
+        }
+    }
+
     private Bytes entryOf(Object key) {
         return layout.keyOf(key).entry();
     }
@@ -95,6 +120,28 @@ class CacheKeysTest {
 
         assertThatIllegalArgumentException().isThrownBy(() -> entryOf(List.of(new Object())));
         assertThatIllegalArgumentException().isThrownBy(() -> entryOf(cycle));
+    }
+
+    @Test
+    void a_key_with_transient_state_has_no_entry() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> entryOf(new Filter("a")))
+                .withMessageContaining("transient field terms");
+    }
+
+    @Test
+    void the_fields_of_a_subclass_of_a_collection_are_part_of_a_key() {
+        assertThat(entryOf(new Page(1))).isEqualTo(entryOf(new Page(1))).isNotEqualTo(entryOf(new Page(2)));
+    }
+
+    @Test
+    void a_copy_that_has_lost_a_field_or_a_comparator_differs_from_its_value() {
+        assertThat(ObjectDigest.haveSameState(new Page(7), new Page(7))).isTrue();
+        assertThat(ObjectDigest.haveSameState(new Page(7), new Page(0))).isFalse();
+        assertThat(ObjectDigest.haveSameState(new Filter("a"), new Filter("a"))).isTrue();
+        assertThat(ObjectDigest.haveSameState(new Filter("a"), new Filter("b"))).isFalse();
+        assertThat(ObjectDigest.haveSameState(new TreeMap<>(String.CASE_INSENSITIVE_ORDER), Map.of()))
+                .isFalse();
     }
 
     @Test
