@@ -36,6 +36,7 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
 import jakarta.persistence.PersistenceContext;
+import jakarta.persistence.PostUpdate;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -156,7 +157,14 @@ class TransactionsIT {
         @SuppressWarnings("UnusedVariable") // JPA reads it
         private String item;
 
+        private transient Runnable afterUpdate = () -> {};
+
         protected PurchaseOrder() {}
+
+        @PostUpdate
+        void updated() {
+            afterUpdate.run();
+        }
 
         PurchaseOrder(String item) {
             this.item = item;
@@ -170,6 +178,15 @@ class TransactionsIT {
         @Transactional
         public void add(String item) {
             entities.persist(new PurchaseOrder(item));
+        }
+
+        @Transactional
+        public void addAndRename(Runnable afterUpdate) {
+            PurchaseOrder order = new PurchaseOrder("draft");
+            entities.persist(order);
+            entities.flush();
+            order.afterUpdate = afterUpdate;
+            order.item = "final";
         }
 
         @Transactional(readOnly = true)
@@ -534,6 +551,19 @@ class TransactionsIT {
                 .withThrowableOfType(ExecutionException.class);
 
         assertThat(orders.count()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void a_synchronization_that_an_entity_listener_registers_during_the_last_flush_waits_for_the_decision() {
+        List<String> told = told(shop);
+
+        assertThatThrownBy(() -> tx.run(t -> {
+                    orders.addAndRename(() -> collect("updated", told));
+                    t.rollBack("changed my mind");
+                }))
+                .isInstanceOf(RolledBackException.class);
+
+        assertThat(told).containsExactly("status 1 updated");
     }
 
     @Test

@@ -5,12 +5,14 @@ import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -44,6 +46,20 @@ final class SynchronizationDeferral implements BeanPostProcessor {
         return bean;
     }
 
+    /** Whether this thread has a Hibernate session that a commit does not flush. */
+    private static boolean flushesManually() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .flatMap(resource -> call(resource, "getEntityManager").stream())
+                .flatMap(session -> call(session, "getHibernateFlushMode").stream())
+                .anyMatch(mode -> mode.toString().equals("MANUAL"));
+    }
+
+    private static Optional<Object> call(Object target, String getter) {
+        return Optional.ofNullable(ReflectionUtils.findMethod(target.getClass(), getter))
+                .filter(Method::trySetAccessible)
+                .map(method -> ReflectionUtils.invokeMethod(method, target));
+    }
+
     private final class Listener implements TransactionExecutionListener {
         private final Object manager;
         private final Method dataSource;
@@ -66,7 +82,13 @@ final class SynchronizationDeferral implements BeanPostProcessor {
         @Override
         public void beforeCommit(TransactionExecution local) {
             if (ownsSynchronizations(local)) {
-                DeferredSynchronizations.of(local).ifPresent(deferred -> deferred.takeOver(this::takesPart));
+                DeferredSynchronizations.of(local).ifPresent(deferred -> {
+                    // JPA would flush during the commit, and entity listeners can register synchronizations then.
+                    if (!local.isReadOnly() && !flushesManually() && local instanceof TransactionStatus status) {
+                        status.flush();
+                    }
+                    deferred.takeOver(this::takesPart);
+                });
             }
         }
 
