@@ -9,6 +9,8 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.web.filter.OncePerRequestFilter;
@@ -16,7 +18,8 @@ import org.springframework.web.util.ContentCachingResponseWrapper;
 
 /**
  * Lets the work of a request take part in the transaction that it brings along. The answer waits until the work is prepared,
- * for it has the vote in a header. An answer with an error status has none: what the request did is rolled back.
+ * for it has the vote in a header. A response has no vote, and the work is rolled back, if it has an error status or comes from an
+ * exception handler.
  *
  * <p>Nor can a redirect take part. The client would follow it with the same header, and take the vote of the second request for both.
  */
@@ -63,6 +66,16 @@ final class TransactionFilter extends OncePerRequestFilter {
                 if (answer.getStatus() >= HttpServletResponse.SC_BAD_REQUEST) {
                     throw new Refused();
                 }
+                Optional<Object> failure = handledException(request);
+                if (failure.isPresent()) {
+                    LOG.warn(
+                            "{} {} is rolled back despite its status {}, because it ended with {}",
+                            request.getMethod(),
+                            request.getRequestURI(),
+                            answer.getStatus(),
+                            failure.get().getClass().getName());
+                    throw new Refused();
+                }
             });
             answer.setHeader(TransactionHeaders.VOTE, done.vote());
         } catch (Refused refused) {
@@ -76,6 +89,16 @@ final class TransactionFilter extends OncePerRequestFilter {
             return;
         }
         answer.copyBodyToResponse();
+    }
+
+    /** The exception that an exception handler has turned into a response, as Spring MVC and Boot 3 and 4 record it. */
+    private static Optional<Object> handledException(HttpServletRequest request) {
+        return Collections.list(request.getAttributeNames()).stream()
+                .filter(name ->
+                        name.endsWith(".DispatcherServlet.EXCEPTION") || name.endsWith(".DefaultErrorAttributes.ERROR"))
+                .map(request::getAttribute)
+                .filter(Throwable.class::isInstance)
+                .findFirst();
     }
 
     private static boolean isRedirect(int status) {
