@@ -10,6 +10,7 @@ import feign.Client;
 import feign.Feign;
 import feign.RequestLine;
 import feign.Response;
+import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
@@ -66,6 +67,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.openfeign.EnableFeignClients;
 import org.springframework.cloud.openfeign.FeignClient;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -85,6 +87,7 @@ import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -232,6 +235,17 @@ class TransactionsIT {
             return take(item);
         }
 
+        @Transactional
+        @PostMapping("/drop/{item}")
+        public String drop(@PathVariable("item") String item) {
+            throw new UnsupportedOperationException(take(item));
+        }
+
+        @ExceptionHandler(UnsupportedOperationException.class)
+        public String dropped() {
+            return "an error with status 200";
+        }
+
         @GetMapping("/joined")
         public String joined(HttpServletRequest request) {
             return String.valueOf(request.getHeader(TransactionHeaders.TRANSACTION) != null);
@@ -355,6 +369,7 @@ class TransactionsIT {
                 "warehouse",
                 "--ratis-kv.transactions.join=true",
                 "--ratis-kv.transactions.inbox-table=outcomes",
+                "--spring.config.import=ratis-kv:warehouse/",
                 "--spring.jpa.hibernate.ddl-auto=none");
         warehouse.getBean(JdbcTemplate.class).execute("CREATE TABLE stock (item varchar(20) PRIMARY KEY, amount int)");
         String port = warehouse.getEnvironment().getProperty("local.server.port");
@@ -564,6 +579,32 @@ class TransactionsIT {
                 .isInstanceOf(RolledBackException.class);
 
         assertThat(told).containsExactly("status 1 updated");
+    }
+
+    @Test
+    void an_exception_that_a_called_service_answers_with_status_200_rolls_everything_back() {
+        long before = orders.count();
+
+        assertThatThrownBy(() -> tx.run(t -> {
+                    orders.add("apple");
+                    shop.getBean(RestClient.class).post().uri("/drop/apple").retrieve().toBodilessEntity();
+                }))
+                .isInstanceOf(RolledBackException.class);
+
+        assertThat(orders.count()).isEqualTo(before);
+        assertThat(left("apple")).isOne();
+    }
+
+    @Test
+    void a_pool_that_takes_part_follows_live_settings_and_survives_a_refresh(KvClient db) throws Exception {
+        HikariDataSource pool = warehouse.getBean(DataSource.class).unwrap(HikariDataSource.class);
+
+        db.put("warehouse/spring.datasource.hikari.maximum-pool-size", "17");
+        await().atMost(LIMIT).until(() -> pool.getMaximumPoolSize() == 17);
+        warehouse.getBean(ContextRefresher.class).refresh();
+
+        buy("apple");
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(left("apple")).isZero());
     }
 
     @Test

@@ -1,10 +1,12 @@
 package io.ratiskv.spring;
 
 import java.lang.reflect.Method;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -27,7 +29,7 @@ import org.springframework.util.StringUtils;
 /**
  * A bean with {@code @ConfigurationProperties}.
  *
- * @param instance the singleton without its proxies; null if it was not created yet, or has another scope
+ * @param instance the singleton without its proxies and wrappers; null if it was not created yet, or has another scope
  */
 record KvConfigBean(
         String name,
@@ -40,7 +42,7 @@ record KvConfigBean(
     static List<KvConfigBean> in(ConfigurableListableBeanFactory beans) {
         List<KvConfigBean> found = new ArrayList<>();
         for (String name : definedNames(beans)) {
-            Object instance = withoutProxies(beans.getSingleton(name));
+            Object instance = unwrapped(withoutProxies(beans.getSingleton(name)), beans.getMergedBeanDefinition(name));
             Class<?> type = instance != null ? instance.getClass() : beans.getType(name, false);
             if (type == null || !(beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition)) {
                 continue;
@@ -74,6 +76,20 @@ record KvConfigBean(
     private static @Nullable Object withoutProxies(@Nullable Object bean) {
         Object target = bean == null ? null : AopProxyUtils.getSingletonTarget(bean);
         return target == null ? bean : withoutProxies(target);
+    }
+
+    /** The pool that the bean's factory method returned, if a post-processor has wrapped it, as for global transactions. */
+    private static @Nullable Object unwrapped(@Nullable Object bean, BeanDefinition definition) {
+        Method factory = definition instanceof RootBeanDefinition root ? root.getResolvedFactoryMethod() : null;
+        if (factory == null || !(bean instanceof DataSource wrapper)) {
+            return bean;
+        }
+        Class<?> declared = factory.getReturnType();
+        try {
+            return !declared.isInstance(bean) && wrapper.isWrapperFor(declared) ? wrapper.unwrap(declared) : bean;
+        } catch (SQLException e) {
+            throw new IllegalStateException("Cannot unwrap the " + declared.getName() + " of " + factory.getName(), e);
+        }
     }
 
     /** Whether it is a record, or another class that is bound through its constructor. */

@@ -176,6 +176,8 @@ final class KvConfigRefresher {
         }
         if (affected.copy().isEmpty()) {
             outdated.put(bean.name(), new Outdated(held, "it cannot be created a second time"));
+        } else if (!ClassUtils.getUserClass(affected.copy().get().instance()).isInstance(running)) {
+            outdated.put(bean.name(), new Outdated(held, "it is wrapped in another class"));
         } else if (!bean.isImmutable()) {
             try {
                 new KvConfigUpdate(bean, affected.copy().get(), changed, change.after.random()).applyTo(running);
