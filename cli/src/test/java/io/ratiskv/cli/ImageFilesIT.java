@@ -70,7 +70,8 @@ class ImageFilesIT {
         String endpoints = "--endpoints=127.0.0.1:" + port;
         kvctl("up", "--nodes=1", "--dir", cluster.toString(), "--base-port=" + port, "--set=storage.min-free-bytes=0");
         String backup = directory.resolve("monday.backup").toString();
-        assertThat(kvctl("snapshot", "save", backup, endpoints)).contains("saved");
+        assertThat(kvctl("snapshot", "save", backup, endpoints, "--timeout=60s"))
+                .contains("saved");
         assertThat(kvctl("snapshot", "verify", backup)).contains("good: ");
         String data = "--data-dir=" + directory.resolve("restored");
         assertThat(kvctl("snapshot", "restore", backup, data, "--member=kv-0", "--new-cluster-id=kv-2"))
