@@ -69,7 +69,6 @@
         <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
         <netty.version>4.2.18.Final</netty.version>
         <rocksdb.version>11.8.1</rocksdb.version>
-        <corretto-crypto.version>2.5.0</corretto-crypto.version>
         <protobuf.version>4.36.2</protobuf.version>
         <caffeine.version>3.3.1</caffeine.version>
         <bouncycastle.version>1.84</bouncycastle.version>
@@ -165,7 +164,6 @@
             <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
             <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>${ratis-thirdparty.version}</version></dependency>
             <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
-            <dependency><groupId>software.amazon.cryptools</groupId><artifactId>AmazonCorrettoCryptoProvider</artifactId><version>${corretto-crypto.version}</version><classifier>linux-x86_64</classifier></dependency>
             <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
             <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
             <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>

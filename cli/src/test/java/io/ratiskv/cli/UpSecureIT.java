@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,8 +60,11 @@ final class UpSecureIT {
         assertDataIsPrivate("n1");
 
         kvctl.run("put", "greeting", "hello").expect(0);
-        if (OS.LINUX.isCurrentOs() && System.getProperty("os.arch").equals("amd64")) {
-            assertThat(kvctl.cluster().resolve("n1/server.log")).content().contains("TLS uses ECDSA and AES-GCM of");
+        if (OS.LINUX.isCurrentOs()) {
+            assertThat(nativeCryptography("n1"))
+                    .as("BoringSSL of Netty and of Ratis")
+                    .hasSize(2)
+                    .allMatch(library -> library.contains("tcnative"));
         }
         await("figures of all members")
                 .atMost(Duration.ofMinutes(2))
@@ -106,9 +110,31 @@ final class UpSecureIT {
         kvctl.run("kill", "n2").expect(0);
         // As a cluster leaves it that was not secured at first.
         Files.setPosixFilePermissions(data("n2"), PosixFilePermissions.fromString("rwxr-xr-x"));
-        kvctl.run("up", "--wait", "120s").expect(0);
+        kvctl.run("up", "--set", "security.tls-provider=jdk", "--wait", "120s").expect(0);
         assertDataIsPrivate("n2");
         assertThat(kvctl.here("get", "greeting").expect(0).out()).isEqualTo("hello\n");
+        assertLeadsWithoutNativeCryptography("n2");
+    }
+
+    private void assertLeadsWithoutNativeCryptography(String member) throws IOException {
+        await().atMost(Duration.ofMinutes(2))
+                .untilAsserted(() -> kvctl.here("member", "move-leader", member).expect(0));
+        kvctl.here("put", "written-by", member).expect(0);
+        if (OS.LINUX.isCurrentOs()) {
+            assertThat(nativeCryptography(member)).isEmpty();
+        }
+    }
+
+    /** The native cryptographic libraries that a member's process has mapped. */
+    private List<String> nativeCryptography(String member) throws IOException {
+        String pid = Files.readString(kvctl.cluster().resolve(member).resolve("pid"))
+                .strip()
+                .split("\\s", 2)[0];
+        return Files.readAllLines(Path.of("/proc", pid, "maps")).stream()
+                .filter(line -> line.matches("(?i).*/lib[^/]*(tcnative|crypto|ssl)[^/]*\\.so.*"))
+                .map(line -> line.substring(line.lastIndexOf('/') + 1))
+                .distinct()
+                .toList();
     }
 
     private void assertDataIsPrivate(String member) throws IOException {

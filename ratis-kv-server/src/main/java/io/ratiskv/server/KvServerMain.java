@@ -16,7 +16,6 @@ import io.ratiskv.server.runtime.FatalFaultHandler;
 import io.ratiskv.server.runtime.UncaughtFaults;
 import io.ratiskv.server.runtime.Version;
 import io.ratiskv.server.storage.NativeCode;
-import io.ratiskv.server.tls.NativeCryptography;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -104,12 +103,6 @@ public final class KvServerMain {
     private static void serve(ServerConfig config, ServerParts parts, Optional<ClassArchive> classes)
             throws InterruptedException {
         GrpcNames.lookUpAtEachConnect();
-        if (config.security().certificates().isPresent()) {
-            NativeCryptography.install(
-                    System.getProperty("os.name"),
-                    System.getProperty("os.arch"),
-                    Optional.ofNullable(System.getProperty(NATIVE_CODE)).map(Path::of));
-        }
         HaltOnFault faults = new HaltOnFault();
         Thread.setDefaultUncaughtExceptionHandler(new UncaughtFaults(faults));
         KvServer server;

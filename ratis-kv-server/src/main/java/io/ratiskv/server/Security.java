@@ -41,6 +41,9 @@ record Security(MemberTls tls, ChannelTls channels) {
         ScheduledExecutorService files = Executors.newSingleThreadScheduledExecutor(Threads.named("certificates"));
         stops.push(files::shutdownNow);
         PeriodicTask.every(files, LiveCertificates.LOOK_EVERY.toMillis(), "look at the certificate files", tls::look);
+        if (config.tlsProvider() == SecurityConfig.TlsProvider.JDK) {
+            tls.disableNativeTls();
+        }
         ChannelTls channels = new ChannelTls(tls);
         stops.push(channels::close);
         return new Security(tls, channels);

@@ -60,8 +60,7 @@ final class ImageRoot {
 
     private static final Pattern NEEDED = Pattern.compile("\\S+ => (/\\S+)|^\\s*(/\\S+ld-\\S+)", Pattern.MULTILINE);
     private static final Pattern NATIVE = Pattern.compile(".*\\.(so|dll|jnilib)");
-    private static final Pattern OURS = Pattern.compile(
-            "librocksdbjni-linux64\\.so|.*/libamazonCorrettoCryptoProvider\\.so|.*/lib\\w+_x86_64\\.so");
+    private static final Pattern OURS = Pattern.compile("librocksdbjni-linux64\\.so|.*/lib\\w+_x86_64\\.so");
 
     /** Not for members. Netty would load all of Bouncy Castle's curves at a member's first handshake. */
     private static final Pattern KVCTL_ONLY = Pattern.compile(".*/(bc[a-z]+-jdk18on|postgresql)-.*");

@@ -11,14 +11,23 @@ import java.util.Optional;
  * @param acceptPlaintext whether connections without TLS are served as well
  * @param memberNames which certificates, of all that the members' authority has signed, are those of members
  * @param audit what is written into the audit log
+ * @param tlsProvider which TLS implementations the ports use
  */
 public record SecurityConfig(
-        Optional<Path> certificates, boolean acceptPlaintext, NamePatterns memberNames, Audit audit) {
+        Optional<Path> certificates, boolean acceptPlaintext, NamePatterns memberNames, Audit audit, TlsProvider tlsProvider) {
     /** What is written into the audit log; each has what the one before has. */
     public enum Audit {
         OFF,
         CHANGES,
         WRITES
+    }
+
+    /** Which TLS implementations the ports use. */
+    public enum TlsProvider {
+        /** BoringSSL where it can be used, otherwise the JDK's. */
+        AUTO,
+        /** The JDK's alone. */
+        JDK
     }
 
     static final Setting<Optional<Path>> CERTIFICATES = Setting.optional(
@@ -49,13 +58,21 @@ public record SecurityConfig(
             "With certificates: what is written into audit/ of the data directory: logins, refusals and administration"
                     + " (changes), also every write (writes), or nothing.");
 
-    static final List<Setting<?>> SETTINGS = List.of(CERTIFICATES, ACCEPT_PLAINTEXT, MEMBER_NAMES, AUDIT);
+    static final Setting<TlsProvider> TLS_PROVIDER = Setting.choice(
+            "security.tls-provider",
+            TlsProvider.AUTO,
+            TlsProvider.class,
+            "With auto, the client and Raft ports use BoringSSL where it can be loaded, and the JDK's TLS otherwise. With"
+                    + " jdk, the member loads no native cryptographic library. Members of one cluster may differ.");
+
+    static final List<Setting<?>> SETTINGS = List.of(CERTIFICATES, ACCEPT_PLAINTEXT, MEMBER_NAMES, AUDIT, TLS_PROVIDER);
 
     static SecurityConfig from(Settings settings) {
         return new SecurityConfig(
                 settings.get(CERTIFICATES),
                 settings.get(ACCEPT_PLAINTEXT),
                 settings.get(MEMBER_NAMES).orElse(NamePatterns.ANY),
-                settings.get(AUDIT));
+                settings.get(AUDIT),
+                settings.get(TLS_PROVIDER));
     }
 }

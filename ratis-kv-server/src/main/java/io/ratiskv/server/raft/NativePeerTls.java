@@ -19,8 +19,6 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.internal.tcnative.SSL;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * BoringSSL for a leader's direct connections, accepted at the Raft port. It is to them what {@code transport.NativeTls} is to
@@ -30,8 +28,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any.
  */
 final class NativePeerTls {
-    private static final Logger LOG = LoggerFactory.getLogger(NativePeerTls.class);
-
     private static final byte[] OFFER = LiveCertificates.COMMON_KEY_RAFT_PROTOCOL.getBytes(StandardCharsets.US_ASCII);
 
     private final LiveCertificates certificates;
@@ -48,17 +44,12 @@ final class NativePeerTls {
                 .build();
     }
 
-    /** Empty: this machine cannot load the library, which is logged. */
-    static Optional<NativePeerTls> load(LiveCertificates certificates) {
-        if (!OpenSsl.isAvailable()) {
-            LOG.info("Leaders get Java's TLS, which is slower: {}", String.valueOf(OpenSsl.unavailabilityCause()));
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(new NativePeerTls(certificates));
-        } catch (SSLException e) {
-            throw new IllegalStateException("BoringSSL was loaded, but cannot be used", e);
-        }
+    /** Empty if BoringSSL is disabled or cannot be used on this machine, which is logged. */
+    static Optional<NativePeerTls> load(MemberTls tls) {
+        return tls.nativeTls().load("Raft", () -> {
+            OpenSsl.ensureAvailability();
+            return new NativePeerTls(tls.certificates());
+        });
     }
 
     /** Whether it can serve the caller that began with these bytes. If they come in pieces, Java's TLS serves it. */

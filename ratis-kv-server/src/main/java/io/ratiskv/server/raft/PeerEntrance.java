@@ -42,7 +42,7 @@ final class PeerEntrance implements InternalProtocolNegotiator.ProtocolNegotiato
     PeerEntrance(MemberTls tls, SslContext context, InternalProtocolNegotiator.ProtocolNegotiator inside) {
         this.tls = tls;
         this.context = context;
-        this.faster = NativePeerTls.load(tls.certificates());
+        this.faster = NativePeerTls.load(tls);
         this.inside = inside;
     }
 

@@ -32,6 +32,7 @@ public final class MemberTls {
     private final boolean plaintextIsSet;
     private final Map<Object, Runnable> plainConnections = new ConcurrentHashMap<>();
     private volatile boolean required;
+    private volatile NativeTlsLoader nativeTls = new NativeTlsLoader(true);
     private final RefusalLog refusalLog = new RefusalLog(System::nanoTime);
     private volatile Consumer<HandshakeFailure> refusals = reason -> {};
     private final CertificateCheck check;
@@ -56,6 +57,15 @@ public final class MemberTls {
 
     public LiveCertificates certificates() {
         return certificates;
+    }
+
+    /** Makes all ports use the JDK's TLS alone. Must be called before they are opened. */
+    public void disableNativeTls() {
+        nativeTls = new NativeTlsLoader(false);
+    }
+
+    public NativeTlsLoader nativeTls() {
+        return nativeTls;
     }
 
     /** Whether connections without TLS are served: as it is set, until the cluster requires permissions. */

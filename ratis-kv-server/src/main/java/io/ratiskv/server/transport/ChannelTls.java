@@ -31,7 +31,7 @@ public final class ChannelTls implements AutoCloseable {
 
     public ChannelTls(MemberTls tls) {
         this.tls = tls;
-        this.faster = NativeTls.load(tls.certificates());
+        this.faster = NativeTls.load(tls);
     }
 
     /** Whether connections without TLS are served, and made where the other member knows no other. */

@@ -22,8 +22,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * BoringSSL for connections accepted at the client port. It shows the same certificates and trusts the same callers as Java's
@@ -35,8 +33,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any.
  */
 final class NativeTls {
-    private static final Logger LOG = LoggerFactory.getLogger(NativeTls.class);
-
     private static final byte[] OFFER = LiveCertificates.COMMON_KEY_PROTOCOL.getBytes(StandardCharsets.US_ASCII);
 
     private final LiveCertificates certificates;
@@ -54,20 +50,12 @@ final class NativeTls {
                 .build();
     }
 
-    /** Empty: this machine cannot load the library, which is logged. */
-    static Optional<NativeTls> load(LiveCertificates certificates) {
-        if (!OpenSsl.isAvailable()) {
-            LOG.info(
-                    "Clients get Java's TLS, which is slower. BoringSSL needs Linux with glibc, and a java.io.tmpdir that allows"
-                            + " execution: {}",
-                    String.valueOf(OpenSsl.unavailabilityCause()));
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(new NativeTls(certificates));
-        } catch (SSLException e) {
-            throw new IllegalStateException("BoringSSL was loaded, but cannot be used", e);
-        }
+    /** Empty if BoringSSL is disabled or cannot be used on this machine, which is logged. */
+    static Optional<NativeTls> load(MemberTls tls) {
+        return tls.nativeTls().load("client", () -> {
+            OpenSsl.ensureAvailability();
+            return new NativeTls(tls.certificates());
+        });
     }
 
     /**
