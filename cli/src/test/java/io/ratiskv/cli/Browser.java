@@ -16,9 +16,10 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Asks a console as its pages do. */
-record Browser(HttpClient client, String place) {
+record Browser(HttpClient client, String place, Optional<String> forwardedFor) {
     static Browser of(String member) {
         return of(member, HttpClient.newBuilder());
     }
@@ -36,7 +37,13 @@ record Browser(HttpClient client, String place) {
                 client.version(HttpClient.Version.HTTP_1_1)
                         .cookieHandler(new CookieManager())
                         .build(),
-                member + "/console/api/");
+                member + "/console/api/",
+                Optional.empty());
+    }
+
+    /** The same browser, with its cookies, as a reverse proxy forwards it from this address. */
+    Browser behindProxy(String address) {
+        return new Browser(client, place, Optional.of(address));
     }
 
     HttpResponse<String> get(String question) throws IOException, InterruptedException {
@@ -54,7 +61,9 @@ record Browser(HttpClient client, String place) {
     }
 
     private HttpRequest.Builder request(String name) {
-        return HttpRequest.newBuilder(URI.create(place + name)).timeout(Duration.ofMinutes(1));
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(place + name)).timeout(Duration.ofMinutes(1));
+        forwardedFor.ifPresent(address -> request.header("X-Forwarded-For", address));
+        return request;
     }
 
     /** Server-sent events. */

@@ -207,6 +207,21 @@ public final class KvClientBuilder {
     }
 
     /**
+     * For a member's web console: names the browser that the preceding {@link #login} or {@link #onBehalfOf} is made for, so that the
+     * audit log records its address. Members ignore it unless this client has a member's certificate or the proof is valid.
+     *
+     * @param proof issued by the member that has seen the address; may be empty with {@link #onBehalfOf}
+     * @throws InvalidArgumentException if neither of these methods was called before
+     */
+    public KvClientBuilder forwardedFor(String address, String proof) {
+        if (login == null) {
+            throw new InvalidArgumentException("forwardedFor", "must follow login() or onBehalfOf()");
+        }
+        login = new Login(login.user(), login.password(), requireNonNull(address), requireNonNull(proof));
+        return this;
+    }
+
+    /**
      * @throws InvalidArgumentException if a setting is out of bounds, there is no endpoint, or certificates cannot be used;
      *     names the setting
      */

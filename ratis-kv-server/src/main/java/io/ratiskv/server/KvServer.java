@@ -133,7 +133,7 @@ public final class KvServer implements AutoCloseable {
             security.channels().accessChanged(now); // Also who is revoked.
             security.tls().require(now.areRequired());
             preGroup.monitoring().pages().hide(now.areRequired());
-            preGroup.console().allowPlaintext(!now.areRequired());
+            preGroup.console().accessChanged(now);
         }
     }
 

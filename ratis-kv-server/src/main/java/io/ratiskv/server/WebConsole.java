@@ -1,18 +1,21 @@
 package io.ratiskv.server;
 
 import io.ratiskv.protocol.console.MemberConsole;
+import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.config.Address;
 import io.ratiskv.server.config.ClusterMember;
 import io.ratiskv.server.config.HttpConfig;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.membership.Group;
 import io.ratiskv.server.runtime.Stops;
+import io.ratiskv.server.transport.AddressProof;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,13 +28,16 @@ final class WebConsole {
     private final Set<String> configuredHosts;
     private final Optional<MemberConsole.Running> running;
     private volatile Supplier<Group.Configuration> group = () -> new Group.Configuration(List.of(), false);
+    private volatile Permissions permissions = Permissions.UNUSED;
 
     /** @param console empty: it is off */
     WebConsole(ServerConfig config, Optional<MemberConsole> console) {
         configuredHosts = Stream.concat(clients(config).stream(), config.http().plain().listen().stream())
                 .map(Address::host)
                 .collect(Collectors.toUnmodifiableSet());
-        running = console.map(found -> found.start(member(config, this::hosts)));
+        UnaryOperator<String> addressProof =
+                address -> AddressProof.issue(permissions.loginSecret(), config.member().id(), address);
+        running = console.map(found -> found.start(member(config, this::hosts, addressProof)));
     }
 
     /** @throws IOException if there is none on the class path */
@@ -58,9 +64,10 @@ final class WebConsole {
         group = newGroup;
     }
 
-    /** Whether browsers without TLS are served; see {@link MemberConsole.Running#allowPlaintext}. */
-    void allowPlaintext(boolean isAllowed) {
-        running.ifPresent(console -> console.allowPlaintext(isAllowed));
+    /** Browsers without TLS are served only while permissions are not required. */
+    void accessChanged(Permissions now) {
+        permissions = now;
+        running.ifPresent(console -> console.allowPlaintext(!now.areRequired()));
     }
 
     /** By which members are called, as operators have named them. */
@@ -78,14 +85,16 @@ final class WebConsole {
         return address.substring(0, Math.max(0, address.lastIndexOf(':')));
     }
 
-    static MemberConsole.Member member(ServerConfig config, Supplier<Set<String>> hosts) {
+    static MemberConsole.Member member(ServerConfig config, Supplier<Set<String>> hosts, UnaryOperator<String> addressProof) {
         return new MemberConsole.Member(
                 config.cluster().id(),
                 config.member().id(),
                 clients(config).stream().map(Address::toString).toList(),
                 config.security().certificates(),
                 config.http().console() == HttpConfig.Console.FULL,
-                hosts);
+                hosts,
+                config.http().trustedProxies(),
+                addressProof);
     }
 
     private static List<Address> clients(ServerConfig config) {

@@ -1,8 +1,10 @@
 package io.ratiskv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.ChannelPipeline;
+import io.ratiskv.protocol.console.AddressRange;
 import io.ratiskv.protocol.console.MemberConsole;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.consensus.MemberId;
@@ -46,6 +48,18 @@ final class WebConsoleTest {
                 .containsExactlyInAnyOrder("0.0.0.0", "localhost", "r4.example.org", "h4.example.org");
     }
 
+    @Test
+    void the_console_trusts_the_configured_proxies_and_by_default_none() {
+        assertThat(proxies(FIRST)).isEmpty();
+        assertThat(proxies(FIRST, "--http.trusted-proxies=10.0.0.7, fd00::/8")).hasToString("[10.0.0.7, fd00::/8]");
+        assertThatThrownBy(() -> proxies(FIRST, "--http.trusted-proxies=proxy.example.org"))
+                .hasMessageContainingAll("http.trusted-proxies", "neither an IP address nor a range");
+    }
+
+    private static List<AddressRange> proxies(String... flags) {
+        return WebConsole.member(config("n1", flags), Set::of, address -> "").trustedProxies();
+    }
+
     private static final class Unused implements MemberConsole.Running {
         @Override
         public void serve(ChannelPipeline connection, MemberConsole.Browser browser) {}
@@ -58,7 +72,7 @@ final class WebConsoleTest {
     }
 
     private static List<String> endpoints(String member, String... more) {
-        return WebConsole.member(config(member, more), Set::of).endpoints();
+        return WebConsole.member(config(member, more), Set::of, address -> "").endpoints();
     }
 
     private static ServerConfig config(String member, String... more) {

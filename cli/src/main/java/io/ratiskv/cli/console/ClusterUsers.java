@@ -15,22 +15,26 @@ import java.util.function.Supplier;
 
 /**
  * Users log in as the cluster knows them: with a name and password, which it checks, or with the certificate that their browser has
- * shown. All browsers of one user who have logged in the same way share a client, which is closed when the last one has left.
+ * shown. All browsers of one user who have logged in the same way from one address share a client, which is closed when the last one
+ * has left. The client names that address to the cluster, for the audit log.
  */
 final class ClusterUsers implements Entrance {
     /** Each has a network thread. */
-    static final int USERS_MAX = 64;
+    static final int CLIENTS_MAX = 128;
+
+    /** Keeps one user from taking all clients. */
+    static final int CLIENTS_OF_USER_MAX = 32;
 
     /** Longer ones cannot log in anywhere. */
     private static final int NAME_CHARACTERS_MAX = 255;
 
-    /** Makes clients with the rights of a user. */
+    /** Makes clients with the rights of a user, for a browser at an address. */
     interface Clients {
         /** @param password is asked for at each new connection */
-        KvClient login(String user, Supplier<String> password);
+        KvClient login(String user, Supplier<String> password, String address);
 
         /** Of a user whose certificate was checked. */
-        KvClient onBehalfOf(String user);
+        KvClient onBehalfOf(String user, String address);
     }
 
     private static final class User {
@@ -53,6 +57,8 @@ final class ClusterUsers implements Entrance {
     private final LoginAttempts attempts = new LoginAttempts(System::nanoTime);
     private final Elections elections = new Elections();
     private final List<User> users = new ArrayList<>();
+    /** Guarded by {@link #users}. */
+    private long lastGeneration;
 
     ClusterUsers(Clients clients, List<String> endpoints) {
         this.clients = clients;
@@ -81,9 +87,9 @@ final class ClusterUsers implements Entrance {
         if (name.isEmpty() || !name.equals(from.certified())) {
             throw new Refused(401, "login", "this browser has shown no certificate of '" + name + "'");
         }
-        User candidate = user(name, true, clients.onBehalfOf(name), "");
-        check(candidate);
-        return admit(candidate);
+        KvClient db = clients.onBehalfOf(name, from.peer());
+        check(name, db);
+        return admit(name, "", from.peer(), db);
     }
 
     private Visitor withPassword(String name, String password, String peer) {
@@ -94,19 +100,15 @@ final class ClusterUsers implements Entrance {
             throw new Refused(401, "login", "names of users have " + NAME_CHARACTERS_MAX + " characters at most");
         }
         attempts.begin(peer, name);
-        User candidate = user(name, false, clients.login(name, () -> password), password);
+        KvClient db = clients.login(name, () -> password, peer);
         try {
-            check(candidate);
+            check(name, db);
         } catch (PermissionDeniedException wrong) {
             attempts.failed(peer, name);
             throw new Refused(401, "login", String.valueOf(wrong.getMessage()));
         }
         attempts.succeeded(peer, name);
-        return admit(candidate);
-    }
-
-    private User user(String name, boolean isCertified, KvClient db, String password) {
-        return new User(Visitor.of(name, isCertified, ClusterView.of(db, endpoints, elections)), password);
+        return admit(name, password, peer, db);
     }
 
     /**
@@ -114,12 +116,11 @@ final class ClusterUsers implements Entrance {
      *
      * @throws PermissionDeniedException if the cluster does not know them
      */
-    private static void check(User candidate) {
+    private static void check(String name, KvClient db) {
         try {
             // Every user may ask for this.
-            AccessStatus access = candidate.db.accessControl().status();
+            AccessStatus access = db.accessControl().status();
             if (access.required() && access.ownRoles().isEmpty()) {
-                String name = candidate.visitor.user();
                 throw new Refused(
                         403,
                         "denied",
@@ -127,37 +128,64 @@ final class ClusterUsers implements Entrance {
                                 + " grant-role " + name + " ROLE'");
             }
         } catch (RuntimeException notLetIn) {
-            candidate.db.close();
+            db.close();
             throw notLetIn;
         }
     }
 
-    /** A new password is a new beginning: whoever knows the old one alone shall not go on. */
-    private Visitor admit(User candidate) {
-        Optional<User> known;
-        boolean isNew;
-        synchronized (users) {
-            known = users.stream()
-                    .filter(user -> user.visitor.isLike(candidate.visitor))
-                    .findFirst();
-            isNew = known.isEmpty()
-                    ? users.size() < USERS_MAX
-                    : !known.get().password.equals(candidate.password);
-            if (isNew) {
-                known.ifPresent(users::remove);
-                users.add(candidate);
-            } else {
-                known.ifPresent(user -> user.browsers++);
+    /**
+     * Keeps or closes the client. A new password closes the clients that have the old one, at every address.
+     *
+     * @param password empty for a login with a certificate
+     */
+    private Visitor admit(String name, String password, String address, KvClient db) {
+        List<KvClient> unused = new ArrayList<>(List.of(db));
+        try {
+            synchronized (users) {
+                for (User user : usersOf(name)) {
+                    if (!password.isEmpty() && !user.visitor.isCertified() && !user.password.equals(password)) {
+                        users.remove(user);
+                        unused.add(user.db);
+                    }
+                }
+                List<User> alike = usersOf(name).stream()
+                        .filter(user -> user.password.equals(password))
+                        .toList();
+                for (User user : alike) {
+                    if (user.visitor.address().equals(address)) {
+                        user.browsers++;
+                        return user.visitor;
+                    }
+                }
+                requireRoom(name);
+                long generation = alike.isEmpty() ? ++lastGeneration : alike.get(0).visitor.generation();
+                Visitor visitor = Visitor.of(
+                        name, password.isEmpty(), address, generation, ClusterView.of(db, endpoints, elections));
+                users.add(new User(visitor, password));
+                unused.remove(db);
+                return visitor;
             }
+        } finally {
+            unused.forEach(KvClient::close);
         }
-        if (isNew) {
-            known.ifPresent(user -> user.db.close());
-            return candidate.visitor;
+    }
+
+    private List<User> usersOf(String name) {
+        return users.stream().filter(user -> user.visitor.user().equals(name)).toList();
+    }
+
+    private void requireRoom(String name) {
+        if (usersOf(name).size() >= CLIENTS_OF_USER_MAX) {
+            throw new Refused(
+                    429,
+                    "busy",
+                    "user '" + name + "' is logged in here from " + CLIENTS_OF_USER_MAX
+                            + " addresses: log out at one of them, or use another member's console");
         }
-        candidate.db.close();
-        return known.orElseThrow(() ->
-                        new Refused(429, "busy", USERS_MAX + " users are logged in here: use another member's console"))
-                .visitor;
+        if (users.size() >= CLIENTS_MAX) {
+            throw new Refused(
+                    429, "busy", "this console has " + CLIENTS_MAX + " logins: use another member's console");
+        }
     }
 
     @Override

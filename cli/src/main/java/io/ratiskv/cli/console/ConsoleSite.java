@@ -180,6 +180,12 @@ final class ConsoleSite implements WebSite, AutoCloseable {
         if (!kind.mayChange()) {
             throw new Refused(403, "read-only", "this console is read-only");
         }
+        if (visitor.hasMovedTo(request.peer())) {
+            return work(request, workers, () -> {
+                sessions.end(request);
+                throw new Refused(401, "login", "the address of this browser has changed: log in again");
+            });
+        }
         return work(request, workers, () -> {
             try {
                 JsonValue done = api.change(name, visitor.view().db(), Form.parse(request.body()));

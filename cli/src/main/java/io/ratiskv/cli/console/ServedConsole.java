@@ -47,17 +47,18 @@ public final class ServedConsole implements MemberConsole {
         private static final String AUTHORITIES = "ca.crt";
 
         @Override
-        public KvClient login(String user, Supplier<String> password) {
+        public KvClient login(String user, Supplier<String> password, String address) {
             return client(member)
                     .deadline(LOGIN_DEADLINE)
                     .trust(certificates.resolve(AUTHORITIES))
                     .login(user, password)
+                    .forwardedFor(address, member.addressProof().apply(address))
                     .build();
         }
 
         @Override
-        public KvClient onBehalfOf(String user) {
-            return client(member).certificates(certificates).onBehalfOf(user).build();
+        public KvClient onBehalfOf(String user, String address) {
+            return client(member).certificates(certificates).onBehalfOf(user).forwardedFor(address, "").build();
         }
     }
 
@@ -142,7 +143,7 @@ public final class ServedConsole implements MemberConsole {
                     entrance,
                     new Guard(member.hosts()),
                     StaticFiles.built());
-            connections = new WebConnections(site);
+            connections = new WebConnections(site, member.trustedProxies());
         }
 
         WebConnections connections() {

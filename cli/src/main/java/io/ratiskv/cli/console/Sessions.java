@@ -59,13 +59,13 @@ final class Sessions {
         this.left = left;
     }
 
-    /** Ends those that the same user has begun as another visitor, with an old password. */
+    /** Ends those that the same user has begun with an old password. */
     Session begin(Visitor visitor) {
         byte[] id = new byte[ID_BYTES];
         random.nextBytes(id);
         Session session =
                 new Session(Base64.getUrlEncoder().withoutPadding().encodeToString(id), visitor, nanoTime.getAsLong());
-        Predicate<Session> isOutdated = other -> other.visitor.isLike(visitor) && !other.visitor.equals(visitor);
+        Predicate<Session> isOutdated = other -> other.visitor.isReplacedBy(visitor);
         List<Session> over;
         synchronized (this) {
             over = removeIf(isOutdated);

@@ -3,19 +3,27 @@ package io.ratiskv.cli.console;
 import io.ratiskv.cli.console.api.ClusterView;
 
 /**
- * A user of the console, for all their browsers.
+ * A user of the console, for all their browsers at one address.
  *
  * @param user empty in an insecure cluster
  * @param isCertified known by a certificate, which each of their requests must show
+ * @param address that the audit log records for their requests; empty if the console forwards none
+ * @param generation differs between visitors of one user who have logged in with different passwords
  * @param answers that these browsers share
  */
-record Visitor(String user, boolean isCertified, ClusterView view, SharedAnswers answers) {
-    static Visitor of(String user, boolean isCertified, ClusterView view) {
-        return new Visitor(user, isCertified, view, new SharedAnswers(System::nanoTime));
+record Visitor(
+        String user, boolean isCertified, String address, long generation, ClusterView view, SharedAnswers answers) {
+    static Visitor of(String user, boolean isCertified, String address, long generation, ClusterView view) {
+        return new Visitor(user, isCertified, address, generation, view, new SharedAnswers(System::nanoTime));
     }
 
-    /** Whether the other is the same user, who has logged in the same way. */
-    boolean isLike(Visitor other) {
-        return user.equals(other.user) && isCertified == other.isCertified;
+    /** Whether the other is the same user, who has logged in the same way but with another password. */
+    boolean isReplacedBy(Visitor other) {
+        return user.equals(other.user) && isCertified == other.isCertified && generation != other.generation;
+    }
+
+    /** Whether the audit log would record a wrong address for a request from this one. */
+    boolean hasMovedTo(String peer) {
+        return !address.isEmpty() && !address.equals(peer);
     }
 }

@@ -22,17 +22,22 @@ final class ClusterUsersTest {
     /** Of each client that has not been closed. */
     private final List<String> passwords = new ArrayList<>();
 
+    /** That each client was made for. */
+    private final List<String> addresses = new ArrayList<>();
+
     private int made;
     private boolean isSecured;
     private final ClusterUsers users = new ClusterUsers(
             new ClusterUsers.Clients() {
                 @Override
-                public KvClient login(String user, Supplier<String> password) {
+                public KvClient login(String user, Supplier<String> password, String address) {
+                    addresses.add(address);
                     return client(password.get());
                 }
 
                 @Override
-                public KvClient onBehalfOf(String user) {
+                public KvClient onBehalfOf(String user, String address) {
+                    addresses.add(address);
                     return client(CERTIFICATE);
                 }
             },
@@ -108,12 +113,53 @@ final class ClusterUsersTest {
         assertThat(passwords).isEmpty();
     }
 
+    @Test
+    void each_address_of_a_user_has_a_client_that_names_it() {
+        Visitor office = enterFrom("10.0.0.1", "ann", "secret");
+        Visitor home = enterFrom("10.0.0.2", "ann", "secret");
+        enterWithCertificate("ann", "ann");
+
+        assertThat(addresses).containsExactly("10.0.0.1", "10.0.0.2", "10.0.0.9");
+        assertThat(passwords).containsExactly("secret", "secret", CERTIFICATE);
+        assertThat(office.isReplacedBy(home)).isFalse();
+        assertThat(office.hasMovedTo("10.0.0.1")).isFalse();
+        assertThat(office.hasMovedTo("10.0.0.2")).isTrue();
+    }
+
+    @Test
+    void a_new_password_ends_the_logins_with_the_old_one_at_every_address() {
+        Visitor first = enterFrom("10.0.0.1", "ann", "leaked");
+        Visitor second = enterFrom("10.0.0.2", "ann", "leaked");
+        Visitor ann = enterFrom("10.0.0.3", "ann", "new");
+
+        assertThat(passwords).containsExactly("new");
+        assertThat(List.of(first, second)).allMatch(old -> old.isReplacedBy(ann));
+    }
+
+    @Test
+    void one_user_cannot_take_all_clients_and_all_users_together_are_limited() {
+        for (int i = 0; i < ClusterUsers.CLIENTS_OF_USER_MAX; i++) {
+            enterFrom("10.0.0." + i, "ann", "secret");
+        }
+        assertThatThrownBy(() -> enterFrom("10.0.1.1", "ann", "secret")).hasMessageContaining("32 addresses");
+        for (int i = ClusterUsers.CLIENTS_OF_USER_MAX; i < ClusterUsers.CLIENTS_MAX; i++) {
+            enter("user" + i, "secret");
+        }
+        assertThatThrownBy(() -> enter("bob", "secret")).hasMessageContaining("128 logins");
+        assertThat(enterFrom("10.0.0.1", "ann", "secret").user()).isEqualTo("ann");
+        assertThat(passwords).hasSize(ClusterUsers.CLIENTS_MAX);
+    }
+
+    private Visitor enterFrom(String address, String user, String password) {
+        return enter("{\"user\":\"" + user + "\",\"password\":\"" + password + "\"}", Requests.from(address));
+    }
+
     private Visitor enter(String password) {
         return enter("ann", password);
     }
 
     private Visitor enter(String user, String password) {
-        return enter("{\"user\":\"" + user + "\",\"password\":\"" + password + "\"}", Requests.certified("", Map.of()));
+        return enterFrom("10.0.0.9", user, password);
     }
 
     private Visitor enterWithCertificate(String name, String shown) {

@@ -27,6 +27,11 @@ final class Requests {
         return request("GET", "/console/api/x", headers, true, user);
     }
 
+    /** Of a browser at this address, without a certificate. */
+    static WebRequest from(String address) {
+        return new WebRequest("POST", "/console/api/login", Map.of(), Map.of(), new byte[0], address, true, "");
+    }
+
     private static WebRequest request(String method, String path, Map<String, String> headers, boolean isEncrypted) {
         return request(method, path, headers, isEncrypted, "");
     }

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 final class SessionsTest {
+    private long lastGeneration;
     private static final String HOST = "127.0.0.1:7300";
 
     private final AtomicLong nanos = new AtomicLong(-5);
@@ -127,7 +128,7 @@ final class SessionsTest {
         return visitors.computeIfAbsent(user, name -> visitor(name, false));
     }
 
-    private static Visitor visitor(String user, boolean isCertified) {
-        return Visitor.of(user, isCertified, ClusterView.of(new MemoryKv(), List.of(), new Elections()));
+    private Visitor visitor(String user, boolean isCertified) {
+        return Visitor.of(user, isCertified, "10.0.0.9", ++lastGeneration, ClusterView.of(new MemoryKv(), List.of(), new Elections()));
     }
 }

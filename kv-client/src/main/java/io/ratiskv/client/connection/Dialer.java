@@ -14,6 +14,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.NetUtil;
 import io.ratiskv.client.Login;
 import io.ratiskv.protocol.Hello;
+import io.ratiskv.protocol.LoginRequest;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -143,9 +144,13 @@ final class Dialer {
 
     private ChannelHandler loginAs(Login login, Connection connection) {
         Supplier<String> password = login.password();
+        LoginRequest origin = LoginRequest.newBuilder()
+                .setClientAddress(login.clientAddress())
+                .setClientAddressProof(login.clientAddressProof())
+                .build();
         return password == null
-                ? new MemberLogin(login.user())
-                : new PasswordLogin(login.user(), password, lookUps, connection::loggingIn);
+                ? new MemberLogin(login.user(), origin)
+                : new PasswordLogin(login.user(), origin, password, lookUps, connection::loggingIn);
     }
 
     private static InetAddress address(byte[] literal) {

@@ -15,10 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberLogin extends ChannelInboundHandlerAdapter {
     private final String user;
+    private final LoginRequest origin;
     private @Nullable Response welcome;
 
-    MemberLogin(String user) {
+    /** @param origin has the address that the login is made for, if any */
+    MemberLogin(String user, LoginRequest origin) {
         this.user = user;
+        this.origin = origin;
     }
 
     @Override
@@ -26,7 +29,7 @@ final class MemberLogin extends ChannelInboundHandlerAdapter {
         if (message instanceof Response response && response.hasWelcome()) {
             welcome = response;
             Request request = Request.newBuilder()
-                    .setLogin(LoginRequest.newBuilder().setOnBehalfOf(user))
+                    .setLogin(origin.toBuilder().setOnBehalfOf(user))
                     .build();
             // The greeting is answered, so its number is free again.
             new FrameWriter(context).write(Outgoing.of(Connection.HELLO_ID, request));

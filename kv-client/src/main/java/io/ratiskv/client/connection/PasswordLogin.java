@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PasswordLogin extends ChannelInboundHandlerAdapter {
     private final String user;
+    private final LoginRequest origin;
     private final Supplier<String> password;
     private final Executor mayWait;
     private final Consumer<Boolean> hashing;
@@ -38,12 +39,14 @@ final class PasswordLogin extends ChannelInboundHandlerAdapter {
     private ScramClient.@Nullable Proof proof;
 
     /**
+     * @param origin has the address that the login is made for, if any
      * @param password asked for at each login
      * @param mayWait where the password is asked for and hashed
      * @param hashing notified when that begins and when it is over
      */
-    PasswordLogin(String user, Supplier<String> password, Executor mayWait, Consumer<Boolean> hashing) {
+    PasswordLogin(String user, LoginRequest origin, Supplier<String> password, Executor mayWait, Consumer<Boolean> hashing) {
         this.user = user;
+        this.origin = origin;
         this.password = password;
         this.mayWait = mayWait;
         this.hashing = hashing;
@@ -59,7 +62,7 @@ final class PasswordLogin extends ChannelInboundHandlerAdapter {
             if (response.hasWelcome()) {
                 welcome = response;
                 scram = new ScramClient(user, ChannelBinding.of(certificate(context)));
-                send(context, scram.first());
+                send(context, origin.toBuilder().setScram(scram.first()));
             } else if (proof != null && welcome != null) {
                 proof.check(response.getLogin().getScram());
                 context.pipeline().remove(this);
@@ -93,7 +96,7 @@ final class PasswordLogin extends ChannelInboundHandlerAdapter {
                 runUnlessClosed(context.executor(), () -> {
                     hashing.accept(false);
                     proof = client.prove(challenge, keys);
-                    send(context, proof.message());
+                    send(context, LoginRequest.newBuilder().setScram(proof.message()));
                 });
             });
         } catch (RejectedExecutionException closing) {
@@ -101,10 +104,8 @@ final class PasswordLogin extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static void send(ChannelHandlerContext context, String message) {
-        Request request = Request.newBuilder()
-                .setLogin(LoginRequest.newBuilder().setScram(message))
-                .build();
+    private static void send(ChannelHandlerContext context, LoginRequest.Builder step) {
+        Request request = Request.newBuilder().setLogin(step).build();
         // The greeting is answered, so its number is free again.
         new FrameWriter(context).write(Outgoing.of(Connection.HELLO_ID, request));
     }

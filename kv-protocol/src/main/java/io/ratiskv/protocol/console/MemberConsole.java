@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** The web console, found on a member's class path by {@link java.util.ServiceLoader}. */
 public interface MemberConsole {
@@ -16,6 +17,8 @@ public interface MemberConsole {
      * @param certificates directory of its own; empty: it has no TLS
      * @param mayChange else the console is read-only
      * @param hosts that members are called by now, on any thread
+     * @param trustedProxies the reverse proxies whose forwarded headers are used
+     * @param addressProof returns the {@code LoginRequest.client_address_proof} for the address of a browser, on any thread
      */
     record Member(
             String cluster,
@@ -23,7 +26,20 @@ public interface MemberConsole {
             List<String> endpoints,
             Optional<Path> certificates,
             boolean mayChange,
-            Supplier<Set<String>> hosts) {}
+            Supplier<Set<String>> hosts,
+            List<AddressRange> trustedProxies,
+            UnaryOperator<String> addressProof) {
+        /** A member that trusts no proxy and proves no address. */
+        public Member(
+                String cluster,
+                String name,
+                List<String> endpoints,
+                Optional<Path> certificates,
+                boolean mayChange,
+                Supplier<Set<String>> hosts) {
+            this(cluster, name, endpoints, certificates, mayChange, hosts, List.of(), address -> "");
+        }
+    }
 
     /**
      * Who is at the other end of a connection.

@@ -1,5 +1,6 @@
 package io.ratiskv.server.config;
 
+import io.ratiskv.protocol.console.AddressRange;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,8 +10,9 @@ import java.util.Optional;
  * @param plain probes; metrics as long as connections without TLS are served
  * @param secure metrics over TLS; of no matter without certificates
  * @param readyLagMax entries that a member may have left to apply and still be ready
+ * @param trustedProxies the reverse proxies whose forwarded headers the console uses
  */
-public record HttpConfig(Port plain, Port secure, int readyLagMax, Console console) {
+public record HttpConfig(Port plain, Port secure, int readyLagMax, Console console, List<AddressRange> trustedProxies) {
     /** What the web console is for. */
     public enum Console {
         OFF,
@@ -65,7 +67,20 @@ public record HttpConfig(Port plain, Port secure, int readyLagMax, Console conso
             "Whether browsers are shown the cluster at /console: over HTTPS after a login, over HTTP as long as the"
                     + " cluster is insecure. A read-only one changes nothing, whoever logs in.");
 
-    static final List<Setting<?>> SETTINGS = List.of(LISTEN, TLS_LISTEN, READY_MAX_LAG, CONSOLE);
+    static final Setting<List<AddressRange>> TRUSTED_PROXIES = Setting.list(
+            "http.trusted-proxies",
+            HttpConfig::addressRange,
+            "IP addresses or CIDR ranges",
+            "Reverse proxies in front of the console, for instance 10.0.0.7,10.1.0.0/16. From these alone it takes the"
+                    + " browser's address from X-Forwarded-For, and its protocol from X-Forwarded-Proto.");
+
+    static final List<Setting<?>> SETTINGS = List.of(LISTEN, TLS_LISTEN, READY_MAX_LAG, CONSOLE, TRUSTED_PROXIES);
+
+    private static AddressRange addressRange(String text) throws InvalidValue {
+        return AddressRange.parse(text)
+                .orElseThrow(() -> new InvalidValue(
+                        "has \"" + text + "\", which is neither an IP address nor a range such as 10.1.0.0/16"));
+    }
 
     /** @param at empty = off */
     record Listen(Optional<Address> at) {
@@ -86,7 +101,8 @@ public record HttpConfig(Port plain, Port secure, int readyLagMax, Console conso
                 port(settings.get(LISTEN), network.clientListen(), PORTS_AWAY),
                 port(settings.get(TLS_LISTEN), network.clientListen(), SECURE_PORTS_AWAY),
                 settings.get(READY_MAX_LAG),
-                settings.get(CONSOLE));
+                settings.get(CONSOLE),
+                settings.get(TRUSTED_PROXIES));
     }
 
     private static Port port(Optional<Listen> setting, Address client, int portsAway) {

@@ -129,6 +129,11 @@ public final class ChannelTls implements AutoCloseable {
         return permissions.shutOut(caller);
     }
 
+    /** The member that has issued this {@link AddressProof}; empty if it is not valid for the address. */
+    Optional<String> issuerOf(String proof, String address) {
+        return AddressProof.issuer(permissions.loginSecret(), proof, address);
+    }
+
     /** Whether somebody may see figures of this member. */
     boolean mayObserve(Caller caller) {
         return permissions.mayObserve(caller);

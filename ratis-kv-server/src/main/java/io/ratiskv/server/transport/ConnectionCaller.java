@@ -2,6 +2,7 @@ package io.ratiskv.server.transport;
 
 import io.netty.handler.ssl.SslHandler;
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.LoginRequest;
 import io.ratiskv.protocol.LoginResponse;
 import io.ratiskv.protocol.Protocol;
 import io.ratiskv.protocol.Request;
@@ -47,6 +48,9 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     private final FrontEnd frontEnd;
     private volatile Caller now = Caller.NOBODY;
     private volatile String via = "";
+    /** Of the browser that a console has logged in for; empty for all other connections. */
+    private volatile String forwardedAddress = "";
+
     private volatile boolean encrypted;
     private boolean stranger;
     private String address = "";
@@ -72,7 +76,11 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
 
     /** As the audit log names them. */
     Actor actor() {
-        return new Actor(now.isMember(), now.name(), connection.address(), via);
+        return new Actor(now.isMember(), now.name(), clientAddress(), via);
+    }
+
+    private String clientAddress() {
+        return forwardedAddress.isEmpty() ? connection.address() : forwardedAddress;
     }
 
     @Override
@@ -91,7 +99,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     private void logRefusal(String reason, String why) {
         ChannelTls tls = frontEnd.tls();
         if (tls != null) {
-            tls.refusalLog().refused(reason, connection.remote(), why);
+            tls.refusalLog().refused(reason, forwardedAddress.isEmpty() ? connection.remote() : forwardedAddress, why);
         }
     }
 
@@ -167,6 +175,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         String user = request.getLogin().getOnBehalfOf();
         if (now.isMember() && !user.isEmpty()) {
             via = now.name();
+            forwardedAddress = request.getLogin().getClientAddress();
             opened(Caller.certificate(user));
             answer(
                     request.getRequestId(),
@@ -183,13 +192,25 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
             return;
         }
         if (login == null) {
-            login = new PasswordLogin(this, connection.address(), frontEnd.refusedLogins());
+            acceptProvenAddress(request.getLogin());
+            login = new PasswordLogin(this, clientAddress(), frontEnd.refusedLogins());
         }
         login.next(
                 request,
                 tls == null ? null : binding(tls),
                 frontEnd.dispatcher().passwords(),
                 frontEnd.nowNanos() + FRESH_MAX.toNanos());
+    }
+
+    /** An address without a valid proof is ignored, not refused: this member may not have applied the login secret yet. */
+    private void acceptProvenAddress(LoginRequest first) {
+        ChannelTls tls = frontEnd.tls();
+        if (tls != null) {
+            tls.issuerOf(first.getClientAddressProof(), first.getClientAddress()).ifPresent(member -> {
+                via = member;
+                forwardedAddress = first.getClientAddress();
+            });
+        }
     }
 
     private static ChannelBinding binding(SslHandler tls) {
@@ -221,7 +242,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         refused(refusal);
         frontEnd.audit()
                 .notLoggedIn(
-                        connection.address(),
+                        clientAddress(),
                         tried == null ? "" : tried.user(),
                         tried != null && tried.isUser(),
                         refusal.code());

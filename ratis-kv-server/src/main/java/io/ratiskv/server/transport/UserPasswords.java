@@ -71,18 +71,19 @@ final class UserPasswords {
     private PasswordVerifier unmatched(ByteString shared, String user) {
         byte[] secret = (shared.isEmpty() ? ownSecret : shared).toByteArray();
         return PasswordVerifier.newBuilder()
-                .setSalt(ByteString.copyFrom(Arrays.copyOf(random(secret, "salt", user), SALT_BYTES)))
+                .setSalt(ByteString.copyFrom(Arrays.copyOf(derive(secret, "salt", user), SALT_BYTES)))
                 .setIterations(PasswordSalt.ITERATIONS)
-                .setStoredKey(ByteString.copyFrom(random(secret, "stored key", user)))
-                .setServerKey(ByteString.copyFrom(random(secret, "server key", user)))
+                .setStoredKey(ByteString.copyFrom(derive(secret, "stored key", user)))
+                .setServerKey(ByteString.copyFrom(derive(secret, "server key", user)))
                 .build();
     }
 
-    private static byte[] random(byte[] secret, String what, String user) {
+    /** An HMAC; {@code what} keeps the values for different purposes apart. */
+    static byte[] derive(byte[] secret, String what, String subject) {
         try {
             Mac mac = Mac.getInstance(MAC);
             mac.init(new SecretKeySpec(secret, MAC));
-            return mac.doFinal((what + " of " + user).getBytes(StandardCharsets.UTF_8));
+            return mac.doFinal((what + " of " + subject).getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java has " + MAC, e);
         }

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A secured member, a user with a password, and strangers. */
 class LoginServerIT {
     private static final String PASSWORD = "canary-password";
+    private static final String UNPROVEN_ADDRESS = "192.0.2.9";
 
     @TempDir
     Path root;
@@ -134,14 +135,14 @@ class LoginServerIT {
                         && line.contains("\"outcome\":\"unauthenticated\""))
                 .anyMatch(line ->
                         line.contains("\"user\":\"admin\"") && line.contains("\"outcome\":\"unauthenticated\""));
-        assertThat(audit).doesNotContain(PASSWORD);
+        assertThat(audit).doesNotContain(PASSWORD, UNPROVEN_ADDRESS);
     }
 
     @Test
     void a_member_may_speak_for_a_user_and_then_do_no_more_than_they_may() throws Exception {
         Request.Builder forAnn = Request.newBuilder()
                 .setRequestId(1)
-                .setLogin(LoginRequest.newBuilder().setOnBehalfOf("ann"));
+                .setLogin(LoginRequest.newBuilder().setOnBehalfOf("ann").setClientAddress("192.0.2.1"));
         try (RawClient console = connect(LiveCertificates.ofClient(member))) {
             assertThat(console.ask(forAnn).hasLogin()).isTrue();
             assertThat(console.ask(RawClient.put(4, "a", 1)).hasPut()).isTrue();
@@ -156,7 +157,7 @@ class LoginServerIT {
         }
         server.close();
         assertThat(Files.readAllLines(root.resolve("n0/audit/audit.jsonl")))
-                .anyMatch(line -> line.contains("\"user\":\"ann\",\"via\":\"n0\"") && line.contains("\"key\":\"a\""));
+                .anyMatch(line -> line.contains("\"user\":\"ann\",\"via\":\"n0\",\"address\":\"192.0.2.1\"") && line.contains("\"key\":\"a\""));
     }
 
     @Test
@@ -219,7 +220,10 @@ class LoginServerIT {
     private Response login(RawClient client, String user, String password)
             throws IOException, ScramException, CertificateException {
         ScramClient scram = new ScramClient(user, ChannelBinding.of(certificate()));
-        Response asked = client.ask(step(scram.first()));
+        // No audit line may have this address: it comes without a valid proof.
+        Request.Builder first = step(scram.first());
+        first.getLoginBuilder().setClientAddress(UNPROVEN_ADDRESS).setClientAddressProof("n0 AAAA");
+        Response asked = client.ask(first);
         ScramClient.Challenge challenge = scram.challenge(asked.getLogin().getScram());
         // Not the salt of the challenge: for users without a password its many rounds may take longer than a login may.
         ScramClient.Proof proof = scram.prove(challenge, PasswordKeys.of(password, salt()));

@@ -25,10 +25,13 @@ public record WebAnswer(int status, Map<String, String> headers, byte[] body, Op
                 .with("Cache-Control", "no-store");
     }
 
-    /** Server-sent events, each as it is sent, with the empty line at its end. */
+    /** Server-sent events, each as it is sent, with the empty line at its end. Proxies must neither buffer nor compress them. */
     public static WebAnswer stream(Flow.Publisher<String> events) {
         return new WebAnswer(
-                200, Map.of(TYPE, "text/event-stream", "Cache-Control", "no-store"), new byte[0], Optional.of(events));
+                200,
+                Map.of(TYPE, "text/event-stream", "Cache-Control", "no-store, no-transform", "X-Accel-Buffering", "no"),
+                new byte[0],
+                Optional.of(events));
     }
 
     /** The same with another status. */

@@ -16,12 +16,15 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.concurrent.Future;
+import io.ratiskv.cli.console.http.TrustedProxies.Forwarded;
 import io.ratiskv.protocol.console.MemberConsole;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -44,13 +47,15 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private final WebSite site;
     private final MemberConsole.Browser browser;
+    private final TrustedProxies proxies;
     private final Consumer<Channel> asked;
     private @Nullable Future<?> end;
 
     /** @param asked notified of each request */
-    WebConnection(WebSite site, MemberConsole.Browser browser, Consumer<Channel> asked) {
+    WebConnection(WebSite site, MemberConsole.Browser browser, TrustedProxies proxies, Consumer<Channel> asked) {
         this.site = site;
         this.browser = browser;
+        this.proxies = proxies;
         this.asked = asked;
     }
 
@@ -65,6 +70,8 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         asked.accept(ctx.channel());
         boolean keepAlive = HttpUtil.isKeepAlive(request);
         boolean headOnly = request.method().equals(HttpMethod.HEAD);
+        // HTTP/1.0, which nginx has long used by default, has no chunks: closing the connection ends a stream.
+        boolean knowsChunks = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
         WebRequest whole;
         try {
             whole = request(ctx, request);
@@ -78,6 +85,8 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
                     if (failure != null) {
                         LOG.error("{} could not be answered", whole.path(), failure);
                         send(ctx, WebAnswer.of(500, "text/plain", new byte[0]), headOnly, false);
+                    } else if (answer.events().isPresent() && !headOnly) {
+                        stream(ctx, answer, knowsChunks);
                     } else {
                         send(ctx, answer, headOnly, keepAlive);
                     }
@@ -95,31 +104,33 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         uri.parameters().forEach((name, values) -> query.put(name, values.get(0)));
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         request.headers().forEach(header -> headers.putIfAbsent(header.getKey(), header.getValue()));
+        Optional<InetAddress> peer = ctx.channel().remoteAddress() instanceof InetSocketAddress remote
+                ? Optional.of(remote.getAddress())
+                : Optional.empty();
+        Optional<Forwarded> forwarded = peer.flatMap(address -> proxies.forwarded(address, request.headers()));
         return new WebRequest(
                 request.method().name(),
                 uri.path(),
                 query,
                 headers,
                 ByteBufUtil.getBytes(request.content()),
-                ctx.channel().remoteAddress() instanceof InetSocketAddress peer
-                        ? peer.getAddress().getHostAddress()
-                        : "",
-                browser.isEncrypted(),
-                browser.user());
+                forwarded.map(Forwarded::address).or(() -> peer).map(InetAddress::getHostAddress).orElse(""),
+                browser.isEncrypted() || forwarded.filter(Forwarded::isEncrypted).isPresent(),
+                // The certificate of a proxy identifies none of the browsers behind it.
+                forwarded.isPresent() ? "" : browser.user());
+    }
+
+    private void stream(ChannelHandlerContext ctx, WebAnswer answer, boolean inChunks) {
+        HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));
+        answer.headers().forEach(head.headers()::set);
+        HttpUtil.setTransferEncodingChunked(head, inChunks);
+        ctx.writeAndFlush(head);
+        answer.events().orElseThrow().subscribe(new EventStream(ctx.channel()));
     }
 
     private void send(ChannelHandlerContext ctx, WebAnswer answer, boolean headOnly, boolean keepAlive) {
         endAfterPatience(ctx);
         HttpResponseStatus status = HttpResponseStatus.valueOf(answer.status());
-        if (answer.events().isPresent() && !headOnly) {
-            HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
-            answer.headers().forEach(head.headers()::set);
-            head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, "chunked");
-            ctx.writeAndFlush(head);
-            pause(ctx);
-            answer.events().get().subscribe(new EventStream(ctx.channel()));
-            return;
-        }
         boolean hasBody = !headOnly && !status.equals(HttpResponseStatus.NOT_MODIFIED);
         HttpResponse whole = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, status, hasBody ? Unpooled.wrappedBuffer(answer.body()) : Unpooled.EMPTY_BUFFER);

@@ -6,9 +6,11 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.netty.handler.flow.FlowControlHandler;
+import io.ratiskv.protocol.console.AddressRange;
 import io.ratiskv.protocol.console.MemberConsole;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -31,14 +33,22 @@ public final class WebConnections implements AutoCloseable {
     private static final int CHUNK_BYTES_MAX = 8 << 10;
 
     private final WebSite site;
+    private final TrustedProxies proxies;
     private final BodyBudget bodies = new BodyBudget(BODIES_BYTES_MAX);
     /** The one that has asked least recently first. Guarded by itself. */
     private final Set<Channel> open = new LinkedHashSet<>();
 
     private boolean isClosed;
 
+    /** Trusts no proxy. */
     public WebConnections(WebSite site) {
+        this(site, List.of());
+    }
+
+    /** @param trustedProxies the peers whose forwarded headers are used */
+    public WebConnections(WebSite site, List<AddressRange> trustedProxies) {
         this.site = site;
+        this.proxies = new TrustedProxies(trustedProxies);
     }
 
     /** Whatever this connection receives from now on is a request. */
@@ -51,7 +61,7 @@ public final class WebConnections implements AutoCloseable {
                 .addLast(bodies.new Meter(channel))
                 .addLast(new HttpObjectAggregator(BODY_BYTES_MAX, true))
                 .addLast(new FlowControlHandler())
-                .addLast(new WebConnection(site, browser, this::active));
+                .addLast(new WebConnection(site, browser, proxies, this::active));
     }
 
     private void active(Channel channel) {

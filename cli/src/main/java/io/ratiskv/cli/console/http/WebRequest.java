@@ -8,8 +8,8 @@ import java.util.Map;
  * @param path decoded
  * @param query decoded; of several parameters of one name the first
  * @param headers by name, whatever its case; of several of one name the first
- * @param peer address of the machine that asks
- * @param isEncrypted whether it came over TLS
+ * @param peer address of the machine that asks; behind a trusted proxy, that of the browser
+ * @param isEncrypted whether it came over TLS, to this port or to a trusted proxy
  * @param certified the user whom the certificate of its connection names; empty: it has shown none
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared

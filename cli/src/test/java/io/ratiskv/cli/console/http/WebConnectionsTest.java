@@ -2,10 +2,12 @@ package io.ratiskv.cli.console.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -97,9 +99,18 @@ final class WebConnectionsTest {
         events.submit("data: 2\n\n");
         events.close();
         assertThat(text(browser))
-                .contains("text/event-stream")
+                .contains("text/event-stream", "X-Accel-Buffering: no", "no-transform")
                 .containsSubsequence("data: 1\n\n", "data: 2\n\n")
                 .endsWith("0\r\n\r\n");
+    }
+
+    @Test
+    void a_proxy_that_speaks_http_1_0_gets_events_without_chunks() throws Exception {
+        Socket proxy = call("GET /events HTTP/1.0\r\n\r\n");
+        await().atMost(Duration.ofMinutes(1)).until(events::hasSubscribers);
+        events.submit("data: 1\n\n");
+        events.close();
+        assertThat(text(proxy)).doesNotContain("chunked").endsWith("\r\n\r\ndata: 1\n\n");
     }
 
     @Test
