@@ -114,6 +114,33 @@ final class UpSecureIT {
         assertDataIsPrivate("n2");
         assertThat(kvctl.here("get", "greeting").expect(0).out()).isEqualTo("hello\n");
         assertLeadsWithoutNativeCryptography("n2");
+
+        assertTrialRestoreWorks(secret);
+    }
+
+    /** The commands of the manual, with a backup in which the user admin has no rights. */
+    private void assertTrialRestoreWorks(String passwordFile) throws IOException, InterruptedException {
+        kvctl.here("role", "grant", "operators", "admin").expect(0);
+        kvctl.here("user", "add", "operator", "--role", "operators").expect(0);
+        kvctl.here("user", "disable", "admin").expect(0);
+        String member = kvctl.cluster().resolve("certificates/members/n1").toString();
+        String backup = directory.resolve("secured.backup").toString();
+        kvctl.here("--certificates", member, "snapshot", "save", backup).expect(0);
+        kvctl.run("down", "--wipe").expect(0);
+
+        String port = Integer.toString(kvctl.basePort());
+        assertThat(kvctl.here("snapshot", "restore", backup, "--nodes", "1", "--base-port", port)
+                        .expect(0)
+                        .err())
+                .contains("secured cluster");
+        kvctl.run("up", "--wait", "120s").expect(0);
+
+        assertThat(kvctl.here("get", "greeting").expect(0).out()).isEqualTo("hello\n");
+        assertRefused(client());
+        assertThat(kvctl.here(HASHING, "--user", "report", "--user-password-file", passwordFile, "get", "greeting")
+                        .expect(0)
+                        .out())
+                .isEqualTo("hello\n");
     }
 
     private void assertLeadsWithoutNativeCryptography(String member) throws IOException {

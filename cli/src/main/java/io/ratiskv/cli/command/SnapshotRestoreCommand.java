@@ -3,6 +3,7 @@ package io.ratiskv.cli.command;
 import io.ratiskv.cli.local.ClusterDirectory;
 import io.ratiskv.cli.local.ClusterLayout;
 import io.ratiskv.cli.local.RestoreTool;
+import io.ratiskv.cli.local.RestoreTool.Restored;
 import io.ratiskv.cli.local.ServerJvm;
 import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.output.Row;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -132,11 +134,17 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                 newClusterId == null ? ClusterDirectory.newName() : newClusterId, nodes, basePort, false);
         Map<String, Path> directories = new LinkedHashMap<>();
         layout.places().forEach(one -> directories.put(one.id(), place.data(one.id())));
-        int code = restore(layout.clusterId(), directories);
-        place.create(layout);
+        if (restore(layout.clusterId(), directories).filter(Restored::isSecured).isPresent()) {
+            place.createRestoredSecure(layout);
+            session.console()
+                    .note("the backup is of a secured cluster: this one has its users and roles, and new certificate"
+                            + " authorities. kvctl connects to it with a member's certificate");
+        } else {
+            place.create(layout);
+        }
         session.console()
                 .note("'" + System.getProperty("kvctl.name", "kvctl") + " up --dir " + place.path() + "' starts it");
-        return code;
+        return ExitCode.OK;
     }
 
     private int oneMember(Path directory) throws IOException, InterruptedException {
@@ -147,16 +155,19 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         if (!member.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
             throw new UsageException("--member: '" + member + "' is not a name");
         }
-        int code = restore(newClusterId, Map.of(member, session.resolve(directory)));
+        if (restore(newClusterId, Map.of(member, session.resolve(directory))).filter(Restored::isSecured).isPresent()) {
+            session.console().note("the backup is of a secured cluster: the member needs security.certificates");
+        }
         session.console()
                 .note("start the member with cluster.bootstrap=true, and restore into each of those that"
                         + " cluster.peers names before they first start");
-        return code;
+        return ExitCode.OK;
     }
 
-    private int restore(String clusterId, Map<String, Path> directories) throws IOException, InterruptedException {
+    /** Empty if the directories were left as they were. */
+    private Optional<Restored> restore(String clusterId, Map<String, Path> directories) throws IOException, InterruptedException {
         long begun = System.nanoTime();
-        RestoreTool.@Nullable Restored restored;
+        @Nullable Restored restored;
         try (WorkProgress progress = new WorkProgress(session.console())) {
             restored = new RestoreTool(ServerJvm.ofProcess(ServerJvm.HEAP, List.of()), progress::at)
                     .restore(
@@ -172,7 +183,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
             session.console()
                     .note("left as it is: it holds the data of " + String.join(", ", directories.keySet())
                             + " of cluster " + clusterId);
-            return ExitCode.OK;
+            return Optional.empty();
         }
         Duration took = Duration.ofNanos(System.nanoTime() - begun);
         Row row = new Row()
@@ -194,6 +205,6 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                                 restored.keys(),
                                 restored.revision() + 1,
                                 Units.time(took)));
-        return ExitCode.OK;
+        return Optional.of(restored);
     }
 }

@@ -214,7 +214,7 @@ final class UpCommand implements Callable<Integer> {
     private void explain(Path certificates) {
         session.console().note("""
 
-                Nobody is served without a certificate. kvctl uses the administrator's by itself; the Java client gets it by
+                Nobody is served without a certificate. kvctl uses one with all rights by itself; the Java client gets it by
                   .certificates(Path.of("%2$s"))
                 '%1$s cert issue user NAME --directory %3$s' makes one for somebody else, '%1$s user add NAME' lets them in.\
                 """.formatted(

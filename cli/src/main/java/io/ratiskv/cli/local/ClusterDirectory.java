@@ -86,6 +86,18 @@ public final class ClusterDirectory {
      * start on the members serve nobody without one. What is there already stays.
      */
     public ClusterLayout secure(ClusterLayout layout) {
+        return secure(layout, !layout.isSecured());
+    }
+
+    /**
+     * Makes this the cluster in this directory, secured, for data that was restored from a secured cluster. The backup decides who
+     * its administrators are, so none is made up: kvctl uses a member's certificate.
+     */
+    public void createRestoredSecure(ClusterLayout layout) {
+        secure(layout, false);
+    }
+
+    private ClusterLayout secure(ClusterLayout layout, boolean withAdministrator) {
         CertificateStore certificates = store();
         try {
             if (certificates.certificates().isEmpty()) {
@@ -96,7 +108,7 @@ public final class ClusterDirectory {
                     certificates.issueMember(place.id(), List.of(ClusterLayout.HOST), CERTIFICATES_HOLD, false);
                 }
             }
-            if (!Files.exists(certificates.ofUser(ADMINISTRATOR))) {
+            if (withAdministrator && !Files.exists(certificates.ofUser(ADMINISTRATOR))) {
                 certificates.issueUser(ADMINISTRATOR, CERTIFICATES_HOLD, false);
             }
         } catch (IOException e) {
@@ -107,9 +119,13 @@ public final class ClusterDirectory {
         return secured;
     }
 
-    /** Who kvctl is to the cluster; empty if that is not secured. */
+    /** Who kvctl is to the cluster: its administrator, or a member if it was restored without one. Empty if it is not secured. */
     public Optional<Path> certificates() {
-        return read().filter(ClusterLayout::isSecured).map(secured -> store().ofUser(ADMINISTRATOR));
+        Path administrator = store().ofUser(ADMINISTRATOR);
+        return read().filter(ClusterLayout::isSecured)
+                .map(layout -> Files.exists(administrator)
+                        ? administrator
+                        : certificatesOf(layout.places().get(0).id()));
     }
 
     /** Of one member of a secured cluster. */

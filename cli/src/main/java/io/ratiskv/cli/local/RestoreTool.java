@@ -27,8 +27,12 @@ public final class RestoreTool {
         void at(String what, long done, long total);
     }
 
-    /** What a restore has made. */
-    public record Restored(String origin, long revision, long keys) {}
+    /**
+     * What a restore has made.
+     *
+     * @param isSecured whether the new cluster requires permissions, so that its members need certificates
+     */
+    public record Restored(String origin, long revision, long keys, boolean isSecured) {}
 
     public RestoreTool(ServerJvm server, Steps steps) {
         this.server = server;
@@ -74,7 +78,7 @@ public final class RestoreTool {
         List<String> done = run(words);
         return done.get(1).isEmpty()
                 ? null
-                : new Restored(done.get(1), Long.parseLong(done.get(2)), Long.parseLong(done.get(3)));
+                : new Restored(done.get(1), Long.parseLong(done.get(2)), Long.parseLong(done.get(3)), Boolean.parseBoolean(done.get(4)));
     }
 
     /** The fields of its last line. */

@@ -114,6 +114,18 @@ public final class RestoredStateInit {
         }
     }
 
+    /**
+     * Whether members need certificates to start on this store.
+     *
+     * @throws StoreException if it cannot be read
+     */
+    public static boolean requiresPermissions(Path store, StateLimits limits) {
+        try (RocksStore opened =
+                RocksStore.open(store, limits.store(), limits.formats().newest())) {
+            return AccessTable.load(opened).permissions().areRequired();
+        }
+    }
+
     private static StateSummary summaryOf(RocksStore store, Applied applied, StateLimits limits) {
         MvccStore mvcc = MvccStore.load(store, limits.sortBytesMax(), limits.newestBytesMax());
         return new StateSummary(

@@ -63,8 +63,12 @@ final class Restore {
         this.steps = steps;
     }
 
-    /** What came of it. */
-    record Made(String origin, StateCopy state) {}
+    /**
+     * What came of it.
+     *
+     * @param isSecured whether the new cluster requires permissions, so that its members need certificates
+     */
+    record Made(String origin, StateCopy state, boolean isSecured) {}
 
     /**
      * Makes the directories, all of which are on this machine. Those that an earlier run has finished are left as they are.
@@ -98,6 +102,7 @@ final class Restore {
             unpacked.requireTrue(limits);
             Path state = work.resolve("state");
             StateCopy made = RestoredStateInit.make(unpacked.directory(), state, limits, revisionsForward, resetAccess);
+            boolean isSecured = RestoredStateInit.requiresPermissions(unpacked.directory(), limits);
             for (int i = 0; i < disks.size(); i++) {
                 steps.at("writing " + disks.get(i).root(), i, disks.size());
                 if (!disks.get(i).isMade(origin)) {
@@ -105,7 +110,7 @@ final class Restore {
                             .make(state, made.position().term(), made.position().index(), origin, i == 0);
                 }
             }
-            return new Made(origin, made);
+            return new Made(origin, made, isSecured);
         } finally {
             DurableFiles.deleteTree(work);
         }

@@ -99,7 +99,8 @@ public final class RestoreMain {
                 "done",
                 made.origin(),
                 Long.toString(made.state().state().revision()),
-                Long.toString(made.state().keys()));
+                Long.toString(made.state().keys()),
+                Boolean.toString(made.isSecured()));
     }
 
     private void progress(String what, long bytes, long total) {

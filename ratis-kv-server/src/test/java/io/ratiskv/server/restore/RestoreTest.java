@@ -62,6 +62,7 @@ class RestoreTest {
 
         assertThat(made.state().state().revision()).isEqualTo(held.state().revision() + FORWARD);
         assertThat(made.state().keys()).isEqualTo(100);
+        assertThat(made.isSecured()).isFalse();
         for (String name : List.of("n1", "n2", "n3")) {
             try (DataDirectory opened = DataDirectory.open(directory.resolve(name), "new", name)) {
                 assertThat(opened.origin()).isEqualTo(made.origin());
