@@ -11,6 +11,7 @@ import io.ratiskv.jepsen.checker.Violation;
 import io.ratiskv.jepsen.history.Completion;
 import io.ratiskv.jepsen.history.History;
 import io.ratiskv.jepsen.history.Operation;
+import io.ratiskv.jepsen.wire.Identity;
 import io.ratiskv.jepsen.workload.Clients;
 import io.ratiskv.jepsen.workload.Meter;
 import io.ratiskv.jepsen.workload.RegisterWorkload;
@@ -114,7 +115,7 @@ final class EverydayLoad implements AutoCloseable {
     }
 
     private KvClient client(String endpoints, String name) {
-        KvClient client = KvClient.builder()
+        KvClient client = Identity.of(KvClient.builder())
                 .endpoints(List.of(endpoints.split(",")))
                 .name(name)
                 .deadline(deadline)

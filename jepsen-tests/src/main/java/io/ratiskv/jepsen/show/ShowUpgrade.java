@@ -31,6 +31,9 @@ import java.util.concurrent.locks.LockSupport;
  * newer follower, a newer leader with older followers, each filling a member that lost its disk from its snapshot. The newer
  * ones run as the next version ({@link ServerCommand#NEXT_MAIN}), for which {@code protect} is a command of a new format: it
  * must be refused as long as an older member is there, and taken afterwards; from then on the older build must refuse to start.
+ *
+ * <p>In a secured cluster the first newer member uses the JDK's TLS alone and the others BoringSSL, so that each kind of member
+ * connects to each other.
  */
 final class ShowUpgrade {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -42,6 +45,7 @@ final class ShowUpgrade {
     private final Duration rest;
     private final double rate;
     private final Duration deadline;
+    private final boolean isSecured;
     private final ClusterSpec spec;
     private final Map<String, ServerCommand> oldCommands = new LinkedHashMap<>();
     private final Map<String, ServerCommand> newCommands = new LinkedHashMap<>();
@@ -61,6 +65,10 @@ final class ShowUpgrade {
                 // So that a member that lost its disk needs a snapshot.
                 .setting("raft.log-segment-bytes", "8MiB")
                 .setting("raft.log-preserved-entries", "0");
+        isSecured = options.flag("secure");
+        if (isSecured) {
+            members.secured();
+        }
         String heap = options.text("heap", "512m");
         spec = heap.equals("small") ? members : members.inEarnest(heap);
         options.refuseOthers();
@@ -100,6 +108,9 @@ final class ShowUpgrade {
 
     private void underWay(LocalCluster cluster, KvClient client, RestartedMembers restarts) throws IOException {
         Member first = cluster.follower();
+        if (isSecured) {
+            newCommands.put(first.id(), newOf(first).with("--security.tls-provider=jdk"));
+        }
         upgrade(restarts, first);
         print(cluster, "one newer follower");
         refilled(cluster, first);

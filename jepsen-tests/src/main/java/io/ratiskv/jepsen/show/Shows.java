@@ -63,6 +63,7 @@ public final class Shows {
                           --rounds=5 --members=3 --threads=4 --closed-rate=400 --rate=400 --rest-ms=3000 --deadline-ms=2000
           show-upgrade    members of an older build become members of this one, back, and forth, under load
                           --old=DIRECTORY (of its jars, or its source tree after bin/jepsen help) --rate=200 --rest-ms=3000 --deadline-ms=2000
+                          --secure (with certificates; one newer member has security.tls-provider=jdk)
           show-secure     a running cluster is given certificates, users and roles, requires them, and goes back to none, while
                           clients write, at first and in the end those of an older build: failed requests, stalls
                           --old=DIRECTORY (as above; default: this build's clients) --rest-ms=3000 --deadline-ms=10000
