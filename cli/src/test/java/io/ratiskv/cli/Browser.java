@@ -61,7 +61,8 @@ record Browser(HttpClient client, String place, Optional<String> forwardedFor) {
     }
 
     private HttpRequest.Builder request(String name) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(place + name)).timeout(Duration.ofMinutes(1));
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(URI.create(place + name)).timeout(Duration.ofMinutes(1));
         forwardedFor.ifPresent(address -> request.header("X-Forwarded-For", address));
         return request;
     }

@@ -51,7 +51,16 @@ final class UpSecureIT {
             throws Exception {
         String port = Integer.toString(kvctl.basePort());
         String note = kvctl.run(
-                        "up", "--secure", "--base-port", port, "--set", "http.console=read-only", "--set", "http.trusted-proxies=127.0.0.1", "--wait", "120s")
+                        "up",
+                        "--secure",
+                        "--base-port",
+                        port,
+                        "--set",
+                        "http.console=read-only",
+                        "--set",
+                        "http.trusted-proxies=127.0.0.1",
+                        "--wait",
+                        "120s")
                 .expect(0)
                 .err();
         Path administrator = kvctl.cluster().resolve("certificates/users/admin");
@@ -196,10 +205,13 @@ final class UpSecureIT {
                         .get("session")
                         .statusCode())
                 .isEqualTo(403);
-        Browser browser = Browser.of("https://127.0.0.1:" + (kvctl.basePort() + 300), authorities).behindProxy("192.0.2.1");
+        Browser browser = Browser.of("https://127.0.0.1:" + (kvctl.basePort() + 300), authorities)
+                .behindProxy("192.0.2.1");
         assertThat(browser.get("keys").statusCode()).isEqualTo(401);
         String login = "{'user':'" + user + "','password':'" + password + "'}";
-        assertThat(browser.behindProxy("192.0.2.2").post("login", login.replace(password, "guessed")).statusCode())
+        assertThat(browser.behindProxy("192.0.2.2")
+                        .post("login", login.replace(password, "guessed"))
+                        .statusCode())
                 .isEqualTo(401);
         await().atMost(Duration.ofMinutes(3))
                 .untilAsserted(() ->
@@ -216,10 +228,12 @@ final class UpSecureIT {
 
     /** In the audit log of any member: the console's clients connect to all of them. */
     private void awaitAudited(String text) {
-        await(text + " in an audit log").atMost(Duration.ofMinutes(1)).until(() -> Stream.of("n1", "n2", "n3")
-                .map(member -> data(member).resolve("audit"))
-                .flatMap(audit -> Stream.of(audit.resolve("audit.jsonl"), audit.resolve("refused.jsonl")))
-                .anyMatch(file -> contains(file, text)));
+        await(text + " in an audit log")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> Stream.of("n1", "n2", "n3")
+                        .map(member -> data(member).resolve("audit"))
+                        .flatMap(audit -> Stream.of(audit.resolve("audit.jsonl"), audit.resolve("refused.jsonl")))
+                        .anyMatch(file -> contains(file, text)));
     }
 
     private void assertConsoleTakesCertificates(Path administrator) throws Exception {

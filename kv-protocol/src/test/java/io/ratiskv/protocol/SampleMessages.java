@@ -38,6 +38,8 @@ final class SampleMessages {
      * the bytes of that release stay recorded.
      */
     private static final Set<String> ADDED_FIELDS = Set.of(
+            "LoginRequest.client_address",
+            "LoginRequest.client_address_proof",
             "QueueCounters.evicted",
             "QueueRequest.if_absent",
             "QueueSpec.backoff",

@@ -35,8 +35,8 @@ final class WebConsole {
         configuredHosts = Stream.concat(clients(config).stream(), config.http().plain().listen().stream())
                 .map(Address::host)
                 .collect(Collectors.toUnmodifiableSet());
-        UnaryOperator<String> addressProof =
-                address -> AddressProof.issue(permissions.loginSecret(), config.member().id(), address);
+        UnaryOperator<String> addressProof = address ->
+                AddressProof.issue(permissions.loginSecret(), config.member().id(), address);
         running = console.map(found -> found.start(member(config, this::hosts, addressProof)));
     }
 
@@ -85,7 +85,8 @@ final class WebConsole {
         return address.substring(0, Math.max(0, address.lastIndexOf(':')));
     }
 
-    static MemberConsole.Member member(ServerConfig config, Supplier<Set<String>> hosts, UnaryOperator<String> addressProof) {
+    static MemberConsole.Member member(
+            ServerConfig config, Supplier<Set<String>> hosts, UnaryOperator<String> addressProof) {
         return new MemberConsole.Member(
                 config.cluster().id(),
                 config.member().id(),

@@ -155,7 +155,9 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         if (!member.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
             throw new UsageException("--member: '" + member + "' is not a name");
         }
-        if (restore(newClusterId, Map.of(member, session.resolve(directory))).filter(Restored::isSecured).isPresent()) {
+        if (restore(newClusterId, Map.of(member, session.resolve(directory)))
+                .filter(Restored::isSecured)
+                .isPresent()) {
             session.console().note("the backup is of a secured cluster: the member needs security.certificates");
         }
         session.console()
@@ -165,7 +167,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     }
 
     /** Empty if the directories were left as they were. */
-    private Optional<Restored> restore(String clusterId, Map<String, Path> directories) throws IOException, InterruptedException {
+    private Optional<Restored> restore(String clusterId, Map<String, Path> directories)
+            throws IOException, InterruptedException {
         long begun = System.nanoTime();
         @Nullable Restored restored;
         try (WorkProgress progress = new WorkProgress(session.console())) {

@@ -158,7 +158,9 @@ final class ClusterUsers implements Entrance {
                     }
                 }
                 requireRoom(name);
-                long generation = alike.isEmpty() ? ++lastGeneration : alike.get(0).visitor.generation();
+                long generation = alike.isEmpty()
+                        ? ++lastGeneration
+                        : alike.get(0).visitor.generation();
                 Visitor visitor = Visitor.of(
                         name, password.isEmpty(), address, generation, ClusterView.of(db, endpoints, elections));
                 users.add(new User(visitor, password));
@@ -183,8 +185,7 @@ final class ClusterUsers implements Entrance {
                             + " addresses: log out at one of them, or use another member's console");
         }
         if (users.size() >= CLIENTS_MAX) {
-            throw new Refused(
-                    429, "busy", "this console has " + CLIENTS_MAX + " logins: use another member's console");
+            throw new Refused(429, "busy", "this console has " + CLIENTS_MAX + " logins: use another member's console");
         }
     }
 

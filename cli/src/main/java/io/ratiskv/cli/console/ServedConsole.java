@@ -58,7 +58,11 @@ public final class ServedConsole implements MemberConsole {
 
         @Override
         public KvClient onBehalfOf(String user, String address) {
-            return client(member).certificates(certificates).onBehalfOf(user).forwardedFor(address, "").build();
+            return client(member)
+                    .certificates(certificates)
+                    .onBehalfOf(user)
+                    .forwardedFor(address, "")
+                    .build();
         }
     }
 

@@ -78,7 +78,11 @@ public final class RestoreTool {
         List<String> done = run(words);
         return done.get(1).isEmpty()
                 ? null
-                : new Restored(done.get(1), Long.parseLong(done.get(2)), Long.parseLong(done.get(3)), Boolean.parseBoolean(done.get(4)));
+                : new Restored(
+                        done.get(1),
+                        Long.parseLong(done.get(2)),
+                        Long.parseLong(done.get(3)),
+                        Boolean.parseBoolean(done.get(4)));
     }
 
     /** The fields of its last line. */

@@ -44,7 +44,8 @@ final class PasswordLogin extends ChannelInboundHandlerAdapter {
      * @param mayWait where the password is asked for and hashed
      * @param hashing notified when that begins and when it is over
      */
-    PasswordLogin(String user, LoginRequest origin, Supplier<String> password, Executor mayWait, Consumer<Boolean> hashing) {
+    PasswordLogin(
+            String user, LoginRequest origin, Supplier<String> password, Executor mayWait, Consumer<Boolean> hashing) {
         this.user = user;
         this.origin = origin;
         this.password = password;

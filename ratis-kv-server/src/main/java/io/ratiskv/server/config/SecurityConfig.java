@@ -14,7 +14,11 @@ import java.util.Optional;
  * @param tlsProvider which TLS implementations the ports use
  */
 public record SecurityConfig(
-        Optional<Path> certificates, boolean acceptPlaintext, NamePatterns memberNames, Audit audit, TlsProvider tlsProvider) {
+        Optional<Path> certificates,
+        boolean acceptPlaintext,
+        NamePatterns memberNames,
+        Audit audit,
+        TlsProvider tlsProvider) {
     /** What is written into the audit log; each has what the one before has. */
     public enum Audit {
         OFF,

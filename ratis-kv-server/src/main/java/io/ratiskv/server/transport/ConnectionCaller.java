@@ -206,10 +206,11 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     private void acceptProvenAddress(LoginRequest first) {
         ChannelTls tls = frontEnd.tls();
         if (tls != null) {
-            tls.issuerOf(first.getClientAddressProof(), first.getClientAddress()).ifPresent(member -> {
-                via = member;
-                forwardedAddress = first.getClientAddress();
-            });
+            tls.issuerOf(first.getClientAddressProof(), first.getClientAddress())
+                    .ifPresent(member -> {
+                        via = member;
+                        forwardedAddress = first.getClientAddress();
+                    });
         }
     }
 

@@ -157,7 +157,8 @@ class LoginServerIT {
         }
         server.close();
         assertThat(Files.readAllLines(root.resolve("n0/audit/audit.jsonl")))
-                .anyMatch(line -> line.contains("\"user\":\"ann\",\"via\":\"n0\",\"address\":\"192.0.2.1\"") && line.contains("\"key\":\"a\""));
+                .anyMatch(line -> line.contains("\"user\":\"ann\",\"via\":\"n0\",\"address\":\"192.0.2.1\"")
+                        && line.contains("\"key\":\"a\""));
     }
 
     @Test

@@ -114,8 +114,13 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
                 query,
                 headers,
                 ByteBufUtil.getBytes(request.content()),
-                forwarded.map(Forwarded::address).or(() -> peer).map(InetAddress::getHostAddress).orElse(""),
-                browser.isEncrypted() || forwarded.filter(Forwarded::isEncrypted).isPresent(),
+                forwarded
+                        .map(Forwarded::address)
+                        .or(() -> peer)
+                        .map(InetAddress::getHostAddress)
+                        .orElse(""),
+                browser.isEncrypted()
+                        || forwarded.filter(Forwarded::isEncrypted).isPresent(),
                 // The certificate of a proxy identifies none of the browsers behind it.
                 forwarded.isPresent() ? "" : browser.user());
     }
