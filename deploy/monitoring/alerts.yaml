@@ -302,6 +302,14 @@ spec:
           annotations:
             summary: "{{ $labels.file }} of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}: then nobody trusts it any more."
             runbook_url: docs/alerts.md#ratiskvcertificateendssoon
+        - alert: RatisKvRevocationListStale
+          expr: ratiskv_certificate_revocation_list_remaining_seconds < 0
+          for: 1h
+          labels:
+            severity: warning
+          annotations:
+            summary: "A certificate revocation list of {{ $labels.instance }} is past its next update."
+            runbook_url: docs/alerts.md#ratiskvrevocationliststale
         - alert: RatisKvAuditIncomplete
           expr: increase(ratiskv_audit_lost_events_total[15m]) > 0
           for: 1m

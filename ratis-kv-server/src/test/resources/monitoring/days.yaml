@@ -109,6 +109,18 @@ tests:
       - expr: *firing
         eval_time: 29h
         exp_samples: []
+  - name: a revocation list is not replaced in time
+    interval: 4m
+    input_series:
+      - {series: 'ratiskv_certificate_revocation_list_remaining_seconds{job="kv", instance="n1"}', values: '3600-240x60'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 90m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 3h
+        exp_samples:
+          - {labels: '{alertname="RatisKvRevocationListStale"}', value: 1}
   - name: a certificate comes to its end, and is replaced
     interval: 4m
     input_series:

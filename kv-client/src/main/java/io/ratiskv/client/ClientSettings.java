@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param certificates directory with the client's own and the members' authorities, or the file of the latter alone; empty:
  *     connections are not encrypted
  * @param login empty: who this client is, its certificate says, or nothing does
+ * @param keyStores in place of {@code certificates}; empty: none
  */
 public record ClientSettings(
         List<String> endpoints,
@@ -38,7 +39,48 @@ public record ClientSettings(
         Optional<Supplier<@Nullable String>> traceParent,
         Optional<ClientObserver> observer,
         Optional<Path> certificates,
-        Optional<Login> login) {
+        Optional<Login> login,
+        Optional<Supplier<KeyStores>> keyStores) {
+    /** Of a client without key stores. */
+    public ClientSettings(
+            List<String> endpoints,
+            String name,
+            Optional<String> identity,
+            Optional<String> clusterId,
+            Duration deadline,
+            Consistency consistency,
+            int inFlightMax,
+            Duration connectTimeout,
+            Duration attemptTimeout,
+            Duration sessionRetention,
+            long rangeBytesMax,
+            Optional<Throttling> throttling,
+            Optional<Executor> executor,
+            Optional<Supplier<@Nullable String>> traceParent,
+            Optional<ClientObserver> observer,
+            Optional<Path> certificates,
+            Optional<Login> login) {
+        this(
+                endpoints,
+                name,
+                identity,
+                clusterId,
+                deadline,
+                consistency,
+                inFlightMax,
+                connectTimeout,
+                attemptTimeout,
+                sessionRetention,
+                rangeBytesMax,
+                throttling,
+                executor,
+                traceParent,
+                observer,
+                certificates,
+                login,
+                Optional.empty());
+    }
+
     /** Of a client without an observer, encryption and login. */
     public ClientSettings(
             List<String> endpoints,

@@ -38,6 +38,7 @@ public final class KvClientBuilder {
     private @Nullable Supplier<@Nullable String> traceParent;
     private @Nullable ClientObserver observer;
     private @Nullable Path certificates;
+    private @Nullable Supplier<KeyStores> keyStores;
     private @Nullable Login login;
 
     KvClientBuilder() {}
@@ -166,8 +167,8 @@ public final class KvClientBuilder {
     }
 
     /**
-     * TLS, as the user whose certificate is in this directory: {@code tls.crt}, its key {@code tls.key} (PKCS#8) and {@code
-     * ca.crt}, the authorities that sign members, all PEM; {@code kvctl cert issue user} makes it. Members must show a
+     * TLS, as the user whose certificate is in this directory: {@code tls.crt}, its key {@code tls.key} and {@code
+     * ca.crt}, the authorities that sign members; {@code kvctl cert issue user} makes it. Members must show a
      * certificate for the host that they are connected to by. Files that are replaced are used for new connections within
      * ten seconds. Default: connections are not encrypted.
      */
@@ -183,6 +184,23 @@ public final class KvClientBuilder {
      */
     public KvClientBuilder trust(Path authorities) {
         certificates = requireNonNull(authorities);
+        return this;
+    }
+
+    /** TLS with the certificates in these key stores, in place of {@link #certificates} and {@link #trust}. */
+    public KvClientBuilder keyStores(KeyStores stores) {
+        requireNonNull(stores);
+        return keyStores(() -> stores);
+    }
+
+    /**
+     * As {@link #keyStores(KeyStores)}, for certificates that are renewed while the client runs.
+     *
+     * @param stores called when the client is built and then every five seconds, on a thread of the client that may wait for
+     *     a file. When it returns another object, new connections use that
+     */
+    public KvClientBuilder keyStores(Supplier<KeyStores> stores) {
+        keyStores = requireNonNull(stores);
         return this;
     }
 
@@ -237,7 +255,14 @@ public final class KvClientBuilder {
         within("sessionRetention", sessionRetention, Duration.ZERO, Duration.ofDays(3_650));
         check(inFlightMax >= 1 && inFlightMax <= 1 << 20, "inFlightMax", "must be 1 to 1048576, is " + inFlightMax);
         check(rangeBytesMax >= 1, "rangeBytesMax", "must be positive, is " + rangeBytesMax);
-        check(login == null || certificates != null, "login", "needs TLS: name the members' authorities by trust()");
+        check(
+                certificates == null || keyStores == null,
+                "keyStores",
+                "cannot be combined with certificates() or trust()");
+        check(
+                login == null || certificates != null || keyStores != null,
+                "login",
+                "needs TLS: name the members' authorities by trust()");
         check(login == null || !login.user().isEmpty(), "login", "the user's name must not be empty");
         check(identity == null || !identity.isEmpty(), "identity", "must not be empty");
         return new ClientSettings(
@@ -257,7 +282,8 @@ public final class KvClientBuilder {
                 Optional.ofNullable(traceParent),
                 Optional.ofNullable(observer),
                 Optional.ofNullable(certificates),
-                Optional.ofNullable(login));
+                Optional.ofNullable(login),
+                Optional.ofNullable(keyStores));
     }
 
     static Duration within(String field, Duration value, Duration min, Duration max) {

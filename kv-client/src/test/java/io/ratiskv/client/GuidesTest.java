@@ -20,6 +20,7 @@ class GuidesTest {
         "README.md, ReadmeGuide.java",
         "docs/client.md, ClientGuide.java",
         "docs/watches.md, WatchesGuide.java",
+        "docs/certificates.md, CertificatesGuide.java",
         "docs/near-cache.md, NearCacheGuide.java",
         "docs/leases.md, recipes/LeasesGuide.java",
         "docs/queues.md, QueuesGuide.java",

@@ -15,6 +15,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -51,6 +52,40 @@ class TlsTest {
             assertThat(somebody.get("greeting").orElseThrow().valueText()).isEqualTo("hello");
         }
         assertThat(member.callers()).containsExactly("ann", "");
+    }
+
+    private static KeyStore keyStore(String... users) throws Exception {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setCertificateEntry("members", MEMBERS.certificate());
+        for (String name : users) {
+            TestCertificates user = USERS.user(name);
+            store.setKeyEntry(name, user.key(), "secret".toCharArray(), user.chain());
+        }
+        return store;
+    }
+
+    @Test
+    void a_client_takes_its_certificate_from_a_key_store() throws Exception {
+        FakeMember member = member(MEMBERS, 0);
+        KeyStore both = keyStore("ann", "bob");
+        KeyStores trust = KeyStores.trusting(both);
+        try (KvClient bob = builder(member)
+                        .keyStores(trust.withKey(both, "bob", "secret".toCharArray()))
+                        .build();
+                KvClient somebody = builder(member).keyStores(trust).build()) {
+            bob.put("greeting", "hello");
+            assertThat(somebody.get("greeting")).isPresent();
+        }
+        assertThat(member.callers()).containsExactly("bob", "");
+
+        assertThatThrownBy(builder(member).keyStores(trust.withKey(both, "secret".toCharArray()))::build)
+                .isInstanceOf(InvalidArgumentException.class)
+                .hasMessageContaining("several private keys");
+        assertThatThrownBy(builder(member).keyStores(trust.withKey(both, "ann", "wrong".toCharArray()))::build)
+                .hasMessageContaining("password of the key");
+        assertThatThrownBy(builder(member).keyStores(trust).certificates(user("ann"))::build)
+                .hasMessageContaining("cannot be combined");
     }
 
     @Test

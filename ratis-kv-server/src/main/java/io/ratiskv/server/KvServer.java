@@ -103,6 +103,7 @@ public final class KvServer implements AutoCloseable {
         applied.openWith(now -> requireCertificates(preGroup, now));
         applied.events.relayTo(now -> protect(preGroup, now));
         CoreServices on = CoreServices.lay(config, preGroup, parts, faults, stops, applied);
+        trackMemberHosts(on);
         ownLogTime.relayTo(() -> ownLogTime(on.log(), on.clock()));
         preGroup.console().isOf(on.member().group()::configuration);
         ReadServices reading = ReadServices.open(on, applied);
@@ -116,6 +117,20 @@ public final class KvServer implements AutoCloseable {
         preGroup.monitoring().gauges().of(preGroup.frontEnd());
         preGroup.monitoring().health().started();
         admit(preGroup, on.member(), timer);
+    }
+
+    private void trackMemberHosts(CoreServices on) {
+        Security security = on.preGroup().security();
+        if (security != null) {
+            MemberHostTracker tracker = new MemberHostTracker(
+                    security.hosts(),
+                    config.cluster(),
+                    on.member().group(),
+                    on.preGroup().peers());
+            tracker.update();
+            PeriodicTask.every(
+                    on.timer(), MemberHostTracker.UPDATE_MILLIS, "track the members' hosts", tracker::update);
+        }
     }
 
     /** There is no silent way back: without certificates this member could find out about nobody who they are. */

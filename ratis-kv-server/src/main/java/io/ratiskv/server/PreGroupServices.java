@@ -56,7 +56,7 @@ record PreGroupServices(
     static PreGroupServices open(
             ServerConfig config, ServerParts parts, MemberMonitoring monitoring, LogTimeRelay ownLogTime, Stops stops)
             throws IOException {
-        Security security = Security.open(config.security(), stops);
+        Security security = Security.open(config, stops);
         ChannelTls tls = security == null ? null : security.channels();
         if (security != null) {
             monitoring.gauges().of(security.tls());

@@ -3,12 +3,16 @@ package io.ratiskv.server;
 import io.ratiskv.protocol.tls.BadCertificatesException;
 import io.ratiskv.protocol.tls.CertificateNames;
 import io.ratiskv.protocol.tls.LiveCertificates;
+import io.ratiskv.server.config.ClusterMember;
 import io.ratiskv.server.config.SecurityConfig;
+import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.runtime.PeriodicTask;
 import io.ratiskv.server.runtime.Stops;
 import io.ratiskv.server.runtime.Threads;
+import io.ratiskv.server.tls.ClusterHosts;
 import io.ratiskv.server.tls.MemberTls;
 import io.ratiskv.server.transport.ChannelTls;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A member's certificates, for all its ports; there is none of these without {@code security.certificates}. */
-record Security(MemberTls tls, ChannelTls channels) {
+record Security(MemberTls tls, ChannelTls channels, ClusterHosts hosts) {
     private static final Logger LOG = LoggerFactory.getLogger(Security.class);
 
     /**
@@ -25,16 +29,16 @@ record Security(MemberTls tls, ChannelTls channels) {
      * @return null: this member is insecure
      * @throws BadCertificatesException if they cannot be used
      */
-    static @Nullable Security open(SecurityConfig config, Stops stops) throws BadCertificatesException {
+    static @Nullable Security open(ServerConfig server, Stops stops) throws BadCertificatesException {
+        SecurityConfig config = server.security();
         if (config.certificates().isEmpty()) {
             LOG.warn("This member is insecure: nothing is encrypted, and whoever reaches its ports may do everything."
                     + " Give it certificates with security.certificates.");
             return null;
         }
-        MemberTls tls = MemberTls.open(
-                config.certificates().get(),
-                certificate -> config.memberNames().matchesAny(CertificateNames.of(certificate)),
-                config.acceptPlaintext());
+        ClusterHosts hosts = configuredHosts(server);
+        MemberTls tls =
+                MemberTls.open(config.certificates().get(), hosts, config.userNames(), config.acceptPlaintext());
         if (config.acceptPlaintext()) {
             LOG.warn("Connections without TLS are served as well, and may do everything: security.accept-plaintext.");
         }
@@ -46,6 +50,21 @@ record Security(MemberTls tls, ChannelTls channels) {
         }
         ChannelTls channels = new ChannelTls(tls);
         stops.push(channels::close);
-        return new Security(tls, channels);
+        return new Security(tls, channels, hosts);
+    }
+
+    /** The hosts that are known before Raft has started; {@link MemberHostTracker} adds the others. */
+    private static ClusterHosts configuredHosts(ServerConfig server) {
+        ClusterHosts hosts = new ClusterHosts(server.security()
+                .memberNames()
+                .map(patterns -> certificate -> patterns.matchesAny(CertificateNames.of(certificate))));
+        for (ClusterMember member : server.cluster().members()) {
+            List<String> its = List.of(member.raft().host(), member.client().host());
+            hosts.add(its);
+            if (member.id().equals(server.member().id())) {
+                hosts.setOwnHosts(its);
+            }
+        }
+        return hosts;
     }
 }

@@ -80,6 +80,7 @@ class AdminServerIT {
         // What only happens in trouble, is only counted once it has happened, or needs certificates.
         Set<String> rare = Set.of(
                 "ratiskv_certificate_remaining_seconds",
+                "ratiskv_certificate_revocation_list_remaining_seconds",
                 "ratiskv_certificate_refused_handshakes_total",
                 "ratiskv_transport_refused_requests_total",
                 "ratis_grpc_inconsistent_messages_total",

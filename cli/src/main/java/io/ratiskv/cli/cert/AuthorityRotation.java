@@ -1,6 +1,7 @@
 package io.ratiskv.cli.cert;
 
 import io.ratiskv.cli.cert.FoundCertificate.Kind;
+import io.ratiskv.protocol.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,9 +57,10 @@ public final class AuthorityRotation {
      */
     public Step advance(Duration validity) throws IOException {
         store.requireAuthority(key);
-        List<X509Certificate> trusted = PemFiles.certificates(bundle);
+        List<X509Certificate> trusted = PemFiles.read(bundle).certificates();
         if (Files.exists(nextKey)) {
-            Optional<Authority> next = CertificateStore.authority(trusted, PemFiles.key(nextKey));
+            Optional<Authority> next =
+                    CertificateStore.authority(trusted, PemFiles.read(nextKey).key());
             if (next.isPresent()) {
                 for (Path directory : store.directories(signs)) {
                     store.reissue(directory, signs, next.get());
@@ -68,7 +70,8 @@ public final class AuthorityRotation {
                 return Step.NEW_CERTIFICATES;
             }
         }
-        Authority present = CertificateStore.authority(trusted, PemFiles.key(key))
+        Authority present = CertificateStore.authority(
+                        trusted, PemFiles.read(key).key())
                 .orElseThrow(() -> new CertificateFileException(
                         key + " is the key of no authority in " + bundle + ": restore both from one copy"));
         if (trusted.size() > 1) {
@@ -76,21 +79,21 @@ public final class AuthorityRotation {
             return Step.OLD_REMOVED;
         }
         Authority next = CertificateStore.newAuthority(signs, clock.instant(), validity);
-        PemFiles.write(nextKey, PemFiles.text(next.own().key()));
+        PemWriter.write(nextKey, PemWriter.text(next.own().key()));
         trust(List.of(present.own().certificate(), next.own().certificate()));
         return Step.BOTH_TRUSTED;
     }
 
     /** The store's own bundle comes last: by that the step is made. */
     private void trust(List<X509Certificate> authorities) throws IOException {
-        String text = authorities.stream().map(PemFiles::text).collect(Collectors.joining());
+        String text = authorities.stream().map(PemWriter::text).collect(Collectors.joining());
         // Users need not know who signs users.
         Stream<Path> everybody = signs == Kind.MEMBER
                 ? Stream.concat(store.directories(Kind.MEMBER).stream(), store.directories(Kind.USER).stream())
                 : store.directories(Kind.MEMBER).stream();
         for (Path directory : everybody.toList()) {
-            PemFiles.write(directory.resolve(bundle.getFileName()), text);
+            PemWriter.write(directory.resolve(bundle.getFileName()), text);
         }
-        PemFiles.write(bundle, text);
+        PemWriter.write(bundle, text);
     }
 }

@@ -3,27 +3,32 @@ package io.ratiskv.cli.cert;
 import io.ratiskv.cli.cert.FoundCertificate.Kind;
 import io.ratiskv.protocol.tls.BadCertificatesException;
 import io.ratiskv.protocol.tls.CertificateNames;
+import io.ratiskv.protocol.tls.CertificateSet;
+import io.ratiskv.protocol.tls.Chains;
 import io.ratiskv.protocol.tls.LiveCertificates;
+import io.ratiskv.protocol.tls.PemFiles;
+import io.ratiskv.protocol.tls.RevocationLists;
+import io.ratiskv.protocol.tls.UserNames;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import javax.security.auth.x500.X500Principal;
 
 /**
- * Reads certificates and reports what is wrong with them; with a member's or a user's directory, what those would refuse
- * when they start.
+ * Reads certificates and reports what is wrong with them. A member's or a user's directory is read by the code that members
+ * and clients use, so that the results agree.
  *
  * <p>Thread: any.
  */
@@ -34,75 +39,75 @@ public final class CertificateExam {
     private static final String SERVER_USE = "1.3.6.1.5.5.7.3.1";
 
     private final Instant now;
+    private final UserNames userNames;
+    private final Optional<Kind> owner;
 
     public CertificateExam(Clock clock) {
-        this.now = clock.instant();
-    }
-
-    /** One for each certificate in the file: there may be several authorities. */
-    public List<FoundCertificate> examine(Path file) {
-        List<X509Certificate> certificates;
-        try {
-            certificates = PemFiles.certificates(file);
-        } catch (IOException e) {
-            String reason = e instanceof NoSuchFileException ? "there is no such file" : String.valueOf(e.getMessage());
-            return List.of(unreadable(reason));
-        }
-        X509Certificate first = certificates.get(0);
-        if (first.getBasicConstraints() >= 0) {
-            return certificates.stream()
-                    .map(one -> found(Kind.AUTHORITY, one, List.of()))
-                    .toList();
-        }
-        Kind kind = isMember(first) ? Kind.MEMBER : Kind.USER;
-        boolean inDirectory = file.endsWith(CertificateStore.CERTIFICATE);
-        return List.of(found(kind, first, inDirectory ? refusals(file.toAbsolutePath(), kind) : List.of()));
+        this(clock, UserNames.COMMON_NAME, Optional.empty());
     }
 
     /**
-     * What a member shows to whoever connects.
-     *
-     * @param endpoint its address for clients
-     * @param trusted whose authorities it is checked against; empty: it is only described
+     * @param userNames as the members' {@code security.user-name}
+     * @param owner whether certificates are those of members or of users; empty: inferred from the files
      */
-    public FoundCertificate examine(String endpoint, Duration patience, Optional<Path> trusted) throws IOException {
-        X509Certificate[] shown;
+    public CertificateExam(Clock clock, UserNames userNames, Optional<Kind> owner) {
+        this.now = clock.instant();
+        this.userNames = userNames;
+        this.owner = owner;
+    }
+
+    /** One result for a member's or a user's chain, and one for each authority and revocation list in the file. */
+    public List<FoundCertificate> examine(Path file) {
         try {
-            shown = ShownCertificate.of(endpoint, patience);
-        } catch (IOException e) {
-            return unreadable("shows none: " + e.getMessage());
-        }
-        List<String> problems = new ArrayList<>();
-        if (trusted.isPresent()) {
-            try {
-                LiveCertificates.ofClient(trusted.get()).current().checkMember(shown);
-            } catch (CertificateException refused) {
-                problems.add("is not trusted by " + trusted.get() + ": " + refused.getMessage());
+            PemFiles content = PemFiles.read(file);
+            if (PemFiles.isRevocationList(file)) {
+                return content.revocationLists().stream().map(this::list).toList();
             }
+            List<FoundCertificate> found = new ArrayList<>(certificates(file, content.certificates()));
+            content.appendedRevocationLists().forEach(list -> found.add(list(list)));
+            return found;
+        } catch (BadCertificatesException e) {
+            return List.of(unreadable(Files.exists(file) ? String.valueOf(e.getMessage()) : "there is no such file"));
         }
-        return found(Kind.MEMBER, shown[0], problems);
     }
 
-    private static FoundCertificate unreadable(String reason) {
-        return new FoundCertificate(Kind.UNREADABLE, "", "", List.of(), null, List.of(reason));
-    }
-
-    private FoundCertificate found(Kind kind, X509Certificate certificate, List<String> refusals) {
-        Instant end = certificate.getNotAfter().toInstant();
-        List<String> problems = new ArrayList<>(refusals);
-        if (problems.isEmpty() && now.isAfter(end)) {
-            problems.add("has expired");
-        } else if (!now.isAfter(end) && now.plus(SOON).isAfter(end)) {
-            problems.add("expires in " + Duration.between(now, end).toDays() + " days");
+    private List<FoundCertificate> certificates(Path file, List<X509Certificate> all) {
+        Optional<X509Certificate> leaf =
+                all.stream().filter(one -> !Chains.isAuthority(one)).findFirst();
+        if (file.endsWith(CertificateStore.CERTIFICATE)) {
+            Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+            return List.of(inDirectory(directory, startingWith(leaf.orElse(all.get(0)), all)));
         }
-        String name = CertificateNames.commonName(certificate)
-                .orElseGet(() -> certificate.getSubjectX500Principal().getName());
-        return new FoundCertificate(kind, name, signer(certificate), hosts(certificate), end, List.copyOf(problems));
+        boolean ofAuthorities =
+                file.endsWith(CertificateStore.MEMBERS_AUTHORITY) || file.endsWith(CertificateStore.USERS_AUTHORITY);
+        if (leaf.isEmpty() || ofAuthorities) {
+            return all.stream().map(one -> authority(one, all)).toList();
+        }
+        Kind kind = owner.orElse(
+                allowsServer(leaf.get()) && !CertificateNames.hosts(leaf.get()).isEmpty() ? Kind.MEMBER : Kind.USER);
+        return List.of(found(kind, Chains.path(startingWith(leaf.get(), all), List.of()), List.of()));
     }
 
-    /** Why a member, or a client, would not take the directory that the certificate is in. */
-    private static List<String> refusals(Path file, Kind kind) {
-        Path directory = Objects.requireNonNull(file.getParent());
+    private static List<X509Certificate> startingWith(X509Certificate first, List<X509Certificate> all) {
+        List<X509Certificate> ordered = new ArrayList<>(all);
+        ordered.remove(first);
+        ordered.add(0, first);
+        return ordered;
+    }
+
+    private FoundCertificate authority(X509Certificate certificate, List<X509Certificate> all) {
+        return found(
+                Kind.AUTHORITY,
+                Chains.path(List.of(certificate), all),
+                Chains.isAuthority(certificate)
+                        ? List.of()
+                        : List.of("is not an authority: members and clients refuse this file"));
+    }
+
+    /** Reports why a member, or a client, would refuse the directory. */
+    private FoundCertificate inDirectory(Path directory, List<X509Certificate> chain) {
+        List<X509Certificate> trusted = authoritiesIn(directory);
+        Kind kind = owner.orElseGet(() -> isMember(directory, chain.get(0), trusted) ? Kind.MEMBER : Kind.USER);
         List<String> problems = new ArrayList<>();
         try {
             if (kind == Kind.MEMBER) {
@@ -118,7 +123,103 @@ public final class CertificateExam {
         } catch (IOException e) {
             problems.add("cannot read the rights of " + CertificateStore.KEY + ": " + e.getMessage());
         }
-        return problems;
+        return found(kind, Chains.path(chain, trusted), problems);
+    }
+
+    private static List<X509Certificate> authoritiesIn(Path directory) {
+        try {
+            return PemFiles.read(directory.resolve(CertificateStore.MEMBERS_AUTHORITY))
+                    .certificates();
+        } catch (BadCertificatesException reportedWithTheDirectory) {
+            return List.of();
+        }
+    }
+
+    /** Some authorities let users' certificates serve too, and repeat the user name as a DNS name. */
+    private static boolean isMember(Path directory, X509Certificate certificate, List<X509Certificate> trusted) {
+        String commonName = CertificateNames.commonName(certificate).orElse("");
+        return allowsServer(certificate)
+                && (Files.exists(directory.resolve(CertificateStore.USERS_AUTHORITY))
+                        || CertificateNames.hosts(certificate).stream().anyMatch(host -> !host.equals(commonName))
+                        || trusted.stream().anyMatch(authority -> Chains.issued(authority, certificate)));
+    }
+
+    /**
+     * What a member shows to a client that connects.
+     *
+     * @param endpoint its address for clients
+     * @param trusted whose authorities it is checked against; empty: it is only described
+     */
+    public FoundCertificate examine(String endpoint, Duration patience, Optional<Path> trusted) throws IOException {
+        X509Certificate[] shown;
+        try {
+            shown = ShownCertificate.of(endpoint, patience);
+        } catch (IOException e) {
+            return unreadable("shows none: " + e.getMessage());
+        }
+        List<String> problems = new ArrayList<>();
+        List<X509Certificate> authorities = List.of();
+        if (trusted.isPresent()) {
+            CertificateSet set = LiveCertificates.ofClient(trusted.get()).current();
+            authorities = set.authorities();
+            try {
+                set.checkMember(shown);
+            } catch (CertificateException refused) {
+                problems.add("is not trusted by " + trusted.get() + ": " + refused.getMessage());
+            }
+        }
+        String host = ShownCertificate.hostOf(endpoint);
+        if (!CertificateNames.isValidFor(shown[0], host)) {
+            problems.add("is not valid for " + host);
+        }
+        return found(Kind.MEMBER, Chains.path(List.of(shown), authorities), problems);
+    }
+
+    private static FoundCertificate unreadable(String reason) {
+        return new FoundCertificate(Kind.UNREADABLE, "", "", List.of(), null, List.of(reason));
+    }
+
+    private FoundCertificate list(X509CRL list) {
+        Optional<Instant> due = RevocationLists.nextUpdate(list);
+        int entries = list.getRevokedCertificates() == null
+                ? 0
+                : list.getRevokedCertificates().size();
+        return new FoundCertificate(
+                Kind.REVOCATION_LIST,
+                "CRL, " + entries + " revoked",
+                shortName(list.getIssuerX500Principal()),
+                List.of(),
+                due.orElse(null),
+                due.filter(now::isAfter).isPresent()
+                        ? List.of("is stale: it stays in force, but later revocations are unknown")
+                        : List.of());
+    }
+
+    /** @param path the certificate, followed by its issuers */
+    private FoundCertificate found(Kind kind, List<X509Certificate> path, List<String> refusals) {
+        X509Certificate certificate = path.get(0);
+        X509Certificate first = Chains.firstToExpire(path);
+        Instant end = Chains.end(first);
+        String which =
+                first.equals(certificate) ? "" : "its authority " + shortName(first.getSubjectX500Principal()) + " ";
+        List<String> problems = new ArrayList<>(refusals);
+        if (problems.isEmpty() && now.isAfter(end)) {
+            problems.add(which + "has expired");
+        } else if (!now.isAfter(end) && now.plus(SOON).isAfter(end)) {
+            problems.add(which + "expires in " + Duration.between(now, end).toDays() + " days");
+        }
+        Optional<String> name =
+                kind == Kind.USER ? userNames.of(certificate) : CertificateNames.commonName(certificate);
+        if (kind == Kind.USER && name.isEmpty()) {
+            problems.add(userNames.whyNone(certificate) + " (if the members have another setting, give --user-name)");
+        }
+        return new FoundCertificate(
+                kind,
+                name.orElseGet(() -> certificate.getSubjectX500Principal().getName()),
+                shortName(certificate.getIssuerX500Principal()),
+                CertificateNames.hosts(certificate),
+                end,
+                List.copyOf(problems));
     }
 
     private static boolean isReadableByAll(Path file) throws IOException {
@@ -126,28 +227,17 @@ public final class CertificateExam {
                 && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
     }
 
-    private static String signer(X509Certificate certificate) {
-        String name = certificate.getIssuerX500Principal().getName();
+    private static String shortName(X500Principal principal) {
+        String name = principal.getName();
         return name.startsWith("CN=") && name.indexOf(',') < 0 ? name.substring("CN=".length()) : name;
     }
 
-    private static boolean isMember(X509Certificate certificate) {
+    private static boolean allowsServer(X509Certificate certificate) {
         try {
             List<String> uses = certificate.getExtendedKeyUsage();
             return uses == null || uses.contains(SERVER_USE);
         } catch (CertificateParsingException unreadable) {
             return false;
-        }
-    }
-
-    static List<String> hosts(X509Certificate certificate) {
-        try {
-            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-            return names == null
-                    ? List.of()
-                    : names.stream().map(name -> Objects.toString(name.get(1))).toList();
-        } catch (CertificateParsingException unreadable) {
-            return List.of();
         }
     }
 }

@@ -1,6 +1,9 @@
 package io.ratiskv.cli.cert;
 
 import io.ratiskv.cli.cert.FoundCertificate.Kind;
+import io.ratiskv.protocol.tls.CertificateNames;
+import io.ratiskv.protocol.tls.Chains;
+import io.ratiskv.protocol.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,9 +55,28 @@ public final class CertificateStore {
         this.clock = clock;
     }
 
-    /** The first certificate of a file. */
+    /**
+     * The certificate that a file is about: that of a member or user wherever it stands in its chain, else the only one.
+     *
+     * @throws CertificateFileException if the file has several that could be meant
+     */
     public static X509Certificate read(Path file) throws IOException {
-        return PemFiles.certificates(file).get(0);
+        List<X509Certificate> all = PemFiles.read(file).certificates();
+        List<X509Certificate> leaves =
+                all.stream().filter(one -> !Chains.isAuthority(one)).toList();
+        List<X509Certificate> candidates = leaves.isEmpty() ? all : leaves;
+        if (candidates.size() > 1) {
+            throw new CertificateFileException(file + " has " + candidates.size()
+                    + " certificates that could be meant; put the one to use into a file of its own");
+        }
+        return candidates.get(0);
+    }
+
+    /** The files with revocation lists that a member's or a user's directory has. */
+    public static List<Path> revocationListsIn(Path directory) throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.filter(PemFiles::isRevocationList).sorted().toList();
+        }
     }
 
     public Path path() {
@@ -162,7 +184,7 @@ public final class CertificateStore {
      */
     void reissue(Path directory, Kind of, Authority authority) throws IOException {
         X509Certificate present =
-                PemFiles.certificates(directory.resolve(CERTIFICATE)).get(0);
+                PemFiles.read(directory.resolve(CERTIFICATE)).certificates().get(0);
         Duration validity = Duration.between(
                 present.getNotBefore().toInstant().plus(Authority.CLOCK_SKEW),
                 present.getNotAfter().toInstant());
@@ -171,7 +193,7 @@ public final class CertificateStore {
                 directory,
                 true,
                 of == Kind.MEMBER
-                        ? member(authority, name, CertificateExam.hosts(present), validity)
+                        ? member(authority, name, CertificateNames.hosts(present), validity)
                         : files(authority.user(name, clock.instant(), validity)));
     }
 
@@ -185,8 +207,8 @@ public final class CertificateStore {
 
     private Map<String, String> files(KeyedCertificate issued) throws IOException {
         Map<String, String> files = new TreeMap<>();
-        files.put(CERTIFICATE, PemFiles.text(issued.certificate()));
-        files.put(KEY, PemFiles.text(issued.key()));
+        files.put(CERTIFICATE, PemWriter.text(issued.certificate()));
+        files.put(KEY, PemWriter.text(issued.key()));
         files.put(MEMBERS_AUTHORITY, Files.readString(path.resolve(MEMBERS_AUTHORITY)));
         return files;
     }
@@ -197,7 +219,7 @@ public final class CertificateStore {
             throw new CertificateFileException(directory + " has a key already; --force replaces it");
         }
         for (Map.Entry<String, String> file : files.entrySet()) {
-            PemFiles.write(directory.resolve(file.getKey()), file.getValue());
+            PemWriter.write(directory.resolve(file.getKey()), file.getValue());
         }
         return directory;
     }
@@ -212,7 +234,9 @@ public final class CertificateStore {
     private Authority authority(String file) throws IOException {
         Path key = keyOf(path.resolve(file));
         requireAuthority(key);
-        return authority(PemFiles.certificates(path.resolve(file)), PemFiles.key(key))
+        return authority(
+                        PemFiles.read(path.resolve(file)).certificates(),
+                        PemFiles.read(key).key())
                 .orElseThrow(() -> new CertificateFileException(
                         key + " is the key of no authority in " + path.resolve(file) + ": restore both from one copy"));
     }
@@ -227,8 +251,9 @@ public final class CertificateStore {
     }
 
     private void write(String file, Authority authority) throws IOException {
-        PemFiles.write(keyOf(path.resolve(file)), PemFiles.text(authority.own().key()));
-        PemFiles.write(path.resolve(file), PemFiles.text(authority.own().certificate()));
+        PemWriter.write(
+                keyOf(path.resolve(file)), PemWriter.text(authority.own().key()));
+        PemWriter.write(path.resolve(file), PemWriter.text(authority.own().certificate()));
     }
 
     /** Where an authority's key is. */

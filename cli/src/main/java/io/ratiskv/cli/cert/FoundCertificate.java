@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param name the common name; empty if it cannot be read
  * @param signer name of the authority
  * @param hosts by which a member is reached
- * @param end until when it holds; null if it cannot be read
+ * @param end when the first certificate of its chain expires, or a revocation list becomes stale;
+ *     null if it cannot be read
  * @param problems sentences without a full stop; empty if it can be used
  */
 public record FoundCertificate(
@@ -25,6 +26,7 @@ public record FoundCertificate(
         AUTHORITY,
         MEMBER,
         USER,
+        REVOCATION_LIST,
         UNREADABLE
     }
 }

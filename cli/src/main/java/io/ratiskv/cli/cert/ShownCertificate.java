@@ -34,6 +34,10 @@ final class ShownCertificate {
 
     private ShownCertificate() {}
 
+    static String hostOf(String endpoint) {
+        return endpoint.substring(0, endpoint.lastIndexOf(':')).replaceAll("[\\[\\]]", "");
+    }
+
     /**
      * The member's own certificate first.
      *
@@ -42,7 +46,7 @@ final class ShownCertificate {
      */
     static X509Certificate[] of(String endpoint, Duration patience) throws IOException {
         int colon = endpoint.lastIndexOf(':');
-        String host = endpoint.substring(0, colon).replaceAll("[\\[\\]]", "");
+        String host = hostOf(endpoint);
         int port = Integer.parseInt(endpoint.substring(colon + 1));
         int millis = (int) Math.min(Integer.MAX_VALUE, patience.toMillis());
         try (Socket plain = new Socket()) {

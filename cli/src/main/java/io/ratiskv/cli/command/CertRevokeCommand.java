@@ -27,7 +27,10 @@ import picocli.CommandLine.Parameters;
 final class CertRevokeCommand implements Callable<Integer> {
     private final Session session;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The certificate; its key is not needed.")
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description = "The certificate of a user, a member or an authority; its key is not needed.")
     private Path file = Path.of("");
 
     @Option(names = "--undo", description = "Accept it again.")

@@ -10,6 +10,7 @@ import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.Session;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.protocol.tls.UserNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,13 +53,25 @@ final class CertShowCommand implements Callable<Integer> {
     @Option(names = "--members", description = "Ask the members of the cluster for theirs.")
     private boolean members;
 
+    @Option(
+            names = "--user-name",
+            paramLabel = "SOURCES",
+            description = "The members' security.user-name. Default: ${DEFAULT-VALUE}.")
+    private String userName = UserNames.COMMON_NAME.toString();
+
+    @Option(
+            names = "--as",
+            paramLabel = "member|user",
+            description = "Check the files as a member's or as a user's. Default: inferred from the files.")
+    private String owner = "";
+
     CertShowCommand(Session session) {
         this.session = session;
     }
 
     @Override
     public Integer call() throws IOException {
-        CertificateExam exam = new CertificateExam(Clock.systemUTC());
+        CertificateExam exam = new CertificateExam(Clock.systemUTC(), userNames(), ownerKind());
         List<Row> rows = new ArrayList<>();
         boolean good = true;
         if (members) {
@@ -77,6 +91,23 @@ final class CertShowCommand implements Callable<Integer> {
         }
         CommandGroup.list(session, "certificates", rows, "");
         return good ? ExitCode.OK : ExitCode.NO;
+    }
+
+    private UserNames userNames() {
+        try {
+            return UserNames.parse(userName);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("--user-name " + e.getMessage());
+        }
+    }
+
+    private Optional<FoundCertificate.Kind> ownerKind() {
+        return switch (owner) {
+            case "" -> Optional.empty();
+            case "member" -> Optional.of(FoundCertificate.Kind.MEMBER);
+            case "user" -> Optional.of(FoundCertificate.Kind.USER);
+            default -> throw new UsageException("--as must be member or user, is " + owner);
+        };
     }
 
     /** Of all members, as far as one that answers knows them. */
@@ -107,6 +138,7 @@ final class CertShowCommand implements Callable<Integer> {
                     throw new UsageException("there is no certificate in " + resolved);
                 }
                 files.addAll(inside);
+                files.addAll(CertificateStore.revocationListsIn(resolved));
             } else {
                 files.add(resolved);
             }

@@ -23,8 +23,26 @@ import java.util.Set;
 final class LineCommands implements AutoCloseable {
     /** The commands that respond and end. {@link #refusal} excludes their forms that do not. */
     static final Set<String> NAMES = Set.of(
-            "put", "get", "range", "del", "cas", "txn", "lease", "compact", "protect", "status", "member", "check",
-            "doctor", "version", "help", "queue", "topic", "user", "role", "security");
+            "put",
+            "get",
+            "range",
+            "del",
+            "cas",
+            "txn",
+            "lease",
+            "compact",
+            "protect",
+            "status",
+            "member",
+            "check",
+            "doctor",
+            "version",
+            "help",
+            "queue",
+            "topic",
+            "user",
+            "role",
+            "security");
 
     /** Standard input of a line. An empty stream would make {@code --file -} write an empty value or message. */
     private static final InputStream NO_INPUT = new InputStream() {

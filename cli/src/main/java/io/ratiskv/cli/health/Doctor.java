@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalDouble;
 
 /** Diagnoses members from what was found out about them. Asks nobody. */
@@ -35,6 +36,11 @@ public final class Doctor {
     }
 
     private void member(Exam exam) {
+        Optional<Finding> refused = CertificateFindings.ofRefused(exam);
+        if (refused.isPresent()) {
+            findings.add(refused.get());
+            return;
+        }
         if (exam.isLate()) {
             found(
                     Severity.WARNING,
@@ -75,6 +81,7 @@ public final class Doctor {
         }
         disk(exam, exam.metrics().get());
         rest(exam, exam.metrics().get());
+        findings.addAll(CertificateFindings.of(exam.member(), exam.metrics().get()));
     }
 
     private void disk(Exam exam, MetricsText metrics) {

@@ -7,6 +7,7 @@ import io.ratiskv.cli.cert.AuthorityRotation.Step;
 import io.ratiskv.cli.cert.FoundCertificate.Kind;
 import io.ratiskv.protocol.tls.Authority;
 import io.ratiskv.protocol.tls.LiveCertificates;
+import io.ratiskv.protocol.tls.UserNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +90,30 @@ class CertificateStoreTest {
                 .contains("tls.key is not the key of");
         assertThat(examineAll(Instant.now()).get(3).problems())
                 .containsExactly("tls.key can be read by every user of this machine: chmod 600");
+    }
+
+    @Test
+    void a_chain_in_the_wrong_order_is_reported_and_never_taken_for_its_authority() throws IOException {
+        Path file = store.issueUser("ann", YEAR, false).resolve("tls.crt");
+        X509Certificate ann = CertificateStore.read(file);
+        Files.writeString(file, Files.readString(store.path().resolve("clients-ca.crt")) + Files.readString(file));
+
+        assertThat(new CertificateExam(Clock.systemUTC()).examine(file).get(0).problems())
+                .singleElement()
+                .asString()
+                .contains("is in the wrong order");
+        assertThat(CertificateStore.read(file)).isEqualTo(ann);
+    }
+
+    @Test
+    void a_certificate_that_names_no_user_is_reported() throws IOException {
+        Path file = store.issueUser("ann", YEAR, false).resolve("tls.crt");
+        CertificateExam exam = new CertificateExam(Clock.systemUTC(), UserNames.parse("UID"), Optional.empty());
+
+        assertThat(exam.examine(file).get(0).problems())
+                .singleElement()
+                .asString()
+                .contains("it has no UID");
     }
 
     private List<FoundCertificate> examineAll(Instant now) throws IOException {

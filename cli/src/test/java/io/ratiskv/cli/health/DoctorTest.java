@@ -42,6 +42,28 @@ class DoctorTest {
     }
 
     @Test
+    void a_member_whose_certificate_has_expired_is_not_reported_as_stopped() {
+        Exam refused = silent("h:7103 shows a certificate that has expired", false);
+        assertThat(sentences(Doctor.diagnose(List.of(member("n1", true), member("n2", false), refused))))
+                .contains("CRITICAL n3: runs at h:7103, but shows a certificate that has expired");
+    }
+
+    @Test
+    void expiring_certificates_and_stale_revocation_lists_are_found() {
+        MetricsText metrics = MetricsText.parse("""
+                ratiskv_certificate_remaining_seconds{file="tls.crt"} -5
+                ratiskv_certificate_remaining_seconds{file="ca.crt"} 900000
+                ratiskv_certificate_remaining_seconds{file="clients-ca.crt"} NaN
+                ratiskv_certificate_revocation_list_remaining_seconds -1
+                """);
+        assertThat(sentences(CertificateFindings.of("n1", metrics)))
+                .containsExactly(
+                        "CRITICAL n1: a certificate in the chain of its tls.crt has expired",
+                        "WARNING n1: a certificate in the chain of its ca.crt expires in 10 days",
+                        "WARNING n1: one of its certificate revocation lists is stale: later revocations are unknown");
+    }
+
+    @Test
     void nobody_leading_is_critical() {
         assertThat(sentences(Doctor.diagnose(List.of(member("n1", false), member("n2", false), member("n3", false)))))
                 .containsExactly("CRITICAL : nobody leads: writes and linearizable reads wait");

@@ -68,6 +68,7 @@ final class MetricsInUseIT {
             // Members here have no certificates: AuditLogTest, FrontEndTlsTest.
             "ratiskv_audit_lost_events_total",
             "ratiskv_certificate_refused_handshakes_total",
+            "ratiskv_certificate_revocation_list_remaining_seconds",
             // Databases and sagas are needed: FaultsIT and StuckSagasTest of kv-transactions, TransactionGaugesTest.
             "ratiskv_transaction_damaged_keys",
             "ratiskv_transaction_oldest_unfinished_seconds",

@@ -88,10 +88,7 @@ final class ConnectedCluster implements Cluster {
         List<Endpoint> endpoints =
                 settings.endpoints().stream().map(Endpoint::parse).distinct().toList();
         // Before there are threads: it may be refused.
-        @Nullable
-        Tls tls = settings.certificates()
-                .map(place -> Tls.of(place, settings.login()))
-                .orElse(null);
+        @Nullable Tls tls = Tls.of(settings);
         this.settings = settings;
         this.identity = settings.identity().orElseGet(() -> "anonymous-" + UUID.randomUUID());
         this.gate = new Gate(settings.inFlightMax());

@@ -3,6 +3,7 @@ package io.ratiskv.client.connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
+import io.ratiskv.client.ClientSettings;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.Login;
 import io.ratiskv.protocol.tls.BadCertificatesException;
@@ -10,9 +11,10 @@ import io.ratiskv.protocol.tls.LiveCertificates;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts the client's connections with the certificates of a directory. Files that were replaced are used for the
+ * Encrypts the client's connections with the certificates of a directory or of key stores. Those that were replaced are used for the
  * connections made after the next {@link #renew}.
  *
  * <p>Thread: {@link #renew} any, but one at a time, for it reads files; the rest network.
@@ -20,26 +22,33 @@ import java.util.concurrent.TimeUnit;
 final class Tls {
     private static final System.Logger LOG = System.getLogger("io.ratiskv.client");
 
-    private final Path place;
+    private final String place;
     private final LiveCertificates certificates;
     private final Optional<Login> login;
 
-    private Tls(Path place, LiveCertificates certificates, Optional<Login> login) {
+    private Tls(String place, LiveCertificates certificates, Optional<Login> login) {
         this.place = place;
         this.certificates = certificates;
         this.login = login;
     }
 
     /**
-     * @param place a directory, or the file of the members' authorities
-     * @param login after the greeting; empty: without a password
-     * @throws InvalidArgumentException if it cannot be used; names the reason
+     * Null if the client does not use TLS.
+     *
+     * @throws InvalidArgumentException if its certificates cannot be used; names the reason
      */
-    static Tls of(Path place, Optional<Login> login) {
+    static @Nullable Tls of(ClientSettings settings) {
         try {
-            return new Tls(place, LiveCertificates.ofClient(place), login);
+            if (settings.keyStores().isPresent()) {
+                SuppliedKeyStores stores =
+                        new SuppliedKeyStores(settings.keyStores().get());
+                return new Tls("the key stores", LiveCertificates.ofKeyStores(stores), settings.login());
+            }
+            Path files = settings.certificates().orElse(null);
+            return files == null ? null : new Tls(files.toString(), LiveCertificates.ofClient(files), settings.login());
         } catch (BadCertificatesException e) {
-            throw new InvalidArgumentException("certificates", String.valueOf(e.getMessage()));
+            throw new InvalidArgumentException(
+                    settings.keyStores().isPresent() ? "keyStores" : "certificates", String.valueOf(e.getMessage()));
         }
     }
 

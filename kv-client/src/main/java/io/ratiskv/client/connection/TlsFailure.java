@@ -4,12 +4,10 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.TlsException;
-import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
+import io.ratiskv.protocol.tls.Chains;
+import io.ratiskv.protocol.tls.RefusedCertificateException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.regex.Matcher;
@@ -55,8 +53,8 @@ record TlsFailure(String reason, Kind kind) {
         if (alert.find()) {
             return OF_CERTIFICATE.matcher(alert.group(1)).matches()
                     ? new TlsFailure(
-                            "refuses this client's certificate (" + alert.group(1)
-                                    + "): it is not trusted there, or this port is not for clients",
+                            "refuses this client's certificate (" + alert.group(1) + "): " + meaning(alert.group(1))
+                                    + "; the member's log names the cause",
                             Kind.CLIENT)
                     : new TlsFailure("ended the TLS handshake (" + alert.group(1) + ")", Kind.PASSING);
         }
@@ -66,18 +64,33 @@ record TlsFailure(String reason, Kind kind) {
                 : new TlsFailure("TLS failed: " + cause.getMessage(), Kind.PASSING);
     }
 
+    /** Java's TLS sends certificate_unknown for every cause; a member's native library sends the specific alerts. */
+    private static String meaning(String alert) {
+        return switch (alert) {
+            case "certificate_revoked" -> "it or one of its authorities was revoked";
+            case "certificate_expired" -> "it or one of its authorities has expired";
+            case "unknown_ca" ->
+                "its authority is not in clients-ca.crt there, or an intermediate certificate is missing";
+            default -> "it is not trusted there, or this port is not for clients";
+        };
+    }
+
     /** What is wrong with the member's certificate. */
     private static String wrong(CertificateException refused) {
-        if (find(refused, CertificateExpiredException.class) != null) {
-            return "shows a certificate that has expired: replace the files in its security.certificates";
-        }
-        if (find(refused, CertificateNotYetValidException.class) != null) {
-            return "shows a certificate that is not valid yet: is a clock wrong?";
-        }
-        if (find(refused, CertPathBuilderException.class) != null
-                || find(refused, CertPathValidatorException.class) != null) {
-            return "shows a certificate that no authority in ca.crt has signed: is it another cluster's, or ca.crt out of"
-                    + " date?";
+        RefusedCertificateException known = find(refused, RefusedCertificateException.class);
+        if (known != null) {
+            String detail = " (" + known.getMessage() + ")";
+            return switch (known.reason()) {
+                case EXPIRED ->
+                    "shows a certificate that has expired" + detail
+                            + ": replace the files in its security.certificates";
+                case NOT_YET_VALID -> "shows a certificate that is not valid yet" + detail + ": is a clock wrong?";
+                case REVOKED -> "shows a certificate that was revoked" + detail;
+                case UNKNOWN_AUTHORITY ->
+                    "shows a certificate that no authority in ca.crt has signed" + detail
+                            + ": is it another cluster's, or ca.crt out of date?";
+                case UNSUITABLE, NOT_A_MEMBER -> "shows a certificate that a member cannot have" + detail;
+            };
         }
         return "shows a certificate for another host (" + refused.getMessage()
                 + "): connect by a name that is in it, or issue one with this name";
@@ -89,14 +102,19 @@ record TlsFailure(String reason, Kind kind) {
      * @param own what this client has shown; null or empty: nothing
      */
     TlsFailure knowing(Certificate @Nullable [] own) {
-        if (kind != Kind.CLIENT || own == null || own.length == 0 || !(own[0] instanceof X509Certificate shown)) {
+        if (kind != Kind.CLIENT || own == null) {
             return this;
         }
-        Instant end = shown.getNotAfter().toInstant();
-        return end.isAfter(Instant.now())
-                ? this
-                : new TlsFailure(
-                        "refuses this client's certificate, which ended at " + end + ": replace its files", Kind.ENDED);
+        for (int i = 0; i < own.length; i++) {
+            if (own[i] instanceof X509Certificate shown && Chains.end(shown).isBefore(Instant.now())) {
+                String what = i == 0 ? "which" : "whose authority " + shown.getSubjectX500Principal();
+                return new TlsFailure(
+                        "refuses this client's certificate, " + what + " ended at " + Chains.end(shown)
+                                + ": replace its files",
+                        Kind.ENDED);
+            }
+        }
+        return this;
     }
 
     /** The exception for callers; null if another try may go better. */

@@ -11,7 +11,7 @@ public final class BadCertificatesException extends IOException {
         this(message, null);
     }
 
-    BadCertificatesException(String message, @Nullable Throwable cause) {
+    public BadCertificatesException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 }

@@ -4,7 +4,7 @@ package io.ratiskv.protocol.tls;
 public enum CertificateFile {
     /** The own certificate, followed by those of intermediate authorities. */
     CERTIFICATE("tls.crt"),
-    /** The private key of it, PKCS#8. */
+    /** Its private key: PKCS#8, PKCS#1 or SEC 1. */
     KEY("tls.key"),
     /** Authorities that sign members' certificates. */
     MEMBERS_CA("ca.crt"),

@@ -2,36 +2,49 @@ package io.ratiskv.protocol.tls;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What certificate files contained at one moment.
  *
- * @param place their directory; or a single file, with the authorities that sign members
+ * @param names how messages name each file
+ * @param revocationLists the files that hold only revocation lists, by the names that messages use
  * @param whole whether they are sure to belong together: Kubernetes replaces all files of a volume at once, by one link
  */
-record FilesContent(Path place, Map<CertificateFile, byte[]> files, boolean whole) {
-    private static final int FILE_BYTES_MAX = 1024 * 1024;
+record FilesContent(
+        Function<CertificateFile, String> names,
+        Map<CertificateFile, byte[]> files,
+        Map<String, byte[]> revocationLists,
+        boolean whole) {
+    /** Enough for a revocation list of about 200,000 entries. */
+    private static final int FILE_BYTES_MAX = 8 * 1024 * 1024;
+
     private static final String KUBERNETES_LINK = "..data";
     private static final int TRIES = 5;
 
+    /** @param place a directory; or a single file, with the authorities that sign members */
     static FilesContent read(Path place) throws BadCertificatesException {
         try {
             byte[] authorities = Files.isRegularFile(place) ? bytes(place) : null;
             if (authorities != null) {
-                return new FilesContent(place, Map.of(CertificateFile.MEMBERS_CA, authorities), false);
+                return new FilesContent(
+                        file -> place.toString(), Map.of(CertificateFile.MEMBERS_CA, authorities), Map.of(), false);
             }
             if (!Files.isDirectory(place)) {
                 throw new BadCertificatesException(place + " does not exist");
             }
             Path link = place.resolve(KUBERNETES_LINK);
-            return Files.exists(link) ? linked(place, link) : new FilesContent(place, files(place), false);
+            return Files.exists(link) ? linked(place, link) : of(place, place, false);
         } catch (BadCertificatesException e) {
             throw e;
         } catch (IOException e) {
@@ -43,15 +56,15 @@ record FilesContent(Path place, Map<CertificateFile, byte[]> files, boolean whol
     private static FilesContent linked(Path directory, Path link) throws IOException {
         for (int i = 0; i < TRIES; i++) {
             Path target = link.toRealPath();
-            Map<CertificateFile, byte[]> files = files(target);
+            FilesContent content = of(directory, target, true);
             if (link.toRealPath().equals(target)) {
-                return new FilesContent(directory, files, true);
+                return content;
             }
         }
         throw new BadCertificatesException(directory + " is replaced all the time");
     }
 
-    private static Map<CertificateFile, byte[]> files(Path directory) throws IOException {
+    private static FilesContent of(Path named, Path directory, boolean whole) throws IOException {
         Map<CertificateFile, byte[]> files = new EnumMap<>(CertificateFile.class);
         for (CertificateFile file : CertificateFile.values()) {
             Path path = directory.resolve(file.fileName());
@@ -60,11 +73,34 @@ record FilesContent(Path place, Map<CertificateFile, byte[]> files, boolean whol
                 files.put(file, content);
             }
         }
-        return files;
+        return new FilesContent(
+                file -> named.resolve(file.fileName()).toString(), files, revocationLists(named, directory), whole);
+    }
+
+    private static Map<String, byte[]> revocationLists(Path named, Path directory) throws IOException {
+        Map<String, byte[]> lists = new TreeMap<>();
+        try (DirectoryStream<Path> paths = Files.newDirectoryStream(directory, PemFiles::isRevocationList)) {
+            for (Path path : paths) {
+                lists.put(named.resolve(String.valueOf(path.getFileName())).toString(), contentOf(path));
+            }
+        } catch (NoSuchFileException replacedMeanwhile) {
+            return Map.of();
+        } catch (DirectoryIteratorException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        return lists;
+    }
+
+    static byte[] contentOf(Path file) throws BadCertificatesException {
+        byte[] content = bytes(file);
+        if (content == null) {
+            throw new BadCertificatesException(file + " does not exist");
+        }
+        return content;
     }
 
     /** Null: it is gone meanwhile. */
-    private static byte @Nullable [] bytes(Path file) throws IOException {
+    private static byte @Nullable [] bytes(Path file) throws BadCertificatesException {
         try {
             if (Files.size(file) > FILE_BYTES_MAX) {
                 throw new BadCertificatesException(file + " has more than " + FILE_BYTES_MAX + " bytes");
@@ -84,10 +120,12 @@ record FilesContent(Path place, Map<CertificateFile, byte[]> files, boolean whol
     }
 
     boolean sameAs(@Nullable FilesContent other) {
-        return other != null
-                && files.keySet().equals(other.files.keySet())
-                && files.entrySet().stream()
-                        .allMatch(file -> Arrays.equals(file.getValue(), other.files.get(file.getKey())));
+        return other != null && same(files, other.files) && same(revocationLists, other.revocationLists);
+    }
+
+    private static <K> boolean same(Map<K, byte[]> one, Map<K, byte[]> other) {
+        return one.keySet().equals(other.keySet())
+                && one.entrySet().stream().allMatch(file -> Arrays.equals(file.getValue(), other.get(file.getKey())));
     }
 
     boolean has(CertificateFile file) {
@@ -96,16 +134,14 @@ record FilesContent(Path place, Map<CertificateFile, byte[]> files, boolean whol
 
     /** As messages name it. */
     String nameOf(CertificateFile file) {
-        return Files.isRegularFile(place)
-                ? place.toString()
-                : place.resolve(file.fileName()).toString();
+        return names.apply(file);
     }
 
-    byte[] bytesOf(CertificateFile file) throws BadCertificatesException {
+    PemFiles parse(CertificateFile file) throws BadCertificatesException {
         byte[] bytes = files.get(file);
         if (bytes == null) {
             throw new BadCertificatesException(nameOf(file) + " does not exist");
         }
-        return bytes;
+        return new PemFiles(nameOf(file), bytes);
     }
 }

@@ -61,11 +61,15 @@ public final class LiveCertificates {
         ANYBODY
     }
 
-    private interface Reader {
-        CertificateSet read(FilesContent content) throws BadCertificatesException;
+    private interface Source {
+        FilesContent read() throws BadCertificatesException;
     }
 
-    private final Path place;
+    private interface Reader {
+        CertificateSet read(FilesContent content, @Nullable CertificateSet previous) throws BadCertificatesException;
+    }
+
+    private final Source source;
     private final Reader reader;
     private final LiveKeyManager keys;
     private final SSLContext members;
@@ -80,12 +84,12 @@ public final class LiveCertificates {
 
     private @Nullable String problem;
 
-    private LiveCertificates(Path place, Reader reader) throws BadCertificatesException {
-        this.place = place;
+    private LiveCertificates(Source source, Reader reader) throws BadCertificatesException {
+        this.source = source;
         this.reader = reader;
-        this.known = FilesContent.read(place);
+        this.known = source.read();
         this.seen = known;
-        this.current = reader.read(known);
+        this.current = reader.read(known, null);
         this.keys = new LiveKeyManager(current);
         this.members = context(trustManager(Callers.MEMBERS));
         this.anybody = context(trustManager(Callers.ANYBODY));
@@ -99,7 +103,17 @@ public final class LiveCertificates {
      */
     public static LiveCertificates ofMember(Path directory, Predicate<X509Certificate> memberNames)
             throws BadCertificatesException {
-        return new LiveCertificates(directory, content -> SetReader.member(content, memberNames));
+        return ofMember(directory, MemberNames.of(memberNames));
+    }
+
+    /**
+     * For a member that knows the addresses of its cluster.
+     *
+     * @throws BadCertificatesException naming what is wrong, and how to correct it
+     */
+    public static LiveCertificates ofMember(Path directory, MemberNames names) throws BadCertificatesException {
+        return new LiveCertificates(
+                () -> FilesContent.read(directory), (content, previous) -> SetReader.member(content, names, previous));
     }
 
     /**
@@ -110,10 +124,19 @@ public final class LiveCertificates {
      * @throws BadCertificatesException naming what is wrong, and how it is mended
      */
     public static LiveCertificates ofClient(Path place) throws BadCertificatesException {
-        return new LiveCertificates(place, SetReader::client);
+        return new LiveCertificates(() -> FilesContent.read(place), (content, previous) -> SetReader.client(content));
     }
 
-    /** From now on no connection is made to a member that shows one of these. */
+    /**
+     * For a client whose certificates are in key stores.
+     *
+     * @throws BadCertificatesException naming what is wrong, and how to correct it
+     */
+    public static LiveCertificates ofKeyStores(KeyStoreContent.Source stores) throws BadCertificatesException {
+        return new LiveCertificates(() -> stores.get().files(), (content, previous) -> SetReader.client(content));
+    }
+
+    /** From now on no connection is made to a member that has one of these in its chain. */
     public void refuse(Predicate<X509Certificate> members) {
         revoked = members;
     }
@@ -136,7 +159,7 @@ public final class LiveCertificates {
     public void look(Consumer<CertificateSet> renewed, Consumer<String> refused) {
         CertificateSet next;
         try {
-            FilesContent now = FilesContent.read(place);
+            FilesContent now = source.read();
             boolean settled = now.whole() || now.sameAs(seen);
             seen = now;
             if (now.sameAs(known)) {
@@ -147,7 +170,7 @@ public final class LiveCertificates {
                 return;
             }
             // Read again and again while it is bad: it may just not be valid yet.
-            next = reader.read(now);
+            next = reader.read(now, current);
             known = now;
         } catch (BadCertificatesException e) {
             String sentence = String.valueOf(e.getMessage());

@@ -1,6 +1,7 @@
 package io.ratiskv.protocol.tls;
 
 import io.ratiskv.protocol.tls.LiveCertificates.Callers;
+import io.ratiskv.protocol.tls.RefusedCertificateException.Reason;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -26,8 +27,11 @@ final class LiveTrustManager extends X509ExtendedTrustManager {
     }
 
     private void refuseRevoked(X509Certificate[] chain) throws CertificateException {
-        if (revoked.test(chain[0])) {
-            throw new CertificateException(chain[0].getSubjectX500Principal() + " was revoked");
+        for (X509Certificate certificate : current.get().withAuthorities(chain)) {
+            if (revoked.test(certificate)) {
+                throw new RefusedCertificateException(
+                        Reason.REVOKED, certificate.getSubjectX500Principal() + " was revoked", null);
+            }
         }
     }
 
@@ -45,12 +49,12 @@ final class LiveTrustManager extends X509ExtendedTrustManager {
     }
 
     private void checkCaller(X509Certificate[] chain) throws CertificateException {
-        Authority signer = current.get()
-                .signerOf(chain)
-                .orElseThrow(() -> new CertificateException(
-                        chain[0].getSubjectX500Principal() + " is not trusted here, or not valid now"));
+        Authority signer = current.get().identify(chain);
         if (callers == Callers.MEMBERS && signer != Authority.MEMBERS) {
-            throw new CertificateException(chain[0].getSubjectX500Principal() + " is no member");
+            throw new RefusedCertificateException(
+                    Reason.NOT_A_MEMBER,
+                    Issuers.describe(chain[0]) + " is a user's, and this port is for members",
+                    null);
         }
     }
 

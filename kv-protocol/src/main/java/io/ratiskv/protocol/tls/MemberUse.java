@@ -12,13 +12,21 @@ final class MemberUse {
 
     private MemberUse() {}
 
-    /**
-     * Whether the certificate allows both. Those of users are for clients alone, as a rule.
-     *
-     * @throws CertificateParsingException if it is damaged
-     */
-    static boolean isAllowedBy(X509Certificate certificate) throws CertificateParsingException {
-        List<String> uses = certificate.getExtendedKeyUsage();
-        return uses == null || uses.contains(ANY) || uses.containsAll(List.of(SERVER, CLIENT));
+    /** Whether the certificate allows both. Those of users are for clients alone, as a rule. */
+    static boolean isAllowedBy(X509Certificate certificate) {
+        return allows(certificate, SERVER) && allowsClient(certificate);
+    }
+
+    static boolean allowsClient(X509Certificate certificate) {
+        return allows(certificate, CLIENT);
+    }
+
+    private static boolean allows(X509Certificate certificate, String use) {
+        try {
+            List<String> uses = certificate.getExtendedKeyUsage();
+            return uses == null || uses.contains(ANY) || uses.contains(use);
+        } catch (CertificateParsingException damaged) {
+            return false;
+        }
     }
 }

@@ -1,11 +1,22 @@
 package io.ratiskv.protocol.tls;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.OutputStream;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,10 +63,71 @@ class SetReaderTest {
         assertRefused("tls.key cannot be read");
     }
 
+    private void assertUsable() throws IOException {
+        LiveCertificates member = LiveCertificates.ofMember(directory, anybody -> true);
+        LiveCertificates client = LiveCertificates.ofClient(directory);
+        assertThat(Handshake.between(
+                        client.engineTo("localhost", 7100), member.engineFrom(LiveCertificates.Callers.MEMBERS)))
+                .isNotEmpty();
+    }
+
     @Test
-    void a_key_of_an_older_format_is_refused_with_the_command_that_converts_it() throws IOException {
-        replace("tls.key", "PRIVATE KEY", "RSA PRIVATE KEY");
-        assertRefused("PKCS#1", "openssl pkcs8 -topk8 -nocrypt -in " + directory.resolve("tls.key"));
+    void keys_in_pkcs1_and_sec1_work_in_pem_and_in_der() throws IOException {
+        for (String kind : List.of("RSA", "secp256r1", "secp384r1")) {
+            PrivateKeyInfo pkcs8 = PrivateKeyInfo.getInstance(MEMBERS.localMember("n1", TestCertificates.keys(kind))
+                    .writeOwn(directory)
+                    .key()
+                    .getEncoded());
+            byte[] der = pkcs8.getPrivateKey().getOctets();
+            String pem = TestCertificates.pem("RSA PRIVATE KEY", der);
+            if (!kind.equals("RSA")) {
+                ASN1Encodable curve = pkcs8.getPrivateKeyAlgorithm().getParameters();
+                BigInteger secret = ECPrivateKey.getInstance(der).getKey();
+                der = new ECPrivateKey(Integer.parseInt(kind.substring(4, 7)), secret, curve).getEncoded();
+                pem = TestCertificates.pem(
+                                "EC PARAMETERS", curve.toASN1Primitive().getEncoded())
+                        + TestCertificates.pem("EC PRIVATE KEY", der);
+            }
+            Files.writeString(directory.resolve("tls.key"), "\ufeff0 comment\r\n" + pem.replace("\n", "\r\n"));
+            assertUsable();
+            Files.write(directory.resolve("tls.key"), der);
+            assertUsable();
+        }
+    }
+
+    @Test
+    void other_formats_are_named() throws Exception {
+        Path file = directory.resolve("tls.crt");
+        String pem = Files.readString(file);
+        for (Map.Entry<String, String> type :
+                Map.of("PKCS12", "PKCS#12", "JKS", "Java key store").entrySet()) {
+            KeyStore store = KeyStore.getInstance(type.getKey());
+            store.load(null, null);
+            try (OutputStream out = Files.newOutputStream(file)) {
+                store.store(out, "secret".toCharArray());
+            }
+            assertRefused("tls.crt", type.getValue());
+        }
+        Files.writeString(file, pem.replace("CERTIFICATE", "CERTIFICATE REQUEST"));
+        assertRefused("tls.crt has no certificate, only CERTIFICATE REQUEST");
+        Files.write(file, Base64.getEncoder().encode(pem.getBytes(StandardCharsets.US_ASCII)));
+        assertRefused("base64 -d");
+        Files.writeString(file, "\n");
+        assertRefused("it is empty");
+    }
+
+    @Test
+    void intermediates_may_be_in_any_order_but_not_before_the_own_certificate() throws IOException {
+        TestCertificates policy = MEMBERS.subordinate("policy");
+        TestCertificates issuing = policy.subordinate("issuing");
+        TestCertificates own = issuing.localMember("n1");
+        own.writeChain(directory, policy, issuing);
+        assertUsable();
+
+        Files.writeString(directory.resolve("tls.crt"), issuing.certificatePem() + own.certificatePem());
+        assertRefused("tls.crt is in the wrong order");
+        own.writeChain(directory, issuing);
+        assertRefused("CN=policy", "an intermediate certificate may be missing");
     }
 
     @Test
@@ -75,9 +147,9 @@ class SetReaderTest {
     }
 
     @Test
-    void a_certificate_in_der_is_refused_with_the_command_that_converts_it() throws Exception {
+    void a_certificate_in_der_is_read() throws Exception {
         Files.write(directory.resolve("ca.crt"), MEMBERS.certificate().getEncoded());
-        assertRefused("ca.crt has no certificate in PEM format", "openssl x509 -inform der");
+        assertUsable();
     }
 
     @Test

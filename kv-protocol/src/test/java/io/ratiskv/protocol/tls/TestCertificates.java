@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -20,19 +21,23 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Date;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.CRLReason;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.cert.CertIOException;
+import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
@@ -60,6 +65,40 @@ public final class TestCertificates {
     public static TestCertificates authority(String name, KeyPair keys) {
         return new TestCertificates(
                 keys, sign(keys, new X500Name("CN=" + name), keys, "CN=" + name, true, Duration.ofDays(365)));
+    }
+
+    /** This self-signed authority with the same key and another end; negative: it ended so long ago. */
+    public TestCertificates renewed(Duration valid) {
+        return issue(keys, certificate.getSubjectX500Principal().getName(), true, valid);
+    }
+
+    /** A revocation list of this authority in PEM format; negative {@code valid}: it is stale. */
+    public String revocationList(Duration valid, TestCertificates... revoked) {
+        Date issued = Date.from(Instant.now().minus(Duration.ofDays(10)));
+        X509v2CRLBuilder list = new JcaX509v2CRLBuilder(certificate, issued)
+                .setNextUpdate(Date.from(Instant.now().plus(valid)));
+        for (TestCertificates one : revoked) {
+            list.addCRLEntry(one.certificate.getSerialNumber(), issued, CRLReason.keyCompromise);
+        }
+        try {
+            return pem(
+                    "X509 CRL",
+                    list.build(new JcaContentSignerBuilder(signature(keys.getPrivate())).build(keys.getPrivate()))
+                            .getEncoded());
+        } catch (IOException | OperatorCreationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** This certificate followed by these, as a peer presents them. */
+    public X509Certificate[] chain(TestCertificates... issuers) {
+        return Stream.concat(Stream.of(this), Stream.of(issuers))
+                .map(TestCertificates::certificate)
+                .toArray(X509Certificate[]::new);
+    }
+
+    public PrivateKey key() {
+        return keys.getPrivate();
     }
 
     /** An authority that this one signs. */
@@ -166,6 +205,9 @@ public final class TestCertificates {
     }
 
     private static GeneralName host(String host) {
+        if (host.contains("://")) {
+            return new GeneralName(GeneralName.uniformResourceIdentifier, host);
+        }
         boolean address = Character.isDigit(host.charAt(0)) || host.contains(":");
         return new GeneralName(address ? GeneralName.iPAddress : GeneralName.dNSName, host);
     }
@@ -186,7 +228,7 @@ public final class TestCertificates {
         return pem("PRIVATE KEY", keys.getPrivate().getEncoded());
     }
 
-    private static String pem(String label, byte[] der) {
+    static String pem(String label, byte[] der) {
         String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
         return "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
     }
@@ -220,6 +262,14 @@ public final class TestCertificates {
         Files.writeString(directory.resolve("tls.crt"), certificatePem());
         Files.writeString(directory.resolve("tls.key"), keyPem());
         return this;
+    }
+
+    /** Writes {@code tls.crt}, with these intermediate authorities, and {@code tls.key}. */
+    public void writeChain(Path directory, TestCertificates... issuers) throws IOException {
+        writeOwn(directory);
+        for (TestCertificates issuer : issuers) {
+            Files.writeString(directory.resolve("tls.crt"), issuer.certificatePem(), StandardOpenOption.APPEND);
+        }
     }
 
     /** Writes {@code ca.crt}, with these who sign members. */

@@ -7,8 +7,6 @@ import java.util.stream.Collectors;
 
 /** Names of hosts or members, where {@code *} stands for any text. Capitals do not matter. */
 public record NamePatterns(List<String> patterns) {
-    static final NamePatterns ANY = new NamePatterns(List.of("*"));
-
     private static final Pattern ALLOWED = Pattern.compile("[A-Za-z0-9._:*-]+");
 
     static NamePatterns parse(String text) throws InvalidValue {

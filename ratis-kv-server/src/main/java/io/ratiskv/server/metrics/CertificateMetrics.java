@@ -14,6 +14,7 @@ public final class CertificateMetrics {
     /** By file. */
     public final Map<CertificateFile, SampledGauge> remaining = new EnumMap<>(CertificateFile.class);
 
+    public final SampledGauge revocationListRemaining;
     public final CountBy refusedHandshakes;
 
     CertificateMetrics(Meters meters) {
@@ -23,8 +24,14 @@ public final class CertificateMetrics {
                 Unit.SECONDS,
                 "file",
                 FILES.stream().map(CertificateFile::fileName).toList(),
-                "How long the certificates in each file of security.certificates are still valid.");
+                "How long the certificates in each file of security.certificates are still valid. For tls.crt the"
+                        + " certificate of its chain that expires first counts, the trust anchor included.");
         FILES.forEach(file -> remaining.put(file, gauges.get(file.fileName())));
+        revocationListRemaining = meters.gauge(
+                "certificate",
+                "revocation_list_remaining",
+                Unit.SECONDS,
+                "Time until the first certificate revocation list is due for replacement; negative if one is stale.");
         refusedHandshakes = meters.countBy(
                 "certificate",
                 "refused",

@@ -177,6 +177,7 @@ public final class MemberGauges {
     /** Also counts refused handshakes from now on. */
     public void of(MemberTls tls) {
         metrics.certificate.remaining.forEach((file, level) -> level.from(() -> tls.remainingSeconds(file)));
+        metrics.certificate.revocationListRemaining.from(tls::revocationListRemainingSeconds);
         for (HandshakeFailure reason : HandshakeFailure.values()) {
             metrics.certificate.refusedHandshakes.of(reason.word()); // 0 is a value, too.
         }

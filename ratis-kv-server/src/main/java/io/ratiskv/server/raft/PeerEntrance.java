@@ -133,7 +133,10 @@ final class PeerEntrance implements InternalProtocolNegotiator.ProtocolNegotiato
                 waiting.leave(channel);
                 channel.pipeline().remove(barrier);
             } else {
-                tls.refused(HandshakeFailure.REVOKED, address, "its certificate is accepted no more at the Raft port");
+                tls.refused(
+                        HandshakeFailure.REVOKED,
+                        address,
+                        "at the Raft port: " + tls.check().whyRefused(shown));
                 cut(channel);
             }
         });

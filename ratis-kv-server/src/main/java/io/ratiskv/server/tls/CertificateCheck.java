@@ -3,8 +3,11 @@ package io.ratiskv.server.tls;
 import io.ratiskv.protocol.tls.Authority;
 import io.ratiskv.protocol.tls.CertificateFingerprint;
 import io.ratiskv.protocol.tls.CertificateSet;
+import io.ratiskv.protocol.tls.Chains;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,38 +19,42 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Closes connections whose other side would no longer be accepted: its certificate has ended, or its authority is none any
- * more. Every listener registers its connections here, whatever their protocol.
+ * Closes connections whose peer would no longer be accepted: a certificate of its chain has expired or was revoked, or its
+ * authority is no longer trusted. Every listener registers its connections here, whatever their protocol.
  *
  * <p>Thread: any; {@link #look} one at a time.
  */
 public final class CertificateCheck {
     private final Supplier<CertificateSet> current;
     private final Map<Object, Watched> connections = new ConcurrentHashMap<>();
+
+    /** The certificates in the chains of the members that this one has connected to. */
     private final Set<X509Certificate> members = ConcurrentHashMap.newKeySet();
+
     private final AtomicInteger revokedMembers = new AtomicInteger();
     private CertificateSet checkedWith;
     private volatile Predicate<byte[]> revoked = fingerprint -> false;
 
-    private static final class Watched {
-        final List<X509Certificate> shown;
-        /** Kept, because all are compared whenever somebody's permissions change. */
-        final byte[] fingerprint;
-
-        final Authority signer;
-        final Runnable close;
-
-        Watched(List<X509Certificate> shown, byte[] fingerprint, Authority signer, Runnable close) {
-            this.shown = shown;
-            this.fingerprint = fingerprint;
-            this.signer = signer;
-            this.close = close;
-        }
-
-        Optional<Authority> signerNow(CertificateSet set) {
-            return set.signerOf(shown.toArray(X509Certificate[]::new));
+    /** @param dialed whether this member connected to the peer, in which case TLS has verified its host */
+    private record Peer(List<X509Certificate> shown, boolean dialed) {
+        X509Certificate[] chain() {
+            return shown.toArray(X509Certificate[]::new);
         }
     }
+
+    /**
+     * The result of checking a peer against one set of files.
+     *
+     * @param fingerprints of its chain; kept, because all are compared whenever permissions change
+     * @param validUntil the next expiry in its chain
+     */
+    private record Verdict(Authority signer, List<byte[]> fingerprints, Instant validUntil) {
+        boolean isRevoked(Predicate<byte[]> revoked) {
+            return fingerprints.stream().anyMatch(revoked);
+        }
+    }
+
+    private record Watched(Peer peer, Verdict verdict, Runnable close) {}
 
     CertificateCheck(Supplier<CertificateSet> current) {
         this.current = current;
@@ -55,7 +62,7 @@ public final class CertificateCheck {
     }
 
     /**
-     * Looks at a certificate after its handshake, and watches its connection until {@link #closed}.
+     * Checks a caller's certificate after its handshake, and watches its connection until {@link #closed}.
      *
      * @param connection names it
      * @param shown what its other side has shown
@@ -63,49 +70,111 @@ public final class CertificateCheck {
      * @return who signed it; empty if it is not accepted, and not watched
      */
     public Optional<Authority> admit(Object connection, X509Certificate[] shown, Runnable close) {
-        if (shown.length == 0) {
+        return admit(connection, new Peer(List.of(shown), false), close);
+    }
+
+    /** As {@link #admit}, for a member that this one has connected to. That may be one that is about to be added. */
+    public boolean admitDialed(Object connection, X509Certificate[] shown, Runnable close) {
+        return admit(connection, new Peer(List.of(shown), true), close).isPresent();
+    }
+
+    private Optional<Authority> admit(Object connection, Peer peer, Runnable close) {
+        if (peer.shown.isEmpty()) {
             return Optional.empty();
         }
-        byte[] fingerprint = CertificateFingerprint.of(shown[0]);
         while (true) {
             CertificateSet set = current.get();
-            Optional<Authority> signer = set.signerOf(shown);
             Predicate<byte[]> refused = revoked;
-            if (signer.isEmpty() || refused.test(fingerprint)) {
+            Optional<Verdict> verdict = judge(set, peer).filter(found -> !found.isRevoked(refused));
+            if (verdict.isEmpty()) {
                 return Optional.empty();
             }
-            connections.put(connection, new Watched(List.of(shown), fingerprint, signer.get(), close));
+            connections.put(connection, new Watched(peer, verdict.get(), close));
             // Otherwise the files were replaced meanwhile, and all connections may have been looked at.
             if (set == current.get() && refused == revoked) {
-                return signer;
+                return verdict.map(Verdict::signer);
             }
             connections.remove(connection);
         }
     }
 
+    private static Optional<Verdict> judge(CertificateSet set, Peer peer) {
+        Instant now = Instant.now();
+        Optional<Authority> signer = peer.dialed ? asMember(set, peer) : set.signerOf(peer.chain());
+        return signer.map(accepted -> {
+            List<X509Certificate> chain = set.withAuthorities(peer.chain());
+            return new Verdict(
+                    accepted,
+                    chain.stream()
+                            .filter(certificate -> !isOwnAuthority(set, certificate))
+                            .map(CertificateFingerprint::of)
+                            .toList(),
+                    chain.stream()
+                            .map(Chains::end)
+                            .filter(end -> !end.isBefore(now))
+                            .min(Comparator.naturalOrder())
+                            .orElse(now));
+        });
+    }
+
+    private static Optional<Authority> asMember(CertificateSet set, Peer peer) {
+        try {
+            set.checkMember(peer.chain());
+            return Optional.of(Authority.MEMBERS);
+        } catch (CertificateException refused) {
+            return Optional.empty();
+        }
+    }
+
     /**
-     * From now on these certificates are refused, and connections that have shown one are closed.
+     * A member ignores {@code kvctl cert revoke} for the authorities of its own chain. It would shut out every member and
+     * administrator, and so could never be undone.
+     */
+    private static boolean isOwnAuthority(CertificateSet set, X509Certificate certificate) {
+        return set.ownPath().indexOf(certificate) > 0;
+    }
+
+    /** Explains why {@link #admit} has refused a caller whose handshake succeeded. */
+    public String whyRefused(X509Certificate[] shown) {
+        try {
+            current.get().identify(shown);
+            return "the certificate " + shown[0].getSubjectX500Principal()
+                    + ", or an authority in its chain, was revoked with 'kvctl cert revoke'";
+        } catch (CertificateException refused) {
+            return String.valueOf(refused.getMessage());
+        }
+    }
+
+    /**
+     * From now on these certificates are refused, and connections with one of them in their chain are closed.
      *
      * @param newlyRevoked is given their {@link CertificateFingerprint}
      */
     public void refuse(Predicate<byte[]> newlyRevoked) {
         revoked = newlyRevoked;
-        if (members.removeIf(member -> newlyRevoked.test(CertificateFingerprint.of(member)))) {
-            revokedMembers.incrementAndGet();
-        }
+        forgetMembers(member -> newlyRevoked.test(CertificateFingerprint.of(member)));
         for (Watched connection : connections.values()) {
-            if (newlyRevoked.test(connection.fingerprint)) {
+            if (connection.verdict.isRevoked(newlyRevoked)) {
                 connection.close.run();
             }
         }
     }
 
+    private void forgetMembers(Predicate<X509Certificate> isRevoked) {
+        if (members.removeIf(isRevoked)) {
+            revokedMembers.incrementAndGet();
+        }
+    }
+
     /**
-     * Whether a member that this one connects to, by whatever protocol, has shown a revoked certificate. Otherwise it is
-     * remembered: {@link #revokedMembers} counts when it is revoked later.
+     * Whether a certificate in the chain of a member that this one connects to, by whatever protocol, is revoked. Otherwise it
+     * is remembered: {@link #revokedMembers} counts when it is revoked later.
      */
     public boolean isRevoked(X509Certificate member) {
-        members.add(member); // First: whoever revokes it meanwhile finds it, or this finds that out.
+        if (isOwnAuthority(current.get(), member)) {
+            return false;
+        }
+        members.add(member); // First: a concurrent revocation finds it, or this finds the revocation.
         boolean refused = revoked.test(CertificateFingerprint.of(member));
         if (refused) {
             members.remove(member);
@@ -122,26 +191,38 @@ public final class CertificateCheck {
         connections.remove(connection);
     }
 
-    /** Looks at all connections after the own files have changed, else only for certificates that have ended. */
+    /**
+     * Checks all connections after the own files have changed. Otherwise it checks those with an expiry in their chain, and
+     * those of members, since the rule for their names changes when this member is added to a cluster.
+     */
     void look() {
-        members.removeIf(CertificateCheck::hasEnded);
-        CertificateSet now = current.get();
-        boolean changed = now != checkedWith;
-        checkedWith = now;
-        // Many connections show the same certificate.
-        Map<List<X509Certificate>, Optional<Authority>> signers = new HashMap<>();
-        for (Watched connection : connections.values()) {
-            boolean trusted = !hasEnded(connection.shown.get(0))
-                    && (!changed
-                            || signers.computeIfAbsent(connection.shown, same -> connection.signerNow(now))
-                                    .equals(Optional.of(connection.signer)));
-            if (!trusted) {
-                connection.close.run();
-            }
+        Instant now = Instant.now();
+        CertificateSet set = current.get();
+        boolean changed = set != checkedWith;
+        checkedWith = set;
+        members.removeIf(member -> Chains.end(member).isBefore(now));
+        if (changed) {
+            List<X509Certificate> known = List.copyOf(members);
+            forgetMembers(member -> set.revocations().revoking(member, known).isPresent());
         }
+        // Many connections show the same certificate.
+        Map<Peer, Optional<Verdict>> verdicts = new HashMap<>();
+        connections.forEach((connection, watched) -> {
+            Verdict before = watched.verdict;
+            if (changed || before.signer == Authority.MEMBERS || now.isAfter(before.validUntil)) {
+                update(connection, watched, verdicts.computeIfAbsent(watched.peer, peer -> judge(set, peer)));
+            }
+        });
     }
 
-    private static boolean hasEnded(X509Certificate certificate) {
-        return certificate.getNotAfter().toInstant().isBefore(Instant.now());
+    private void update(Object connection, Watched watched, Optional<Verdict> verdict) {
+        if (verdict.isEmpty() || verdict.get().signer != watched.verdict.signer) {
+            watched.close.run();
+            return;
+        }
+        connections.replace(connection, watched, new Watched(watched.peer, verdict.get(), watched.close));
+        if (verdict.get().isRevoked(revoked)) {
+            watched.close.run();
+        }
     }
 }

@@ -1,10 +1,12 @@
 package io.ratiskv.server.tls;
 
+import io.ratiskv.protocol.tls.RefusedCertificateException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.util.Locale;
 import java.util.Objects;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** Why a connection was refused before anybody was known at its other end. The reasons are few, whatever strangers send. */
 public enum HandshakeFailure {
@@ -26,6 +28,10 @@ public enum HandshakeFailure {
 
     /** For the log. BoringSSL's own message does not say what is wrong with a certificate. */
     public static String text(Throwable cause) {
+        RefusedCertificateException own = refusalIn(cause);
+        if (own != null) {
+            return String.valueOf(own.getMessage());
+        }
         Throwable reason = cause.getCause() instanceof CertificateException refused ? refused : cause;
         if (reason instanceof ClosedChannelException) {
             return "the connection was closed during the handshake";
@@ -37,6 +43,10 @@ public enum HandshakeFailure {
     public static HandshakeFailure of(Throwable cause) {
         if (!(cause instanceof SSLException)) {
             return UNFINISHED;
+        }
+        RefusedCertificateException own = refusalIn(cause);
+        if (own != null) {
+            return own.reason() == RefusedCertificateException.Reason.REVOKED ? REVOKED : CERTIFICATE;
         }
         String message = String.valueOf(cause.getMessage());
         if (message.contains("Received fatal alert") || message.contains("_ALERT_")) {
@@ -53,5 +63,14 @@ public enum HandshakeFailure {
                         || message.toLowerCase(Locale.ROOT).contains("certificate")
                 ? CERTIFICATE
                 : PROTOCOL;
+    }
+
+    private static @Nullable RefusedCertificateException refusalIn(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof RefusedCertificateException refused) {
+                return refused;
+            }
+        }
+        return null;
     }
 }

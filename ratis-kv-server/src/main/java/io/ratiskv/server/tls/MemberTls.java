@@ -5,6 +5,8 @@ import io.ratiskv.protocol.tls.CertificateFile;
 import io.ratiskv.protocol.tls.CertificateFingerprint;
 import io.ratiskv.protocol.tls.CertificateSet;
 import io.ratiskv.protocol.tls.LiveCertificates;
+import io.ratiskv.protocol.tls.MemberNames;
+import io.ratiskv.protocol.tls.UserNames;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -36,9 +38,15 @@ public final class MemberTls {
     private final RefusalLog refusalLog = new RefusalLog(System::nanoTime);
     private volatile Consumer<HandshakeFailure> refusals = reason -> {};
     private final CertificateCheck check;
+    private final MemberNames memberNames;
+    private final UserNames userNames;
+    private final CertificateWarnings warnings = new CertificateWarnings();
 
-    private MemberTls(LiveCertificates certificates, boolean acceptsPlaintext) {
+    private MemberTls(
+            LiveCertificates certificates, MemberNames memberNames, UserNames userNames, boolean acceptsPlaintext) {
         this.certificates = certificates;
+        this.memberNames = memberNames;
+        this.userNames = userNames;
         this.plaintextIsSet = acceptsPlaintext;
         this.check = new CertificateCheck(certificates::current);
         certificates.refuse(check::isRevoked);
@@ -50,9 +58,26 @@ public final class MemberTls {
      * @param acceptsPlaintext whether connections without TLS are served as well
      * @throws BadCertificatesException naming what is wrong, and how it is mended
      */
+    public static MemberTls open(Path directory, MemberNames memberNames, UserNames userNames, boolean acceptsPlaintext)
+            throws BadCertificatesException {
+        MemberTls tls = new MemberTls(
+                LiveCertificates.ofMember(directory, memberNames), memberNames, userNames, acceptsPlaintext);
+        int lists = tls.certificates.current().revocations().size();
+        if (lists > 0) {
+            LOG.info("Certificate revocation lists in use: {}", lists);
+        }
+        tls.logWarnings();
+        return tls;
+    }
+
+    /** As above, with a fixed test for members and with common names as user names. */
     public static MemberTls open(Path directory, Predicate<X509Certificate> memberNames, boolean acceptsPlaintext)
             throws BadCertificatesException {
-        return new MemberTls(LiveCertificates.ofMember(directory, memberNames), acceptsPlaintext);
+        return open(directory, MemberNames.of(memberNames), UserNames.COMMON_NAME, acceptsPlaintext);
+    }
+
+    public UserNames userNames() {
+        return userNames;
     }
 
     public LiveCertificates certificates() {
@@ -131,23 +156,34 @@ public final class MemberTls {
         plainConnections.remove(connection);
     }
 
-    /** Whether this member uses the certificate with this {@link CertificateFingerprint}. */
+    /** Whether the certificate with this {@link CertificateFingerprint} is in this member's own chain. */
     public boolean isOwn(byte[] fingerprint) {
-        return certificates
-                .current()
-                .certificate()
-                .filter(own -> Arrays.equals(CertificateFingerprint.of(own), fingerprint))
-                .isPresent();
+        return certificates.current().ownPath().stream()
+                .anyMatch(own -> Arrays.equals(CertificateFingerprint.of(own), fingerprint));
     }
 
     public CertificateCheck check() {
         return check;
     }
 
-    /** How long the certificate of this file is still valid; NaN if there is none. */
+    /** How long the certificates of this file are still valid, as in {@link CertificateSet#ends}; NaN if there are none. */
     public double remainingSeconds(CertificateFile file) {
         Instant end = certificates.current().ends().get(file);
-        return end == null ? Double.NaN : Duration.between(Instant.now(), end).toMillis() / 1000.0;
+        return end == null ? Double.NaN : secondsUntil(end);
+    }
+
+    /** How long until the first revocation list is stale; NaN if there is none. */
+    public double revocationListRemainingSeconds() {
+        return certificates
+                .current()
+                .revocations()
+                .nextUpdate()
+                .map(MemberTls::secondsUntil)
+                .orElse(Double.NaN);
+    }
+
+    private static double secondsUntil(Instant time) {
+        return Duration.between(Instant.now(), time).toMillis() / 1000.0;
     }
 
     /** Takes files that were replaced, and closes connections that would not be accepted any more. */
@@ -156,9 +192,24 @@ public final class MemberTls {
                 MemberTls::log,
                 problem -> LOG.error("The replaced certificate files cannot be used, those before stay: {}", problem));
         check.look();
+        logWarnings();
+    }
+
+    private void logWarnings() {
+        for (CertificateWarnings.Warning warning :
+                warnings.due(certificates.current(), memberNames.ownHosts(), Instant.now())) {
+            if (warning.isError()) {
+                LOG.error("{}", warning.message());
+            } else {
+                LOG.warn("{}", warning.message());
+            }
+        }
     }
 
     private static void log(CertificateSet now) {
-        LOG.info("Replaced certificate files are in use; the certificates end at {}", now.ends());
+        LOG.info(
+                "Replaced certificate files are in use; the certificates expire at {}; revocation lists: {}",
+                now.ends(),
+                now.revocations().size());
     }
 }

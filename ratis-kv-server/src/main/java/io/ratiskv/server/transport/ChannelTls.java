@@ -94,7 +94,7 @@ public final class ChannelTls implements AutoCloseable {
         Optional<Authority> signer = tls.check().admit(channel, shown, channel::close);
         channel.closeFuture().addListener(closed -> tls.check().closed(channel));
         if (signer.isEmpty()) {
-            tls.refused(HandshakeFailure.REVOKED, address(channel), "its certificate is accepted no more");
+            tls.refused(HandshakeFailure.REVOKED, address(channel), tls.check().whyRefused(shown));
             refused.run();
             return Caller.NOBODY;
         }
@@ -103,9 +103,27 @@ public final class ChannelTls implements AutoCloseable {
                 Caller.member(CertificateNames.commonName(shown[0])
                         .or(() -> CertificateNames.of(shown[0]).stream().findFirst())
                         .orElse("without a name"));
-            case USERS ->
-                CertificateNames.commonName(shown[0]).map(Caller::certificate).orElse(Caller.NOBODY);
+            case USERS -> userOf(channel, shown[0]);
         };
+    }
+
+    /** A caller whose certificate names no user may still log in with a password. */
+    private Caller userOf(Channel channel, X509Certificate certificate) {
+        Optional<String> name = tls.userNames().of(certificate);
+        if (name.isEmpty()) {
+            tls.refusalLog()
+                    .refused("user name", address(channel), tls.userNames().whyNone(certificate));
+        }
+        return name.map(Caller::certificate).orElse(Caller.NOBODY);
+    }
+
+    /** Closes a connection to another member once that member's certificate is no longer accepted. */
+    void watchDialed(Channel channel, SslHandler handler) {
+        if (tls.check().admitDialed(channel, shown(handler), channel::close)) {
+            channel.closeFuture().addListener(closed -> tls.check().closed(channel));
+        } else {
+            channel.close();
+        }
     }
 
     /** For those who are refused after their handshake, or have none, and are still unknown. */

@@ -35,8 +35,8 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
 
     static final Refusal UNKNOWN = refusal(
             "login",
-            "this member does not know who asks: log in, or give the client a certificate with exactly one common name,"
-                    + " signed by an authority in the members' clients-ca.crt");
+            "this member does not know who asks: log in, or give the client a certificate that names a user (security.user-name;"
+                    + " by default exactly one common name), signed by an authority in the members' clients-ca.crt");
 
     /** Why strangers are refused who have not said anything yet. */
     private static final String PLACE = "place";

@@ -131,7 +131,7 @@ final class MemberDialer {
             handshake.setHandshakeTimeoutMillis(timeout.toMillis() * HANDSHAKE_TIMEOUTS);
             handshake.handshakeFuture().addListener(done -> {
                 if (done.isSuccess()) {
-                    with.callerOf(channel, handshake); // So that it ends with the other member's certificate.
+                    with.watchDialed(channel, handshake);
                     outcome.connected(channel, true);
                     return;
                 }

@@ -2,6 +2,7 @@ package io.ratiskv.server.transport;
 
 import io.netty.handler.ssl.OpenSslCertificateException;
 import io.netty.internal.tcnative.CertificateVerifier;
+import io.ratiskv.protocol.tls.RefusedCertificateException;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -26,8 +27,21 @@ final class NativeTrust extends X509ExtendedTrustManager {
         try {
             trust.checkClientTrusted(chain, authType);
         } catch (CertificateException e) {
-            throw new OpenSslCertificateException(e.getMessage(), e, CertificateVerifier.X509_V_ERR_CERT_UNTRUSTED);
+            throw new OpenSslCertificateException(e.getMessage(), e, errorCode(e));
         }
+    }
+
+    /** Selects the TLS alert, which is all that the caller learns. */
+    private static int errorCode(CertificateException e) {
+        if (!(e instanceof RefusedCertificateException refused)) {
+            return CertificateVerifier.X509_V_ERR_CERT_UNTRUSTED;
+        }
+        return switch (refused.reason()) {
+            case EXPIRED -> CertificateVerifier.X509_V_ERR_CERT_HAS_EXPIRED;
+            case REVOKED -> CertificateVerifier.X509_V_ERR_CERT_REVOKED;
+            case UNKNOWN_AUTHORITY -> CertificateVerifier.X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY;
+            case NOT_YET_VALID, UNSUITABLE, NOT_A_MEMBER -> CertificateVerifier.X509_V_ERR_CERT_UNTRUSTED;
+        };
     }
 
     @Override

@@ -15,7 +15,8 @@ class NamePatternsTest {
         assertThat(patterns.matchesAny(List.of("10.0.3.4"))).isTrue();
         assertThat(patterns.matchesAny(List.of("n1.kv.example.org.evil.com", "1000.1", "kv.example.org")))
                 .isFalse();
-        assertThat(NamePatterns.ANY.matchesAny(List.of("anything"))).isTrue();
+        assertThat(new NamePatterns(List.of("*")).matchesAny(List.of("anything")))
+                .isTrue();
     }
 
     @Test

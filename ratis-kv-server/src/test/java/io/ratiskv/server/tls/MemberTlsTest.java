@@ -7,13 +7,19 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.protocol.tls.Authority;
 import io.ratiskv.protocol.tls.CertificateFile;
+import io.ratiskv.protocol.tls.CertificateFingerprint;
+import io.ratiskv.protocol.tls.CertificateSet;
 import io.ratiskv.protocol.tls.TestCertificates;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +68,72 @@ class MemberTlsTest {
 
         assertThat(closed).containsExactly("ann");
         assertThat(admit("ann again", USERS.user("ann"))).isNull();
+    }
+
+    @Test
+    void connections_end_with_their_trust_anchor() throws IOException {
+        TestCertificates old = TestCertificates.authority("old");
+        TestCertificates ben = old.user("ben");
+        // On a slow machine the anchor may expire before the connection is made.
+        await().atMost(Duration.ofMinutes(2)).until(() -> {
+            TestCertificates.writeUsersCa(root.resolve("n1"), USERS, old.renewed(Duration.ofSeconds(2)));
+            CertificateDirectory.look(tls);
+            return admit("ben", ben) != null;
+        });
+        admit("ann", USERS.user("ann"));
+
+        await().atMost(Duration.ofSeconds(60)).until(() -> {
+            tls.look();
+            return !closed.isEmpty();
+        });
+        assertThat(closed).containsOnly("ben");
+    }
+
+    @Test
+    void a_new_revocation_list_closes_connections_and_has_raft_reconnect() throws IOException {
+        TestCertificates ann = USERS.user("ann");
+        TestCertificates n2 = MEMBERS.localMember("n2");
+        admit("ann", ann);
+        admit("ben", USERS.user("ben"));
+        tls.check().admitDialed("n2", n2.chain(), () -> closed.add("n2"));
+        tls.check().isRevoked(n2.certificate());
+
+        Duration day = Duration.ofDays(1);
+        Files.writeString(root.resolve("n1/crl.pem"), USERS.revocationList(day, ann) + MEMBERS.revocationList(day, n2));
+        CertificateDirectory.look(tls);
+
+        assertThat(closed).containsExactlyInAnyOrder("ann", "n2");
+        assertThat(tls.check().revokedMembers()).isEqualTo(1);
+        assertThat(tls.revocationListRemainingSeconds()).isBetween(80_000.0, 86_400.0);
+    }
+
+    @Test
+    void revoking_an_authority_closes_its_connections_unless_it_is_the_members_own() {
+        admit("ann", USERS.user("ann"));
+        admit("n2", MEMBERS.localMember("n2"));
+        byte[] users = CertificateFingerprint.of(USERS.certificate());
+        byte[] members = CertificateFingerprint.of(MEMBERS.certificate());
+
+        tls.check().refuse(one -> Arrays.equals(one, users) || Arrays.equals(one, members));
+
+        assertThat(closed).containsExactly("ann");
+        assertThat(admit("ben", USERS.user("ben"))).isNull();
+        assertThat(tls.isOwn(members)).isTrue();
+    }
+
+    @Test
+    void an_expired_own_certificate_is_reported_at_once_and_then_every_hour() {
+        CertificateWarnings warnings = new CertificateWarnings();
+        CertificateSet set = tls.certificates().current();
+        Instant expired = Instant.now().plus(Duration.ofDays(31));
+
+        assertThat(warnings.due(set, Set.of("localhost"), Instant.now())).isEmpty();
+        assertThat(warnings.due(set, Set.of(), expired))
+                .singleElement()
+                .matches(warning -> warning.isError() && warning.message().contains("has expired: CN=n1"));
+        assertThat(warnings.due(set, Set.of(), expired.plusSeconds(5))).isEmpty();
+        assertThat(warnings.due(set, Set.of(), expired.plus(CertificateWarnings.REPEAT)))
+                .hasSize(1);
     }
 
     @Test

@@ -161,7 +161,7 @@ class NativeTlsTest {
     void a_foreign_certificate_is_refused_by_an_alert_that_names_the_certificate() {
         TestCertificates stranger = TestCertificates.authority("users").user("ann");
 
-        assertThatThrownBy(() -> connect(files.client(stranger))).hasMessageContaining("bad_certificate");
+        assertThatThrownBy(() -> connect(files.client(stranger))).hasMessageContaining("unknown_ca");
         assertThat(served).isEmpty();
     }
 

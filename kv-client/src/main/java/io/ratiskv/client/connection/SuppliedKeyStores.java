@@ -1,0 +1,43 @@
+package io.ratiskv.client.connection;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ratiskv.client.KeyStores;
+import io.ratiskv.protocol.tls.BadCertificatesException;
+import io.ratiskv.protocol.tls.KeyStoreContent;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reads an application's key stores, again only when it supplies another object: decrypting a key is slow. One thread at a time. */
+final class SuppliedKeyStores implements KeyStoreContent.Source {
+    private record Read(KeyStores stores, KeyStoreContent content) {}
+
+    private final Supplier<KeyStores> supplier;
+    private volatile @Nullable Read last;
+
+    SuppliedKeyStores(Supplier<KeyStores> supplier) {
+        this.supplier = supplier;
+    }
+
+    @Override
+    public KeyStoreContent get() throws BadCertificatesException {
+        KeyStores stores;
+        try {
+            stores = requireNonNull(supplier.get(), "it returned null");
+        } catch (RuntimeException e) {
+            throw new BadCertificatesException("the supplier of the key stores failed: " + e.getMessage(), e);
+        }
+        Read read = last;
+        if (read == null || !read.stores.equals(stores)) {
+            read = new Read(
+                    stores,
+                    KeyStoreContent.of(
+                            stores.trustStore(),
+                            stores.keyStore().orElse(null),
+                            stores.alias().orElse(null),
+                            stores.keyPassword()));
+            last = read;
+        }
+        return read.content;
+    }
+}
