@@ -87,4 +87,23 @@ public interface AccessControl {
 
     /** Those that are remembered: until their time is over. */
     List<RevokedCertificate> revokedCertificates();
+
+    /**
+     * Sets a quota, or replaces the holder's quota for the same resource. Needs log format 5.
+     *
+     * @throws UnsupportedOperationException if this is another implementation, which does not know quotas
+     */
+    default void setQuota(Quota quota) {
+        throw new UnsupportedOperationException("setQuota");
+    }
+
+    /** Removes a quota, if the holder has one for this resource. */
+    default void removeQuota(Quota.Holder holder, Quota.Resource resource) {
+        throw new UnsupportedOperationException("removeQuota");
+    }
+
+    /** The quotas that limit the caller; all quotas if the caller has {@link Grant.Verb#OBSERVE}. Needs no other grant. */
+    default List<QuotaUsage> quotas() {
+        throw new UnsupportedOperationException("quotas");
+    }
 }

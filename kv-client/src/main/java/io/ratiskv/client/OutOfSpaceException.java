@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The members have no space for more, and this write might grow what they keep; it was not applied. Deletes work, and what they
  * delete is given back within seconds, so the same write may succeed a little later without anybody doing anything else.
  */
-public final class OutOfSpaceException extends OverloadedException {
+public sealed class OutOfSpaceException extends OverloadedException permits QuotaExceededException {
     private static final long serialVersionUID = 1;
 
     private final String setting;

@@ -10,6 +10,7 @@ import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.ReplicatedLog;
 import io.ratiskv.server.live.AppliedRelay;
 import io.ratiskv.server.live.LiveKeys;
+import io.ratiskv.server.live.LiveQuotaFacts;
 import io.ratiskv.server.live.LogTimeRelay;
 import io.ratiskv.server.live.MemberBackups;
 import io.ratiskv.server.live.MemberFacts;
@@ -20,6 +21,7 @@ import io.ratiskv.server.membership.RejoinRequester;
 import io.ratiskv.server.monitoring.MemberHealth;
 import io.ratiskv.server.monitoring.MemberMonitoring;
 import io.ratiskv.server.monitoring.QueueGauges;
+import io.ratiskv.server.monitoring.QuotaGauges;
 import io.ratiskv.server.monitoring.TransactionGauges;
 import io.ratiskv.server.raft.RatisMember;
 import io.ratiskv.server.raft.disk.DataDirectory;
@@ -169,6 +171,11 @@ public final class KvServer implements AutoCloseable {
         monitoring.gauges().of(reading.watches());
         QueueGauges.connect(
                 monitoring.metrics(), on.member().state(), on.preGroup().logTime(), writing.space()::queueMessagesMax);
+        QuotaGauges.connect(
+                monitoring.metrics(),
+                new LiveQuotaFacts(on.member().state()),
+                writing.quotas(),
+                reading.access().rates());
         TransactionGauges.connect(
                 monitoring.metrics(),
                 directory -> LiveKeys.revisionsBelow(on.member().state(), directory, TransactionGauges.KEYS_MAX),

@@ -1,9 +1,11 @@
 package io.ratiskv.server;
 
+import io.ratiskv.server.live.LiveQuotaFacts;
 import io.ratiskv.server.live.SpaceMonitor;
 import io.ratiskv.server.propose.FormatGate;
 import io.ratiskv.server.propose.ProposeThread;
 import io.ratiskv.server.propose.WriteBatcher;
+import io.ratiskv.server.quota.StorageAdmission;
 import io.ratiskv.server.runtime.AlarmClock;
 import io.ratiskv.server.runtime.Stops;
 import io.ratiskv.server.runtime.Threads;
@@ -12,7 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** What writes go through: the formats that members can read, batches, and the space that is left. */
-record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space) {
+record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space, StorageAdmission quotas) {
     static WriteServices open(CoreServices on) {
         FormatGate formats = MemberFormats.gate(
                 on.parts().formats(), on.member().state(), on.config().raft().logFormat());
@@ -35,8 +37,10 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
                 on.member(),
                 on.faults());
         on.stops().push(space::close);
-        writes.admitWith(command -> space.admitMessages(command, formats.inUse()));
-        return new WriteServices(formats, writes, space);
+        StorageAdmission quotas =
+                new StorageAdmission(new LiveQuotaFacts(on.member().state()));
+        writes.admitWith(command -> quotas.admit(command).and(() -> space.admitMessages(command, formats.inUse())));
+        return new WriteServices(formats, writes, space, quotas);
     }
 
     private static ProposeThread proposeThread(Stops stops) {

@@ -43,6 +43,7 @@ class PackageDependenciesTest {
             entry(
                     "monitoring",
                     Set.of(
+                            "access",
                             "admin",
                             "apply",
                             "backup",
@@ -52,6 +53,7 @@ class PackageDependenciesTest {
                             "membership",
                             "metrics",
                             "propose",
+                            "quota",
                             "raft",
                             "raft.disk",
                             "read",
@@ -90,6 +92,7 @@ class PackageDependenciesTest {
                             "membership",
                             "mvcc",
                             "queue",
+                            "quota",
                             "raft",
                             "raft.disk",
                             "read",
@@ -138,7 +141,8 @@ class PackageDependenciesTest {
             entry("propose", Set.of("consensus", "runtime", "command")),
             entry("read", Set.of("consensus", "runtime", "mvcc", "command")),
             entry("watch", Set.of("access", "consensus", "runtime", "mvcc", "command")),
-            entry("space", Set.of("consensus", "command", "mvcc", "storage")),
+            entry("quota", Set.of("access", "consensus", "command")),
+            entry("space", Set.of("access", "consensus", "command", "mvcc", "storage")),
             entry("consensus", Set.of("command")),
             entry("access", Set.of("command", "mvcc", "storage")),
             entry("tls", Set.of()),

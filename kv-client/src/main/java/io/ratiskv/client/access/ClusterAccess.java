@@ -9,6 +9,8 @@ import io.ratiskv.client.DeniedRequests;
 import io.ratiskv.client.Grant;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.Member;
+import io.ratiskv.client.Quota;
+import io.ratiskv.client.QuotaUsage;
 import io.ratiskv.client.RevokedCertificate;
 import io.ratiskv.client.RoleInfo;
 import io.ratiskv.client.UserInfo;
@@ -24,6 +26,7 @@ import io.ratiskv.protocol.AccessTest;
 import io.ratiskv.protocol.NewPassword;
 import io.ratiskv.protocol.NewUser;
 import io.ratiskv.protocol.PasswordVerifier;
+import io.ratiskv.protocol.QuotaQuestion;
 import io.ratiskv.protocol.RoleGrants;
 import io.ratiskv.protocol.UserRoles;
 import io.ratiskv.protocol.login.PasswordKeys;
@@ -225,6 +228,23 @@ public final class ClusterAccess implements AccessControl {
                 page -> page.getCertificatesList().stream()
                         .map(AccessMessages::revoked)
                         .toList());
+    }
+
+    @Override
+    public void setQuota(Quota quota) {
+        change(AccessRequest.newBuilder()
+                .setSetQuota(QuotaMessages.change(quota.holder(), quota.resource(), quota.limit())));
+    }
+
+    @Override
+    public void removeQuota(Quota.Holder holder, Quota.Resource resource) {
+        change(AccessRequest.newBuilder().setSetQuota(QuotaMessages.change(holder, resource, 0)));
+    }
+
+    @Override
+    public List<QuotaUsage> quotas() {
+        return QuotaMessages.usages(ask(AccessQueryRequest.newBuilder().setQuotas(QuotaQuestion.getDefaultInstance()))
+                .getQuotasList());
     }
 
     /** Page after page. */

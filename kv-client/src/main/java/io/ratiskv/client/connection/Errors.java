@@ -27,6 +27,9 @@ import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.QueueFullException;
 import io.ratiskv.client.QueueNotEmptyException;
 import io.ratiskv.client.QueueNotFoundException;
+import io.ratiskv.client.Quota;
+import io.ratiskv.client.QuotaExceededException;
+import io.ratiskv.client.RateLimitedException;
 import io.ratiskv.client.RequestId;
 import io.ratiskv.client.ServerFaultException;
 import io.ratiskv.client.SessionExpiredException;
@@ -37,6 +40,7 @@ import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.UnavailableException.Tried;
 import io.ratiskv.client.WrongClusterException;
 import io.ratiskv.protocol.Error;
+import io.ratiskv.protocol.QuotaErrors;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -88,6 +92,16 @@ final class Errors {
 
     private static KvException ranOut(Failure failure, Error error, @Nullable RequestId id) {
         String message = failure.reason() + "; last answer: " + sentence(error) + listTried(failure.tried());
+        Duration retryAfter = Duration.ofMillis(error.getRetryAfterMs());
+        if (QuotaErrors.isRate(error.getCode(), error.getField())) {
+            return new RateLimitedException(error.getMessage(), error.getLimit(), retryAfter, failure.tried(), id);
+        }
+        if (QuotaErrors.isStorage(error.getCode(), error.getField())) {
+            Quota.Resource resource =
+                    error.getField().equals(QuotaErrors.BYTES) ? Quota.Resource.BYTES : Quota.Resource.MESSAGES;
+            return new QuotaExceededException(
+                    error.getMessage(), resource, error.getLimit(), error.getActual(), retryAfter, failure.tried(), id);
+        }
         return switch (error.getCode()) {
             case OUT_OF_SPACE ->
                 new OutOfSpaceException(

@@ -4,6 +4,7 @@ import io.ratiskv.client.KvException;
 import io.ratiskv.client.UnavailableException.Tried;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.QuotaErrors;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.WriteId;
@@ -106,7 +107,13 @@ final class RetryingCall {
     /** Only what a caller sees: what was sent again and taken then needed no restraint. */
     private void countIfOverloaded(boolean unsure, @Nullable KvException own) {
         Error error = lastError;
-        if (throttle != null && !unsure && own == null && error != null && error.getCode() == ErrorCode.OVERLOADED) {
+        // Not for a rate quota: the throttle would hold back deletes and acknowledgements too, which members accept.
+        if (throttle != null
+                && !unsure
+                && own == null
+                && error != null
+                && error.getCode() == ErrorCode.OVERLOADED
+                && !isRateLimited(error)) {
             throttle.refused(error.getRetryAfterMs());
         }
     }
@@ -360,17 +367,45 @@ final class RetryingCall {
         } else if (error.getCode() == ErrorCode.SHUTTING_DOWN) {
             network.members().leader().lost(attempt.endpoint());
         }
-        if (error.getCode() == ErrorCode.OUT_OF_SPACE && !isUnsure()) {
-            Failure refusal = new Failure("refused", error, false, false, tried(), null);
-            if (sink.postponed(refusal, error.getRetryAfterMs())) {
-                finish();
-                return;
-            }
+        if (QuotaErrors.isStorage(error.getCode(), error.getField()) && !isUnsure()) {
+            end("refused by a quota", null);
+            return;
+        }
+        if (isRateLimited(error) && open.isEmpty() && !isUnsure()) {
+            retryWithinRate(error);
+            return;
+        }
+        if (error.getCode() == ErrorCode.OUT_OF_SPACE && !isUnsure() && postponed(error)) {
+            return;
         }
         if (current == attempt) {
             current = null;
             askAfter(error);
         }
+    }
+
+    private static boolean isRateLimited(Error error) {
+        return QuotaErrors.isRate(error.getCode(), error.getField());
+    }
+
+    /** A write waits outside of its session's window, which stays free for deletes and acknowledgements. */
+    private void retryWithinRate(Error error) {
+        if (!network.retries().take()) {
+            end("refused by a quota", null);
+        } else if (!postponed(error)) {
+            current = null;
+            backOff(error.getRetryAfterMs());
+        }
+    }
+
+    /** Ends this call if its sink sends the request again later, as a new one. */
+    private boolean postponed(Error error) {
+        boolean postponed =
+                sink.postponed(new Failure("refused", error, false, false, tried(), null), error.getRetryAfterMs());
+        if (postponed) {
+            finish();
+        }
+        return postponed;
     }
 
     private void askAfter(Error error) {

@@ -7,6 +7,7 @@ import io.ratiskv.protocol.Grant;
 import io.ratiskv.protocol.Grant.Verb;
 import io.ratiskv.protocol.NewPassword;
 import io.ratiskv.protocol.NewUser;
+import io.ratiskv.protocol.Quota;
 import io.ratiskv.protocol.RevokedCertificate;
 import io.ratiskv.protocol.RoleGrants;
 import io.ratiskv.protocol.UserRoles;
@@ -62,6 +63,7 @@ final class AccessChange {
         if (before.loginSecret().isEmpty()) {
             change.row.setLoginSecret(loginSecret);
         }
+        change.removeQuotasWithoutHolder();
         change.requireSpace();
         change.requireAdmin();
         return new Permissions(change.row.build(), change.users, change.roles, change.certificates);
@@ -82,6 +84,7 @@ final class AccessChange {
             case REVOKE_CERTIFICATE ->
                 certificates.put(request.getRevokeCertificate().getFingerprint(), request.getRevokeCertificate());
             case FORGET_CERTIFICATE -> forget(request.getForgetCertificate());
+            case SET_QUOTA -> setQuota(request.getSetQuota());
             case MODE -> row.setMode(request.getMode());
             case BEGIN -> begin();
             case CHANGE_NOT_SET -> throw new IllegalStateException("an empty change is not valid");
@@ -213,6 +216,28 @@ final class AccessChange {
         return users.values().stream()
                 .filter(user -> user.roles().contains(role))
                 .toList();
+    }
+
+    // ---- quotas -----------------------------------------------------------------------------------------------
+
+    private void setQuota(Quota quota) {
+        if (!hasHolder(quota)) {
+            throw AccessRefusedException.of(Reason.NOT_FOUND, "there is no " + ActiveQuota.holder(quota));
+        }
+        List<Quota> quotas = Quotas.with(row.getQuotasList(), quota);
+        if (quotas.size() > Quotas.QUOTAS_MAX) {
+            throw AccessRefusedException.tooMany("quotas", Quotas.QUOTAS_MAX);
+        }
+        row.clearQuotas().addAllQuotas(quotas);
+    }
+
+    private void removeQuotasWithoutHolder() {
+        List<Quota> kept = row.getQuotasList().stream().filter(this::hasHolder).toList();
+        row.clearQuotas().addAllQuotas(kept);
+    }
+
+    private boolean hasHolder(Quota quota) {
+        return (quota.getHolder() == Quota.Holder.ROLE ? roles : users).containsKey(quota.getName());
     }
 
     // ---- the rest ---------------------------------------------------------------------------------------------

@@ -4,12 +4,14 @@ import io.ratiskv.server.mvcc.KeyInterval;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What several ranges cover together: intervals in order, of which no two overlap or touch. Immutable. */
-final class KeyRanges {
+public final class KeyRanges {
     static final KeyRanges NONE = new KeyRanges(List.of());
 
     private static final byte[] OPEN = {0};
@@ -47,16 +49,7 @@ final class KeyRanges {
 
     /** The first key of the range that is not covered; null if all of it is. */
     byte @Nullable [] firstNotCovered(KeyInterval wanted) {
-        int below = 0;
-        int above = intervals.size();
-        while (below < above) {
-            int middle = (below + above) >>> 1;
-            if (Arrays.compareUnsigned(intervals.get(middle).from(), wanted.from()) <= 0) {
-                below = middle + 1;
-            } else {
-                above = middle;
-            }
-        }
+        int below = startingAtOrBefore(wanted.from());
         if (below == 0) {
             return wanted.from();
         }
@@ -65,5 +58,38 @@ final class KeyRanges {
             return null;
         }
         return nearest.contains(wanted.from()) ? nearest.to() : wanted.from();
+    }
+
+    /** Ascending. */
+    public List<KeyInterval> intervals() {
+        return Collections.unmodifiableList(intervals);
+    }
+
+    public boolean contains(byte[] key) {
+        int found = startingAtOrBefore(key);
+        return found > 0 && intervals.get(found - 1).contains(key);
+    }
+
+    /** Whether both cover the same keys. */
+    public boolean coversSameKeysAs(KeyRanges other) {
+        return intervals.size() == other.intervals.size()
+                && IntStream.range(0, intervals.size())
+                        .allMatch(i -> intervals.get(i).covers(other.intervals.get(i))
+                                && other.intervals.get(i).covers(intervals.get(i)));
+    }
+
+    /** How many intervals start at or before the key. */
+    private int startingAtOrBefore(byte[] key) {
+        int below = 0;
+        int above = intervals.size();
+        while (below < above) {
+            int middle = (below + above) >>> 1;
+            if (Arrays.compareUnsigned(intervals.get(middle).from(), key) <= 0) {
+                below = middle + 1;
+            } else {
+                above = middle;
+            }
+        }
+        return below;
     }
 }

@@ -9,6 +9,7 @@ import io.ratiskv.protocol.Grant.Verb;
 import io.ratiskv.protocol.PutRequest;
 import io.ratiskv.protocol.RevokedCertificate;
 import io.ratiskv.server.command.Command;
+import io.ratiskv.server.mvcc.KeyInterval;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,6 +52,8 @@ public final class Permissions {
     /** Each request of a user asks it. */
     private final Map<String, User> byName = new LinkedHashMap<>();
 
+    private final Quotas quotas;
+
     /** The maps are its own from now on. */
     Permissions(
             AccessRow row,
@@ -63,6 +66,22 @@ public final class Permissions {
         this.certificates = Collections.unmodifiableNavigableMap(certificates);
         users.values().forEach(user -> byId.put(user.id(), user));
         byName.putAll(users);
+        this.quotas = new Quotas(row.getQuotasList(), users, roles);
+    }
+
+    public Quotas quotas() {
+        return quotas;
+    }
+
+    /** Whether the {@link Reserve} applies to this user: permissions are required, and the user is no administrator. */
+    public boolean isSubjectToReserve(long id) {
+        return areRequired() && id > MEMBER && !administers(id);
+    }
+
+    /** Whether a role of this user grants the verb over all of these keys or names. */
+    public boolean grants(long id, Verb verb, KeyInterval range) {
+        User user = byId.get(id);
+        return user != null && user.firstNotCovered(new Need(verb, range)) == null;
     }
 
     /** Whether only what roles allow may be done; else everybody may do everything but administer access. */

@@ -99,7 +99,7 @@ public final class RequestNeeds {
 
     private static Needs query(AccessQueryRequest query) {
         return switch (query.getQuestionCase()) {
-            case STATUS, QUESTION_NOT_SET -> LOGIN;
+            case STATUS, QUOTAS, QUESTION_NOT_SET -> LOGIN;
             case USERS_AFTER, ROLES_AFTER, CERTIFICATES_AFTER, TEST -> cluster(Verb.ADMIN);
         };
     }

@@ -19,12 +19,14 @@ final class AccessCommands implements StateFacts {
     private final AccessTable access;
     private final LeaseTable leases;
     private final QueueTable queues;
+    private final ByteCounters byteCounters;
     private long user;
 
     AccessCommands(Tables tables) {
         this.access = tables.access();
         this.leases = tables.leases();
         this.queues = tables.queues();
+        this.byteCounters = tables.byteCounters();
     }
 
     /** This command runs from now on. */
@@ -76,6 +78,7 @@ final class AccessCommands implements StateFacts {
 
     AccessResponse change(Command command, RollingHash hash, long nowMillis) {
         long revision = access.change(command.getAccess(), command.getLoginSecret(), hash::add);
+        byteCounters.accessChanged(access.permissions().quotas());
         endForbiddenConsumers(nowMillis);
         return AccessResponse.newBuilder().setAccessRevision(revision).build();
     }

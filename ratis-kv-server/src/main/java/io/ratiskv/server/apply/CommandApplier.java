@@ -33,14 +33,16 @@ final class CommandApplier {
     private final FenceCommands fences;
     private final QueueCommands queues;
     private final AccessCommands access;
+    private final ReserveCheck reserve;
     private long rejected;
 
     /** @param storeFormat with the entry that is being applied: old entries have the effects that they always had */
     CommandApplier(Tables tables, IntSupplier storeFormat) {
         this.sessions = tables.sessions();
         this.leaseTable = tables.leases();
+        this.reserve = new ReserveCheck(tables, storeFormat);
         this.access = new AccessCommands(tables);
-        this.queues = new QueueCommands(tables.queues(), this::leaseExists, storeFormat);
+        this.queues = new QueueCommands(tables.queues(), this::leaseExists, storeFormat, access::user);
         this.leases = new LeaseCommands(tables.leases(), access, storeFormat, queues::leaseEnded);
         this.fences = new FenceCommands(tables.fences());
     }
@@ -109,6 +111,7 @@ final class CommandApplier {
             return undone(txn, refusal);
         }
         try {
+            reserve.check(command);
             return switch (command.getBodyCase()) {
                 case LEASE_GRANT ->
                     AnswerBytes.of(

@@ -8,9 +8,11 @@ import java.util.List;
 /** What the commands of one entry have changed: added to the hash at once, and kept until it is written. */
 final class EntryEvents implements ChangeListener {
     private final RollingHash hash;
+    private final ByteCounters byteCounters;
     private List<KeyChange> notWritten = new ArrayList<>();
 
-    EntryEvents(RollingHash hash) {
+    EntryEvents(RollingHash hash, ByteCounters byteCounters) {
+        this.byteCounters = byteCounters;
         this.hash = hash;
     }
 
@@ -22,6 +24,7 @@ final class EntryEvents implements ChangeListener {
     public void changed(KeyChange change) {
         hash.add(change.key());
         hash.add(change.after().row());
+        byteCounters.follow(change);
         notWritten.add(change);
     }
 

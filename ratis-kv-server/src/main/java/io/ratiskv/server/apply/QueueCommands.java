@@ -9,6 +9,7 @@ import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.SendResponse;
 import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.SettleResponse;
+import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.queue.NewMessage;
 import io.ratiskv.server.queue.QueueChanges;
@@ -18,6 +19,7 @@ import io.ratiskv.server.queue.SentMessage;
 import io.ratiskv.server.queue.Settlement;
 import java.util.function.IntSupplier;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +30,13 @@ final class QueueCommands {
     private final QueueTable queues;
     private final LongPredicate leaseExists;
     private final IntSupplier storeFormat;
+    private final LongSupplier user;
     private long nowMillis;
     private @Nullable QueueChanges running;
 
-    QueueCommands(QueueTable queues, LongPredicate leaseExists, IntSupplier storeFormat) {
+    /** @param user of the running command */
+    QueueCommands(QueueTable queues, LongPredicate leaseExists, IntSupplier storeFormat, LongSupplier user) {
+        this.user = user;
         this.storeFormat = storeFormat;
         this.queues = queues;
         this.leaseExists = leaseExists;
@@ -68,11 +73,18 @@ final class QueueCommands {
                         request.getDelayMs(),
                         request.getTimeToLiveMs(),
                         request.getMessageId(),
-                        request.toByteArray()));
+                        request.toByteArray(),
+                        sender()));
         return SendResponse.newBuilder()
                 .setId(sent.id())
                 .setQueues(sent.queues())
                 .build();
+    }
+
+    /** Senders are recorded from log format 5 on. */
+    private long sender() {
+        long id = user.getAsLong();
+        return id > Permissions.MEMBER && storeFormat.getAsInt() >= LogFormat.BOUNDED_APPLY ? id : Permissions.NOBODY;
     }
 
     SettleResponse settle(SettleRequest request) {

@@ -37,6 +37,7 @@ public final class ReplicatedState implements AutoCloseable {
     private final LeaseAnswers leaseAnswers;
     private final QueueAnswers queueAnswers;
     private final AccessAnswers accessAnswers;
+    private final QuotaAnswers quotaAnswers;
     private final Notifications notifications;
     private final StateSpace space;
     private final Retention retention;
@@ -67,6 +68,7 @@ public final class ReplicatedState implements AutoCloseable {
         this.leaseAnswers = new LeaseAnswers(tables, writer, this::logTimeMillis);
         this.queueAnswers = new QueueAnswers(tables.queues().view(), store, writer, this::logTimeMillis);
         this.accessAnswers = new AccessAnswers(tables, writer);
+        this.quotaAnswers = new QuotaAnswers(tables);
         this.notifications = new Notifications(tables);
         this.summary = summarize();
         publishLeaseDeadline();
@@ -110,7 +112,7 @@ public final class ReplicatedState implements AutoCloseable {
             RollingHash hash = new RollingHash(applied.hash());
             long now = Math.max(applied.logTimeMillis(), batch.getLogTimeMs());
             int done = applied.commandsBeyond();
-            EntryEvents events = new EntryEvents(hash);
+            EntryEvents events = new EntryEvents(hash, tables.byteCounters());
             List<byte[]> answers = LostAnswers.of(done);
             HistoryLayout layout = format.layout(batch.getFormat());
             ReadBound readBound = CommandReads.bound(Math.max(format.newest(), batch.getFormat()));
@@ -120,6 +122,7 @@ public final class ReplicatedState implements AutoCloseable {
             if (done == 0) {
                 // Nothing is written before the first command is, too: how far the entry is counts in commands.
                 applier.expire(txn, events, now);
+                tables.byteCounters().step(txn, hash);
             }
             for (int i = done; i < batch.getCommandsCount(); i++) {
                 hash.add(now);
@@ -165,7 +168,7 @@ public final class ReplicatedState implements AutoCloseable {
             requireNext(index);
             write(
                     mvcc.begin(format.layout(format.newest())),
-                    new EntryEvents(new RollingHash(applied.hash())),
+                    new EntryEvents(new RollingHash(applied.hash()), tables.byteCounters()),
                     new Applied(term, index, 0, applied.logTimeMillis(), applied.hash(), applied.sessionsOpened()));
         } finally {
             writer.unlock();
@@ -318,6 +321,11 @@ public final class ReplicatedState implements AutoCloseable {
         return accessAnswers;
     }
 
+    /** How much of each quota is used. */
+    public QuotaAnswers quotas() {
+        return quotaAnswers;
+    }
+
     /** Which revision may be compacted to. */
     public Retention retention() {
         return retention;
@@ -412,6 +420,9 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     private long nextDeadline() {
+        if (tables.byteCounters().isCounting()) {
+            return 0;
+        }
         return Math.min(tables.leases().nextDeadlineMillis(), tables.queues().nextWakeMillis());
     }
 

@@ -71,6 +71,7 @@ public final class RestoredStateInit {
             queues.save(batch, opened);
             if (resetAccess) {
                 AccessTable.load(opened).reset(batch);
+                ByteCounters.reset(batch);
             }
             batch.deleteRange(Family.SESSIONS, FIRST_ROW, BEYOND_ROWS);
             RollingHash hash = new RollingHash(old.hash());

@@ -8,15 +8,23 @@ import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 
 /** What is replicated besides the keys: in memory, and mirrored in the store. */
-record Tables(SessionTable sessions, LeaseTable leases, FenceTable fences, QueueTable queues, AccessTable access) {
+record Tables(
+        SessionTable sessions,
+        LeaseTable leases,
+        FenceTable fences,
+        QueueTable queues,
+        AccessTable access,
+        ByteCounters byteCounters) {
     /** @param opened sessions ever opened */
     static Tables load(RocksStore store, long opened) {
+        AccessTable access = AccessTable.load(store);
         return new Tables(
                 SessionTable.load(store, opened),
                 LeaseTable.load(store),
                 FenceTable.load(store),
                 QueueTable.load(store),
-                AccessTable.load(store));
+                access,
+                ByteCounters.load(store, access.permissions().quotas()));
     }
 
     /** Puts everything that changed since the last call into the batch. */
@@ -26,5 +34,6 @@ record Tables(SessionTable sessions, LeaseTable leases, FenceTable fences, Queue
         fences.save(batch);
         queues.save(batch, store);
         access.save(batch);
+        byteCounters.save(batch);
     }
 }

@@ -10,6 +10,7 @@ import io.ratiskv.protocol.Grant;
 import io.ratiskv.protocol.NewPassword;
 import io.ratiskv.protocol.NewUser;
 import io.ratiskv.protocol.PasswordVerifier;
+import io.ratiskv.protocol.Quota;
 import io.ratiskv.protocol.RevokedCertificate;
 import io.ratiskv.protocol.RoleGrants;
 import io.ratiskv.protocol.UserRoles;
@@ -47,6 +48,7 @@ final class AccessValidator {
             case REMOVE_ROLE -> QueueValidator.name("remove_role", request.getRemoveRole());
             case REVOKE_CERTIFICATE -> Problem.in("revoke_certificate", certificate(request.getRevokeCertificate()));
             case FORGET_CERTIFICATE -> sha256("forget_certificate", request.getForgetCertificate());
+            case SET_QUOTA -> Problem.in("set_quota", quota(request.getSetQuota()));
             case MODE ->
                 request.getMode() == AccessMode.UNRECOGNIZED
                         ? Problem.invalid("mode", "is not known: " + request.getModeValue())
@@ -59,7 +61,7 @@ final class AccessValidator {
     @Nullable
     Error question(AccessQueryRequest request) {
         return switch (request.getQuestionCase()) {
-            case STATUS, USERS_AFTER, ROLES_AFTER, CERTIFICATES_AFTER ->
+            case STATUS, QUOTAS, USERS_AFTER, ROLES_AFTER, CERTIFICATES_AFTER ->
                 Problem.ifNegative("limit", request.getLimit());
             case TEST -> Problem.in("test", test(request.getTest()));
             case QUESTION_NOT_SET -> Problem.invalid("question", "is missing");
@@ -139,6 +141,18 @@ final class AccessValidator {
     private @Nullable Error test(AccessTest test) {
         Error problem = QueueValidator.name("user", test.getUser());
         return problem != null ? problem : Problem.in("wanted", grant(test.getWanted()));
+    }
+
+    private static @Nullable Error quota(Quota quota) {
+        if (quota.getHolder() == Quota.Holder.HOLDER_UNSPECIFIED || quota.getHolder() == Quota.Holder.UNRECOGNIZED) {
+            return Problem.invalid("holder", "is missing or not known: " + quota.getHolderValue());
+        }
+        if (quota.getResource() == Quota.Resource.RESOURCE_UNSPECIFIED
+                || quota.getResource() == Quota.Resource.UNRECOGNIZED) {
+            return Problem.invalid("resource", "is missing or not known: " + quota.getResourceValue());
+        }
+        Error problem = QueueValidator.name("name", quota.getName());
+        return problem != null ? problem : Problem.ifNegative("limit", quota.getLimit());
     }
 
     private static @Nullable Error certificate(RevokedCertificate certificate) {

@@ -62,7 +62,8 @@ public final class LogFormat {
             case COMMIT -> neededBy(command.getCommit().getWritesList());
             case CONSUMER -> QUEUES;
             case QUEUE -> neededBy(command.getQueue());
-            case ACCESS, DENIED -> ACCESS;
+            case ACCESS -> command.getAccess().hasSetQuota() ? BOUNDED_APPLY : ACCESS;
+            case DENIED -> ACCESS;
         };
     }
 

@@ -13,6 +13,7 @@ import io.ratiskv.server.apply.AccessAnswers;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.consensus.Refusal;
+import io.ratiskv.server.quota.RateLimiter;
 import io.ratiskv.server.raft.LiveState;
 import io.ratiskv.server.transport.AccessCheck;
 import java.util.List;
@@ -29,6 +30,7 @@ public final class LiveAccess implements AccessCheck {
     private final boolean secured;
     private final Predicate<byte[]> own;
     private final Supplier<List<String>> withoutTls;
+    private final RateLimiter rates = new RateLimiter(System::nanoTime);
     private volatile Permissions last = Permissions.UNUSED;
 
     /**
@@ -85,7 +87,21 @@ public final class LiveAccess implements AccessCheck {
 
     @Override
     public AccessQueryResponse answer(AccessQueryRequest request, Caller caller) {
+        if (request.hasQuotas()) {
+            return AccessQueryResponse.newBuilder()
+                    .addAllQuotas(live.get().quotas().visibleTo(caller))
+                    .build();
+        }
         return AccessReport.of(permissions(), request, caller);
+    }
+
+    @Override
+    public @Nullable Refusal rateRefusal(Caller caller, Request request) {
+        return caller.isUser() ? rates.admit(permissions(), caller, request) : null;
+    }
+
+    public RateLimiter rates() {
+        return rates;
     }
 
     @Override

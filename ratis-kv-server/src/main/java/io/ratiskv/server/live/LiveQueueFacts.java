@@ -29,6 +29,17 @@ final class LiveQueueFacts implements QueueFacts {
     }
 
     @Override
+    public boolean isSubjectToReserve(long user) {
+        return state().map(state -> state.access().permissions().isSubjectToReserve(user))
+                .orElse(false);
+    }
+
+    @Override
+    public long messagesSentBy(long user) {
+        return state().map(state -> state.quotas().messagesSentBy(user)).orElse(0L);
+    }
+
+    @Override
     public int knownIds() {
         return state().map(ReplicatedState::knownMessageIds).orElse(0);
     }

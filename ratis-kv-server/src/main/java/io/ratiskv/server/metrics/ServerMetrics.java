@@ -27,6 +27,7 @@ public final class ServerMetrics implements AutoCloseable {
     public final ReadMetrics read = new ReadMetrics(meters);
     public final WatchMetrics watch = new WatchMetrics(meters);
     public final QueueMetrics queue = new QueueMetrics(meters);
+    public final QuotaMetrics quota = new QuotaMetrics(meters);
     public final TransactionMetrics transaction = new TransactionMetrics(meters);
     public final StorageMetrics storage = new StorageMetrics(meters);
     public final BackupMetrics backup = new BackupMetrics(meters);

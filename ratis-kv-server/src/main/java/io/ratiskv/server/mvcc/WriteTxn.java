@@ -173,6 +173,16 @@ public final class WriteTxn {
         return new VersionScanner(store, interval, revision, overlay, mvcc.run(revision));
     }
 
+    /** Passes the keys of the interval that exist to {@code goOn}, ascending, until it returns false. Charges no command. */
+    public void visit(KeyInterval interval, Predicate<KeyVersion> goOn) {
+        try (VersionScanner scanner = scan(interval, NEWEST)) {
+            boolean wanted = true;
+            while (wanted && scanner.next()) {
+                wanted = goOn.test(scanner.get());
+            }
+        }
+    }
+
     /** Whether every key of the interval that exists satisfies the test. */
     public boolean allMatch(KeyInterval interval, Predicate<KeyVersion> test) {
         try (VersionScanner scanner = scan(interval, NEWEST).chargedTo(budget)) {

@@ -101,4 +101,8 @@ final class ConsumerTable {
         Map<Long, Consumer> found = byLease.get(lease);
         return found == null ? List.of() : List.copyOf(found.values());
     }
+
+    int size() {
+        return byId.size();
+    }
 }

@@ -32,6 +32,7 @@ final class MessageTable {
 
     private final NavigableSet<QueuedMessage> byWakeTime = new TreeSet<>(QueuedMessage.BY_WAKE_TIME);
     private final KnownIds known = new KnownIds();
+    private final SenderTotals senders = new SenderTotals();
     private final RecentBodies bodies = new RecentBodies();
     /** How many messages have a body that they share, by its id. */
     private final Map<Long, Integer> copies = new LinkedHashMap<>();
@@ -58,6 +59,10 @@ final class MessageTable {
 
     KnownIds known() {
         return known;
+    }
+
+    SenderTotals senders() {
+        return senders;
     }
 
     RecentBodies bodies() {
@@ -102,6 +107,7 @@ final class MessageTable {
             int copy = to.size() == 1 ? 0 : (int) (last.message - bodyId) + 1;
             QueuedMessage message = new QueuedMessage(
                     queue, queue.id, last.message, copy, sent.body().length, sent.priority(), sent.group());
+            message.sender = sent.sender();
             message.endMillis = end;
             message.sinceMillis = nowMillis;
             if (sent.delayMillis() > 0) {
@@ -139,6 +145,7 @@ final class MessageTable {
 
     private void add(QueuedMessage message) {
         size++;
+        senders.added(message);
         if (message.copy > 0) {
             copies.merge(message.bodyId(), 1, Integer::sum);
         }
@@ -342,6 +349,7 @@ final class MessageTable {
             takeBack(message);
         }
         size--;
+        senders.deleted(message);
         queues.changed(message.queue);
         message.queue.remove(message);
         releaseGroup(message);

@@ -12,6 +12,7 @@ package io.ratiskv.server.queue;
  * @param timeToLiveMillis after which it is not wanted any more; 0: as the queue is defined
  * @param messageId chosen by the sender, who may send it twice; empty: none
  * @param body headers and body as they are stored
+ * @param sender the user whose quotas and share it counts against; 0: none
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record NewMessage(
@@ -23,4 +24,5 @@ public record NewMessage(
         long delayMillis,
         long timeToLiveMillis,
         String messageId,
-        byte[] body) {}
+        byte[] body,
+        long sender) {}

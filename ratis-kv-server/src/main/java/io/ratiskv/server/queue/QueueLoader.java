@@ -168,6 +168,7 @@ final class QueueLoader {
         message.deliveries = row.readShort();
         message.hasReason = !row.readUTF().isEmpty();
         message.crashes = row.available() > 0 ? row.readByte() : 0;
+        message.sender = row.available() > 0 ? row.readLong() : QueuedMessage.NO_SENDER;
         return message;
     }
 

@@ -283,8 +283,12 @@ final class QueueRows {
             row.writeInt(message.failures);
             row.writeShort(message.deliveries);
             row.writeUTF(reason);
-            if (message.crashes > 0) {
+            boolean hasSender = message.sender != QueuedMessage.NO_SENDER;
+            if (message.crashes > 0 || hasSender) {
                 row.writeByte(message.crashes);
+            }
+            if (hasSender) {
+                row.writeLong(message.sender);
             }
         });
     }

@@ -7,6 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What can be seen of queues. Nothing that is returned changes later. Thread: the writer, or whoever holds its lock. */
@@ -51,6 +53,56 @@ public final class QueueView {
     /** Settings of queues and bindings of topics. Any thread. */
     public QueueRoutes routes() {
         return routes;
+    }
+
+    /** What each user has sent that is still queued. Any thread. */
+    public SenderTotals senders() {
+        return messages.senders();
+    }
+
+    public int queueCount() {
+        return queues.size();
+    }
+
+    public int consumerCount() {
+        return consumers.size();
+    }
+
+    public int topicCount() {
+        return topics.size();
+    }
+
+    /** Patterns that count against {@link QueueBounds#PATTERNS_MAX}. */
+    public long patternCount() {
+        return topics.filters();
+    }
+
+    /** How many queues have a name that matches. */
+    public long countQueues(Predicate<String> queue) {
+        return queues.after("").stream()
+                .filter(one -> queue.test(one.id.name()))
+                .count();
+    }
+
+    /** How many consumers have a lease that matches. */
+    public long countConsumers(LongPredicate lease) {
+        return consumers.all().stream().filter(one -> lease.test(one.lease)).count();
+    }
+
+    /** How many topics are bound to a queue whose name matches. */
+    public long countTopics(Predicate<String> queue) {
+        return topics.after("").stream()
+                .filter(topic -> topics.bindingsOf(topic).queues().stream().anyMatch(queue))
+                .count();
+    }
+
+    /** As {@link #patternCount}, of the queues whose names match. */
+    public long countPatterns(Predicate<String> queue) {
+        return topics.filtersOf(queue);
+    }
+
+    public boolean isTopic(String name) {
+        return topics.bindingsOf(name).size() > 0;
     }
 
     /** Bodies that need not be read from the store. Any thread. */

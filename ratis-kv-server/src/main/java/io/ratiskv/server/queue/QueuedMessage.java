@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueuedMessage {
     static final long NEVER = Long.MAX_VALUE;
+    static final long NO_SENDER = 0;
 
     static final Comparator<QueuedMessage> BY_ID = Comparator.comparingLong(message -> message.id);
 
@@ -33,6 +34,9 @@ final class QueuedMessage {
 
     /** Empty: of none. */
     final String group;
+
+    /** The user who sent it. Recorded from log format 5 on. */
+    long sender = NO_SENDER;
 
     /** Dead letters go back there. */
     QueueId sentTo;

@@ -7,6 +7,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Which queues get copies of what is sent to a topic. A topic without queues does not exist. */
 final class TopicTable {
@@ -97,5 +98,21 @@ final class TopicTable {
     /** Those after a name, in order. */
     Collection<String> after(String name) {
         return topics.tailMap(name, false).keySet();
+    }
+
+    int size() {
+        return topics.size();
+    }
+
+    long filters() {
+        return filters;
+    }
+
+    /** As {@link #filters}, of the queues whose names match. */
+    long filtersOf(Predicate<String> queue) {
+        return topics.values().stream()
+                .flatMapToInt(bound ->
+                        bound.queues().stream().filter(queue).mapToInt(name -> filtersIn(bound.patternsOf(name))))
+                .sum();
     }
 }

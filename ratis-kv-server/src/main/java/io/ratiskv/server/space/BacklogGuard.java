@@ -29,13 +29,16 @@ final class BacklogGuard {
     /**
      * A queue that the command sends to and that holds more than so many messages together with its dead letters. Counts only
      * queues that grow without their senders noticing: those that get copies from a topic, or have dead letters.
+     *
+     * @param anyQueue whether all other queues count too
      */
-    Optional<String> largerThan(int messages, Command command) {
+    Optional<String> largerThan(int messages, Command command, boolean anyQueue) {
         return sends(command)
                 .flatMap(send -> targets(send).stream().filter(queue -> {
                     DeadLetterRoute route = queues.deadLetterRoute(queue);
                     long letters = route == null ? 0 : queues.messagesOf(route.queue());
-                    return (letters > 0 || !send.getTopic().isEmpty()) && queues.messagesOf(queue) + letters > messages;
+                    return (anyQueue || letters > 0 || !send.getTopic().isEmpty())
+                            && queues.messagesOf(queue) + letters > messages;
                 }))
                 .findFirst();
     }

@@ -7,6 +7,8 @@ import io.ratiskv.protocol.QueueSpec;
 import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.TxnRequest;
+import io.ratiskv.server.access.Permissions;
+import io.ratiskv.server.access.Reserve;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.Admission;
@@ -33,8 +35,6 @@ public final class MessageAdmission {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    /** One part in so many of the bound is kept from a queue that holds most of the rest. */
-    private static final int RESERVED_PART = 10;
 
     private final int ownMax;
     private final QueueFacts queues;
@@ -43,6 +43,7 @@ public final class MessageAdmission {
     // Guarded by this: what proposed commands add.
     private final DeadLetterCycles cycles;
     private final Map<String, Integer> bindsInFlight = new HashMap<>();
+    private final Map<Long, Long> reservedByUser = new HashMap<>();
     private Growth reserved = Growth.NONE;
 
     /** As members reported them last. */
@@ -141,7 +142,7 @@ public final class MessageAdmission {
             return new Admission.Refused(tooManyMessages(messages, growth.messages(), limit));
         }
         Optional<Refusal> backlog = growth.messages() > 0
-                ? backlogRefusal(command, bounded, messages + growth.messages(), limit)
+                ? backlogRefusal(command, bounded, growth.messages(), messages + growth.messages(), limit)
                 : Optional.empty();
         if (backlog.isPresent()) {
             return new Admission.Refused(backlog.get());
@@ -152,7 +153,18 @@ public final class MessageAdmission {
                     outOfSpace(ids, growth.ids(), limit, "message ids", "have queues remember them for less time"));
         }
         reserved = reserved.plus(growth);
-        return granted(() -> reserved = reserved.minus(growth));
+        long user = command.getUser();
+        reserveFor(user, growth.messages());
+        return granted(() -> {
+            reserved = reserved.minus(growth);
+            reserveFor(user, -growth.messages());
+        });
+    }
+
+    private void reserveFor(long user, long messages) {
+        if (user > Permissions.MEMBER && reservedByUser.merge(user, messages, Long::sum) == 0) {
+            reservedByUser.remove(user);
+        }
     }
 
     /**
@@ -160,14 +172,22 @@ public final class MessageAdmission {
      *
      * @param messages of all queues, if the command is applied
      */
-    private Optional<Refusal> backlogRefusal(Command command, boolean bounded, long messages, int limit) {
+    private Optional<Refusal> backlogRefusal(Command command, boolean bounded, long added, long messages, int limit) {
         // Below log format 5 the state machine does not bound dead letters, so the leader does.
         Optional<String> reason = bounded ? Optional.empty() : backlogs.closedByDeadLetters(command);
-        if (reason.isEmpty() && messages > limit - limit / RESERVED_PART) {
-            reason = backlogs.largerThan(limit / 2, command)
+        if (reason.isEmpty() && Reserve.isReached(limit, messages)) {
+            long user = command.getUser();
+            boolean isSubject = queues.isSubjectToReserve(user);
+            // Below log format 5 messages have no sender, so a user's queue stands in for the user.
+            reason = backlogs.largerThan(limit / 2, command, isSubject && !bounded)
                     .map(queue -> "queue " + queue + " and its dead letters hold more than half of the " + limit
                             + " messages that " + SETTING + " allows, and the last tenth is reserved for other queues:"
                             + " consume or purge them");
+            long own = queues.messagesSentBy(user) + reservedByUser.getOrDefault(user, 0L) + added;
+            if (reason.isEmpty() && isSubject && Reserve.excludes(limit, own)) {
+                reason = Optional.of(Reserve.reason(limit, "messages that " + SETTING + " allows")
+                        + ": consume or purge the messages that it has sent");
+            }
         }
         return reason.map(text -> new Refusal(
                 ErrorCode.OUT_OF_SPACE, text, SETTING, 0, limit, messages, RETRY_AFTER.toMillis(), null, null));
@@ -252,7 +272,9 @@ public final class MessageAdmission {
     private static Refusal needsNewerFormat(Command command, int format) {
         QueueRequest request = command.getQueue();
         String what;
-        if (!command.hasQueue()) {
+        if (command.getAccess().hasSetQuota()) {
+            what = "a quota";
+        } else if (!command.hasQueue()) {
             what = "a routing key";
         } else if (!request.hasDefine()) {
             what = "a binding with a pattern";

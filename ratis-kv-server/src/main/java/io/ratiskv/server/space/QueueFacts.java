@@ -18,6 +18,12 @@ public interface QueueFacts {
     /** Messages of one queue; 0 if there is no such queue. */
     int messagesOf(String queue);
 
+    /** Whether the reserve for other users applies to this user. */
+    boolean isSubjectToReserve(long user);
+
+    /** Queued messages that this user has sent since the cluster uses log format 5. */
+    long messagesSentBy(long user);
+
     /** Remembered message ids; those that are kept as text count by {@link #weightOfId}. */
     int knownIds();
 

@@ -20,7 +20,7 @@
  * <tr><td>{@code sessions}</td><td>session, or session and chunk</td><td>who may still ask what again, and the
  *     answers</td></tr>
  * <tr><td>{@code leases}</td><td>lease, lease and key, protected range; queues, their messages and consumers; users,
- *     roles and revoked certificates</td><td>when it ends, what the key weighs, newest token; their content</td></tr>
+ *     roles, revoked certificates and quotas</td><td>when it ends, what the key weighs, newest token; their content</td></tr>
  * <tr><td>{@code meta}</td><td>a name</td><td>format of the store, applied position, counters</td></tr>
  * </table>
  *

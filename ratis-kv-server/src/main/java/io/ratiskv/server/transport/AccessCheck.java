@@ -22,6 +22,10 @@ public interface AccessCheck {
 
     AccessQueryResponse answer(AccessQueryRequest request, Caller caller);
 
+    /** Counts the request against the caller's rate quotas and returns null, or returns why it is refused. Never waits. */
+    @Nullable
+    Refusal rateRefusal(Caller caller, Request request);
+
     /** Names of members that do not use TLS with this one: they would be cut off if everybody had to. */
     List<String> membersWithoutTls();
 

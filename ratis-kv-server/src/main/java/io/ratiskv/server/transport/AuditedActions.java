@@ -12,6 +12,7 @@ import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.RoleGrants;
 import io.ratiskv.protocol.TxnRequest;
 import io.ratiskv.protocol.TxnResponse;
+import io.ratiskv.server.access.ActiveQuota;
 import io.ratiskv.server.audit.AuditEvent.Action;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -160,6 +161,12 @@ final class AuditedActions {
                         access.getRevokeCertificate().getSubject(),
                         hex(access.getRevokeCertificate().getFingerprint()));
             case FORGET_CERTIFICATE -> about(change, "", hex(access.getForgetCertificate()));
+            case SET_QUOTA ->
+                about(
+                        change,
+                        ActiveQuota.holder(access.getSetQuota()),
+                        RequestAudit.word(access.getSetQuota().getResource()) + "="
+                                + access.getSetQuota().getLimit());
             case MODE -> about(change, "", RequestAudit.word(access.getMode()));
             case BEGIN, CHANGE_NOT_SET -> about(change, "", "");
         }

@@ -140,6 +140,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         }
     }
 
+    /** Gives the connection a slot of this caller. Otherwise returns false, and ends the connection with the reason. */
+    boolean takeSlot(Caller known, long requestId) {
+        ChannelHandlerContext ctx = context;
+        if (closing || ctx == null || !ctx.channel().isActive()) {
+            return false;
+        }
+        Refusal refusal = frontEnd.takeSlot(this, known);
+        if (refusal != null && greeted) {
+            frontEnd.observer().refused(refusal.code());
+            refuseAndClose(requestId, refusal);
+        } else if (notWelcome == null || notWelcome.code() == ErrorCode.OVERLOADED) {
+            notWelcome = refusal;
+        }
+        return refusal == null;
+    }
+
     /** Counts a forbidden write that is to enter the log; false if there were too many within a second. */
     boolean mayLogDenial() {
         return denials.count(nowNanos());
@@ -178,7 +194,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             ctx.close();
             return;
         }
-        Refusal refusal = frontEnd.opened(this);
+        frontEnd.opened(this);
+        Refusal refusal = caller.isStranger() ? null : frontEnd.takeSlot(this, Caller.NOBODY);
         if (refusal != null && frontEnd.tls() == null) {
             refuseAndClose(0, refusal);
             return;

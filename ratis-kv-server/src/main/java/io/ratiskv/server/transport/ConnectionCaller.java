@@ -155,7 +155,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
             frontEnd.audit().notLoggedIn(connection.address(), shown.name(), true, ErrorCode.PERMISSION_DENIED);
             return;
         }
-        opened(shown);
+        opened(shown, 0);
     }
 
     private boolean isShutOut() {
@@ -166,7 +166,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     /** Permissions have changed: who has shown a certificate may have become a user. */
     void lookAgain() {
         if (stranger && now.isUser() && !isShutOut()) {
-            opened(now);
+            opened(now, 0);
         }
     }
 
@@ -176,7 +176,9 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         if (now.isMember() && !user.isEmpty()) {
             via = now.name();
             forwardedAddress = request.getLogin().getClientAddress();
-            opened(Caller.certificate(user));
+            if (!opened(Caller.certificate(user), request.getRequestId())) {
+                return;
+            }
             answer(
                     request.getRequestId(),
                     Response.newBuilder()
@@ -224,11 +226,15 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     }
 
     @Override
-    public void opened(Caller caller) {
+    public boolean opened(Caller caller, long requestId) {
+        if (!connection.takeSlot(caller, requestId)) {
+            return false;
+        }
         now = caller;
         leave();
         connection.limitFrames(Protocol.FRAME_BYTES_MAX);
         frontEnd.audit().loggedIn(actor());
+        return true;
     }
 
     @Override

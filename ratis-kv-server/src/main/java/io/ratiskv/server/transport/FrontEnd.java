@@ -44,7 +44,8 @@ public final class FrontEnd implements AutoCloseable {
     private final StalledReaders stalled;
     private final @Nullable ChannelTls tls;
     private final Channel listening;
-    private volatile boolean permissionsRequired;
+    private volatile Permissions permissions = Permissions.UNUSED;
+    private final ConnectionSlots slots;
     private final Strangers strangers;
     private final RefusedLogins refusedLogins = new RefusedLogins();
     private volatile RequestAudit audit = new RequestAudit(AuditLog.NONE);
@@ -65,6 +66,7 @@ public final class FrontEnd implements AutoCloseable {
         this.nanoTime = nanoTime;
         this.dispatcher = first;
         this.memory = ConnectionMemory.of(limits);
+        this.slots = new ConnectionSlots(limits.connectionsMax(), limits.retryAfter());
         this.strangers = new Strangers(limits.connectionsMax(), nanoTime);
         this.stalled = new StalledReaders(
                 connections, memory.answers(), loops.group(), limits.reply().stallMax());
@@ -184,7 +186,7 @@ public final class FrontEnd implements AutoCloseable {
      * From here on others may do what they may: closes the connections of those who may do nothing any more. Thread: any.
      */
     public void accessChanged(Permissions now) {
-        permissionsRequired = now.areRequired();
+        permissions = now;
         if (tls != null) {
             tls.accessChanged(now);
             connections.forEach(connection -> connection.accessChanged(now));
@@ -223,7 +225,7 @@ public final class FrontEnd implements AutoCloseable {
 
     /** Whether connections need TLS, and requests somebody who is known. */
     boolean isSecured() {
-        return tls != null && (permissionsRequired || !tls.acceptsPlaintext());
+        return tls != null && (permissions.areRequired() || !tls.acceptsPlaintext());
     }
 
     long nowNanos() {
@@ -253,21 +255,20 @@ public final class FrontEnd implements AutoCloseable {
         close(Duration.ZERO);
     }
 
-    @Nullable
-    Refusal opened(Connection connection) {
+    void opened(Connection connection) {
         connections.add(connection);
         observer.connected();
-        if (connections.size() > limits.connectionsMax()) {
-            return Refusal.overloaded(
-                    "this member serves at most " + limits.connectionsMax() + " connections",
-                    limits.connectionsMax(),
-                    limits.retryAfter());
-        }
-        return null;
+    }
+
+    /** See {@link ConnectionSlots#take}. */
+    @Nullable
+    Refusal takeSlot(Connection connection, Caller caller) {
+        return slots.take(connection, caller, permissions);
     }
 
     void closed(Connection connection) {
         connections.remove(connection);
+        slots.release(connection);
     }
 
     private boolean isQuiet() {

@@ -22,8 +22,12 @@ import org.jspecify.annotations.Nullable;
 final class PasswordLogin {
     /** Whose login it is. */
     interface Door {
-        /** The login has succeeded: whatever follows is this caller's. */
-        void opened(Caller caller);
+        /**
+         * The login has succeeded: whatever follows is this caller's.
+         *
+         * @return false if there are too many connections; the request has been refused then
+         */
+        boolean opened(Caller caller, long requestId);
 
         void answer(long requestId, Response response);
 
@@ -105,8 +109,9 @@ final class PasswordLogin {
     private void finish(long id, Attempt attempt, Optional<String> proof, long deadlineNanos) {
         if (proof.isPresent() && !attempt.isOutdated()) {
             refusals.accepted(address, attempt.user());
-            door.opened(Caller.password(attempt.user()));
-            answer(id, proof.get());
+            if (door.opened(Caller.password(attempt.user()), id)) {
+                answer(id, proof.get());
+            }
             return;
         }
         // Perhaps it is this member that does not know the newest password.

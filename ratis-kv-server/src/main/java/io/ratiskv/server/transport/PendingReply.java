@@ -1,6 +1,7 @@
 package io.ratiskv.server.transport;
 
 import io.ratiskv.protocol.Error;
+import io.ratiskv.protocol.QuotaErrors;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.server.access.Caller;
@@ -121,7 +122,11 @@ final class PendingReply implements WriteReply, RequestOrigin {
 
     @Override
     public void refused(Refusal refusal) {
-        observer.refused(refusal.code());
+        // Quotas have their own counter: they do not mean that the member is overloaded or out of space.
+        if (!QuotaErrors.isRate(refusal.code(), refusal.field())
+                && !QuotaErrors.isStorage(refusal.code(), refusal.field())) {
+            observer.refused(refusal.code());
+        }
         end(Errors.encoded(refusal), true);
     }
 

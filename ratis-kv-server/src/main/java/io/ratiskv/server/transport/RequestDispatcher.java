@@ -9,6 +9,7 @@ import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.protocol.WatchControlResponse;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.Refusal;
@@ -89,6 +90,9 @@ final class RequestDispatcher implements Dispatcher {
             return;
         }
         answering(request, reply, () -> {
+            if (refusedForRate(request, reply)) {
+                return;
+            }
             switch (request.getBodyCase()) {
                 case PUT,
                         DELETE_RANGE,
@@ -175,6 +179,20 @@ final class RequestDispatcher implements Dispatcher {
                             Refusal.of(ErrorCode.INVALID_ARGUMENT, "the request has no body that this member knows"));
             }
         });
+    }
+
+    /** A write that is only redirected to the leader does not count here. */
+    private boolean refusedForRate(Request request, PendingReply reply) {
+        Caller caller = reply.caller();
+        if (!caller.isUser()
+                || (Commands.isWrite(request) && !services.status().get().isLeader())) {
+            return false;
+        }
+        Refusal refusal = services.admin().access().rateRefusal(caller, request);
+        if (refusal != null) {
+            reply.refused(refusal);
+        }
+        return refusal != null;
     }
 
     /** Whatever fails, the request gets an answer. */

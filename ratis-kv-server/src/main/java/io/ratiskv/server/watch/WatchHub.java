@@ -186,7 +186,9 @@ final class WatchHub {
     /** Takes a watch in; null and a refusal if there are too many. It is {@link #opened} later. */
     @Nullable
     Watcher register(WatchRequest request, WatchLink link, long id, WatchReply reply) {
-        return watches.register(request, link, id, reply);
+        Permissions now = permissions;
+        long user = now == null ? Permissions.NOBODY : now.idOf(link.caller());
+        return watches.register(request, link, id, reply, user, now != null && now.isSubjectToReserve(user));
     }
 
     /** Everything that was acknowledged before the watch was asked for is applied, and was handed over before this. */

@@ -68,6 +68,9 @@ final class Watcher {
     /** Its client wants to know when everything up to this revision was sent; 0 = does not. */
     long progressRequested;
 
+    /** Whose share of the member's watches it counts against. */
+    long user;
+
     long lastSentNanos;
     long events;
     long bytes;

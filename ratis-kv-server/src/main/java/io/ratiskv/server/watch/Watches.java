@@ -2,12 +2,15 @@ package io.ratiskv.server.watch;
 
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.WatchRequest;
+import io.ratiskv.server.access.Reserve;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.watch.Watcher.State;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +30,7 @@ final class Watches {
     private final CatchUpReader history;
     private final IdentityHashMap<WatchLink, WatchConnection> connections = new IdentityHashMap<>();
     private final List<Watcher> all = new ArrayList<>();
+    private final Map<Long, Integer> byUser = new HashMap<>();
     private @Nullable Refusal shutDown;
 
     Watches(WatchLimits limits, WatchGroups groups, CatchUpReader history) {
@@ -39,15 +43,21 @@ final class Watches {
 
     /** Takes a watch in; null and a refusal if there are too many. */
     @Nullable
-    Watcher register(WatchRequest request, WatchLink link, long id, WatchReply reply) {
+    Watcher register(
+            WatchRequest request, WatchLink link, long id, WatchReply reply, long user, boolean isSubjectToReserve) {
         WatchConnection connected = connections.computeIfAbsent(link, WatchConnection::new);
         Refusal refusal = refuse(connected, id);
+        if (refusal == null && isSubjectToReserve) {
+            refusal = refuseReserve(user);
+        }
         if (refusal != null) {
             reply.refused(refusal);
             dropIfUnused(connected);
             return null;
         }
         Watcher watcher = new Watcher(request, reply, connected, id, windowBytes(request), progressNanos(request));
+        watcher.user = user;
+        byUser.merge(user, 1, Integer::sum);
         connected.watchers.put(id, watcher);
         watcher.memberPlace = all.size();
         all.add(watcher);
@@ -76,17 +86,19 @@ final class Watches {
         return all.size() >= limits.watchesMax() ? tooMany("of this member", limits.watchesMax()) : null;
     }
 
+    private @Nullable Refusal refuseReserve(long user) {
+        int limit = limits.watchesMax();
+        return Reserve.isReached(limit, all.size() + 1L) && Reserve.excludes(limit, byUser.getOrDefault(user, 0) + 1L)
+                ? refusal(Reserve.reason(limit, "watches of this member"), limit)
+                : null;
+    }
+
     private static Refusal tooMany(String whose, int limit) {
-        return new Refusal(
-                ErrorCode.TOO_MANY_WATCHES,
-                "more than " + limit + " watches " + whose + " would be open",
-                "",
-                0,
-                limit,
-                0,
-                0,
-                null,
-                null);
+        return refusal("more than " + limit + " watches " + whose + " would be open", limit);
+    }
+
+    private static Refusal refusal(String message, int limit) {
+        return new Refusal(ErrorCode.TOO_MANY_WATCHES, message, "", 0, limit, 0, 0, null, null);
     }
 
     private int windowBytes(WatchRequest request) {
@@ -158,6 +170,7 @@ final class Watches {
     void abandonAll(Refusal why) {
         List<Watcher> abandoned = List.copyOf(all);
         all.clear();
+        byUser.clear();
         connections.clear();
         history.forgetAll();
         for (Watcher watcher : abandoned) {
@@ -186,6 +199,7 @@ final class Watches {
     }
 
     private void remove(Watcher watcher) {
+        byUser.computeIfPresent(watcher.user, (user, open) -> open == 1 ? null : open - 1);
         Watcher last = all.remove(all.size() - 1);
         if (last != watcher) {
             all.set(watcher.memberPlace, last);

@@ -22,11 +22,12 @@ final class PartialEntries {
             Tables tables = Tables.load(store, before.sessionsOpened());
             CommandApplier applier = new CommandApplier(tables, entry::getFormat);
             RollingHash hash = new RollingHash(before.hash());
-            EntryEvents events = new EntryEvents(hash);
+            EntryEvents events = new EntryEvents(hash, tables.byteCounters());
             MvccStore mvcc = MvccStore.load(store, 1 << 20, 1 << 10);
             WriteTxn txn = mvcc.begin(HistoryLayout.WITH_CHANGES);
             long now = entry.getLogTimeMs();
             applier.expire(txn, events, now);
+            tables.byteCounters().step(txn, hash);
             for (int i = 0; i < commands; i++) {
                 hash.add(now);
                 applier.apply(entry.getCommands(i), txn, events, now);

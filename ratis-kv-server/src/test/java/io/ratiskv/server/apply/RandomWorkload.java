@@ -18,6 +18,7 @@ import io.ratiskv.protocol.NewUser;
 import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.QueueRequest;
 import io.ratiskv.protocol.QueueSpec;
+import io.ratiskv.protocol.Quota;
 import io.ratiskv.protocol.RevokedCertificate;
 import io.ratiskv.protocol.RoleGrants;
 import io.ratiskv.protocol.SendRequest;
@@ -85,6 +86,9 @@ final class RandomWorkload {
         }
         if (percent < 80) {
             return administration();
+        }
+        if (isFormat5 && percent >= 97 && state.access().permissions().areUsed()) {
+            return quota();
         }
         return percent < 84
                 ? access(state.access().permissions())
@@ -207,6 +211,19 @@ final class RandomWorkload {
         };
         return Command.newBuilder()
                 .setAccess(change)
+                .setLoginSecret(Requests.bytes("s".repeat(32)))
+                .build();
+    }
+
+    private Command quota() {
+        boolean ofRole = !chance(3);
+        Quota.Builder quota = Quota.newBuilder()
+                .setHolder(ofRole ? Quota.Holder.ROLE : Quota.Holder.USER)
+                .setName(ofRole ? "role" + random.nextInt(2) : oneOf(USERS))
+                .setResourceValue(chance(2) ? Quota.Resource.BYTES_VALUE : 1 + random.nextInt(3))
+                .setLimit(random.nextInt(8));
+        return Command.newBuilder()
+                .setAccess(AccessRequest.newBuilder().setSetQuota(quota))
                 .setLoginSecret(Requests.bytes("s".repeat(32)))
                 .build();
     }

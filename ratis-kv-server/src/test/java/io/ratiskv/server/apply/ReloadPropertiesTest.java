@@ -13,6 +13,7 @@ import io.ratiskv.protocol.QueueStatusRequest;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.protocol.TopicListRequest;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.LogFormat;
@@ -107,7 +108,9 @@ class ReloadPropertiesTest {
             all.add(state.tables().leases().ownerOf(lease));
         }
         Permissions permissions = state.access().permissions();
+        all.add(state.quotas().visibleTo(Caller.member("n1")));
         for (long user = 2; user < 5; user++) {
+            all.add(state.tables().queues().view().senders().of(List.of(user)));
             for (int verb = 1; verb <= 5; verb++) {
                 all.add(permissions.allow(user, Grant.Verb.forNumber(verb), "c"));
             }

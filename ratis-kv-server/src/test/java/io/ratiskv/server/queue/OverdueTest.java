@@ -18,7 +18,7 @@ class OverdueTest {
         queues.open(1, "jobs", 1, 3, 1, "one worker, three messages", 0);
         QueueChanges sent = queues.begin(0);
         for (int i = 0; i < 3; i++) {
-            sent.send(new NewMessage("jobs", "", "", "", 0, 0, 0, "", new byte[1]));
+            sent.send(new NewMessage("jobs", "", "", "", 0, 0, 0, "", new byte[1], 0));
         }
         sent.commit(1);
         queues.handOut(0, effect -> {});

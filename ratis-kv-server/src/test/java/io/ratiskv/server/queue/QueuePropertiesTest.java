@@ -333,7 +333,8 @@ class QueuePropertiesTest {
                 random.nextInt(4) == 0 ? random.nextInt(3_000) : 0,
                 random.nextInt(4) == 0 ? 1 + random.nextInt(9_000) : 0,
                 random.nextInt(4) == 0 ? "id-" + random.nextInt(5) : "",
-                new byte[random.nextInt(9)]);
+                new byte[random.nextInt(9)],
+                0);
     }
 
     private static Settlement how(Random random) {

@@ -14,7 +14,7 @@ class RedriveTest {
 
     private void send() {
         QueueChanges sent = queues.begin(0);
-        sent.send(new NewMessage("jobs", "", "", "", 0, 0, 0, "", new byte[1]));
+        sent.send(new NewMessage("jobs", "", "", "", 0, 0, 0, "", new byte[1], 0));
         sent.requireSpace();
         sent.commit(1);
     }

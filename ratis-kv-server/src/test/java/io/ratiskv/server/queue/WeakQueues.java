@@ -45,7 +45,7 @@ public final class WeakQueues {
             StoredBody body = queues.messages.bodies().find(letter.bodyId());
             if (body != null) {
                 NewMessage copy = new NewMessage(
-                        letter.queue.id.name(), "", "", letter.group, letter.priority, 0, 0, "", body.body());
+                        letter.queue.id.name(), "", "", letter.group, letter.priority, 0, 0, "", body.body(), 0);
                 queues.messages.send(copy, List.of(letter.queue), body.revision(), nowMillis);
                 seen.add(queues.last.message);
             }

@@ -21,7 +21,7 @@ class WokenConsumersTest {
                 "jobs", "jobs.dead", 10, 1_000, 5, HANDLER_MILLIS, 1, Expiry.DELETE, Overflow.REFUSE, false));
         queues.open(CONSUMER, "jobs", 1, 1, 1, "shop", 0);
         QueueChanges sent = queues.begin(0);
-        sent.send(new NewMessage("jobs", "", "", "", 0, 0, 0, "", new byte[1]));
+        sent.send(new NewMessage("jobs", "", "", "", 0, 0, 0, "", new byte[1], 0));
         sent.commit(1);
         queues.handOut(0, effect -> {});
         assertThat(queues.takeWoken()).containsExactly(CONSUMER);

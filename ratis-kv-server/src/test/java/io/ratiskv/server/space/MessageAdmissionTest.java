@@ -36,6 +36,10 @@ class MessageAdmissionTest {
             .setTxn(TxnRequest.newBuilder().addFailure(SEND))
             .build();
 
+    private static final long ANN = 3;
+    private static final long BOB = 4;
+
+    private final Map<Long, Long> sentBy = new HashMap<>();
     private int messages;
     private int knownIds;
     private int format = LogFormat.VERSION;
@@ -66,6 +70,34 @@ class MessageAdmissionTest {
                                 .setPut(PutRequest.getDefaultInstance())
                                 .build())))
                 .isEmpty();
+    }
+
+    @Test
+    void the_last_tenth_is_reserved_for_users_who_have_sent_at_most_half() {
+        Command ofAnn = commit(SEND).toBuilder().setUser(ANN).build();
+        messages = 89;
+        sentBy.put(ANN, 89L);
+        assertThat(refusal(ofAnn)).isEmpty();
+        messages = 90;
+        assertThat(refusal(ofAnn).orElseThrow().message()).contains("reserved for other users");
+        assertThat(refusal(commit(SEND).toBuilder().setUser(BOB).build())).isEmpty();
+
+        sentBy.put(ANN, 49L);
+        Runnable inFlight = reserve(ofAnn);
+        assertThat(refusal(ofAnn)).isPresent();
+        inFlight.run();
+        assertThat(refusal(ofAnn)).isEmpty();
+    }
+
+    @Test
+    void below_log_format_5_the_reserve_is_kept_from_a_queue_that_holds_more_than_half() {
+        format = 4;
+        messages = 90;
+        lengths.put("large", 90);
+        Command.Builder toLarge = commit(send(SendRequest.newBuilder().setQueue("large"))).toBuilder();
+        assertThat(refusal(toLarge.setUser(ANN).build())).isPresent();
+        assertThat(refusal(toLarge.setUser(0).build())).isEmpty();
+        assertThat(refusal(commit(SEND).toBuilder().setUser(BOB).build())).isEmpty();
     }
 
     @Test
@@ -327,6 +359,16 @@ class MessageAdmissionTest {
         @Override
         public int messagesOf(String queue) {
             return lengths.getOrDefault(queue, 0);
+        }
+
+        @Override
+        public boolean isSubjectToReserve(long user) {
+            return user == ANN || user == BOB;
+        }
+
+        @Override
+        public long messagesSentBy(long user) {
+            return sentBy.getOrDefault(user, 0L);
         }
 
         @Override

@@ -38,6 +38,11 @@ final class FakeAccess implements AccessCheck {
     }
 
     @Override
+    public @Nullable Refusal rateRefusal(Caller caller, Request request) {
+        return null;
+    }
+
+    @Override
     public List<String> membersWithoutTls() {
         return withoutTls;
     }

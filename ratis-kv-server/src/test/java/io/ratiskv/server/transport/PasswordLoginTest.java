@@ -136,8 +136,9 @@ final class PasswordLoginTest {
         private @Nullable Refusal refusal;
 
         @Override
-        public void opened(Caller caller) {
+        public boolean opened(Caller caller, long requestId) {
             opened = caller;
+            return true;
         }
 
         @Override

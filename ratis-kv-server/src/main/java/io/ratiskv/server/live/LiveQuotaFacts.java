@@ -1,0 +1,51 @@
+package io.ratiskv.server.live;
+
+import io.ratiskv.protocol.SendRequest;
+import io.ratiskv.server.access.ActiveQuota;
+import io.ratiskv.server.access.Permissions;
+import io.ratiskv.server.access.Quotas;
+import io.ratiskv.server.apply.ReplicatedState;
+import io.ratiskv.server.consensus.NotAppendedException;
+import io.ratiskv.server.quota.QuotaFacts;
+import io.ratiskv.server.raft.LiveState;
+import java.util.function.Function;
+
+/** The quotas of the live state. While a snapshot is being installed there are none; the member does not lead then. */
+public final class LiveQuotaFacts implements QuotaFacts {
+    private final LiveState live;
+
+    public LiveQuotaFacts(LiveState live) {
+        this.live = live;
+    }
+
+    @Override
+    public Quotas quotas() {
+        return ask(state -> state.access().permissions(), Permissions.UNUSED).quotas();
+    }
+
+    @Override
+    public long used(ActiveQuota quota) {
+        return ask(state -> state.quotas().used(quota), 0L);
+    }
+
+    @Override
+    public int copies(SendRequest send) {
+        if (send.getTopic().isEmpty()) {
+            return 1;
+        }
+        return ask(
+                state -> state.queues()
+                        .routes()
+                        .queuesOf(send.getTopic(), send.getRoutingKey())
+                        .size(),
+                0);
+    }
+
+    private <T> T ask(Function<ReplicatedState, T> question, T whileInstalling) {
+        try {
+            return question.apply(live.get());
+        } catch (NotAppendedException installing) {
+            return whileInstalling;
+        }
+    }
+}

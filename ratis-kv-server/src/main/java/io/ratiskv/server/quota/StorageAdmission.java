@@ -1,0 +1,129 @@
+package io.ratiskv.server.quota;
+
+import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.Operation;
+import io.ratiskv.protocol.PutRequest;
+import io.ratiskv.protocol.Quota;
+import io.ratiskv.protocol.QuotaErrors;
+import io.ratiskv.protocol.SettleRequest;
+import io.ratiskv.protocol.TxnRequest;
+import io.ratiskv.server.access.ActiveQuota;
+import io.ratiskv.server.access.Quotas;
+import io.ratiskv.server.command.Command;
+import io.ratiskv.server.consensus.Admission;
+import io.ratiskv.server.consensus.Refusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Enforces quotas of bytes and messages on the leader. An admitted command reserves the most that it can add until its entry
+ * has been applied, so concurrent writes cannot exceed a quota together. The store is not read: a put counts with its full
+ * size even if it replaces a value.
+ *
+ * <p>Thread: {@link #admit} in log order; everything else from any thread.
+ */
+public final class StorageAdmission {
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+
+    private final QuotaFacts facts;
+    private final PerQuota<Account> accounts = new PerQuota<>(Account::new);
+
+    private static final class Account {
+        private long reserved;
+        private long refused;
+    }
+
+    private record Reservation(Account account, long amount) {}
+
+    public StorageAdmission(QuotaFacts facts) {
+        this.facts = facts;
+    }
+
+    /** Reserves what the command can add in each quota of its user, or refuses it. */
+    public Admission admit(Command command) {
+        Quotas quotas = facts.quotas();
+        List<ActiveQuota> own = quotas.of(command.getUser());
+        return own.isEmpty() ? Admission.Granted.FREE : reserve(command, own, quotas);
+    }
+
+    private synchronized Admission reserve(Command command, List<ActiveQuota> own, Quotas quotas) {
+        List<Reservation> reservations = new ArrayList<>();
+        for (ActiveQuota quota : own) {
+            long growth = quota.resource() == Quota.Resource.RATE ? 0 : growth(command, quota);
+            if (growth > 0) {
+                Account account = accounts.of(quota, quotas);
+                long used = facts.used(quota) + account.reserved;
+                if (growth > quota.limit() - used) {
+                    account.refused++;
+                    return new Admission.Refused(refusal(quota, used, growth));
+                }
+                reservations.add(new Reservation(account, growth));
+            }
+        }
+        reservations.forEach(one -> one.account().reserved += one.amount());
+        return new Admission.Granted(() -> release(reservations));
+    }
+
+    private synchronized void release(List<Reservation> reservations) {
+        reservations.forEach(one -> one.account().reserved -= one.amount());
+    }
+
+    /** Writes that this quota has refused while this member was the leader. */
+    public synchronized long refused(ActiveQuota quota) {
+        Account account = accounts.find(quota);
+        return account == null ? 0 : account.refused;
+    }
+
+    private long growth(Command command, ActiveQuota quota) {
+        if (command.hasPut()) {
+            return growth(command.getPut(), quota);
+        }
+        return growth(command.getTxn(), quota) + growth(command.getCommit().getWritesList(), quota);
+    }
+
+    private long growth(TxnRequest txn, ActiveQuota quota) {
+        return Math.max(growth(txn.getSuccessList(), quota), growth(txn.getFailureList(), quota));
+    }
+
+    /** An acknowledged message makes room for one that is sent with it, or a service that forwards messages would stall. */
+    private long growth(List<Operation> operations, ActiveQuota quota) {
+        boolean inBytes = quota.resource() == Quota.Resource.BYTES;
+        long sum = 0;
+        for (Operation operation : operations) {
+            sum += switch (operation.getOperationCase()) {
+                case PUT -> growth(operation.getPut(), quota);
+                case SEND ->
+                    facts.copies(operation.getSend())
+                            * (inBytes ? operation.getSend().getSerializedSize() : 1L);
+                case SETTLE -> !inBytes && operation.getSettle().getKind() == SettleRequest.Kind.DONE ? -1 : 0;
+                case TXN -> growth(operation.getTxn(), quota);
+                case DELETE_RANGE, RANGE, OPERATION_NOT_SET -> 0;
+            };
+        }
+        return sum;
+    }
+
+    private static long growth(PutRequest put, ActiveQuota quota) {
+        return !put.getIgnoreValue() && quota.keys().contains(put.getKey().toByteArray())
+                ? put.getKey().size() + (long) put.getValue().size()
+                : 0;
+    }
+
+    private static Refusal refusal(ActiveQuota quota, long used, long growth) {
+        boolean inBytes = quota.resource() == Quota.Resource.BYTES;
+        return new Refusal(
+                ErrorCode.OUT_OF_SPACE,
+                quota.holder() + " uses " + used + " of its quota of " + quota.limit()
+                        + (inBytes ? " bytes" : " messages") + ", and this write may add " + growth + ": "
+                        + (inBytes ? "delete keys or messages" : "consume or purge messages")
+                        + ", or have an administrator raise the quota",
+                inBytes ? QuotaErrors.BYTES : QuotaErrors.MESSAGES,
+                0,
+                quota.limit(),
+                used,
+                RETRY_AFTER.toMillis(),
+                null,
+                null);
+    }
+}
