@@ -318,6 +318,22 @@ spec:
           annotations:
             summary: "{{ $value | humanize }} events are missing in the audit log of {{ $labels.instance }}."
             runbook_url: docs/alerts.md#ratiskvauditincomplete
+        - alert: RatisKvQuotaNearlyFull
+          expr: max by (job, holder, resource) (ratiskv_quota_used_ratio) > 0.8
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "On {{ $labels.job }}, {{ $labels.holder }} uses {{ $value | humanizePercentage }} of its quota of {{ $labels.resource }}."
+            runbook_url: docs/alerts.md#ratiskvquotanearlyfull
+        - alert: RatisKvQuotaExceeded
+          expr: sum by (job, holder, resource) (rate(ratiskv_quota_refused_requests_total[5m])) > 0
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: "On {{ $labels.job }}, the {{ $labels.resource }} quota of {{ $labels.holder }} refuses {{ $value | humanize }} requests per second."
+            runbook_url: docs/alerts.md#ratiskvquotaexceeded
         - alert: RatisKvClockSkew
           expr: max by (job) (ratiskv_member_wall_clock_seconds - timestamp(ratiskv_member_wall_clock_seconds)) - min by (job) (ratiskv_member_wall_clock_seconds - timestamp(ratiskv_member_wall_clock_seconds)) > 5
           for: 10m

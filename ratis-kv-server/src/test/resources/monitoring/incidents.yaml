@@ -551,6 +551,27 @@ tests:
       - expr: *firing
         eval_time: 44m
         exp_samples: []
+  - name: a team fills its quota and keeps writing
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_quota_used_ratio{job="kv", instance="n1", holder="role a", resource="bytes"}', values: '0.5x9 0.9x9 1x19 0.1x19'}
+      - {series: 'ratiskv_quota_refused_requests_total{job="kv", instance="n1", holder="role a", resource="bytes"}', values: '0x19 0+60x19 1140x19'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 19m
+        exp_samples:
+          - {labels: '{alertname="RatisKvQuotaNearlyFull"}', value: 1}
+      - expr: *firing
+        eval_time: 36m
+        exp_samples:
+          - {labels: '{alertname="RatisKvQuotaExceeded"}', value: 1}
+          - {labels: '{alertname="RatisKvQuotaNearlyFull"}', value: 1}
+      - expr: *firing
+        eval_time: 50m
+        exp_samples: []
   - name: somebody guesses names faster than the audit log is written
     interval: 1m
     input_series:

@@ -22,6 +22,8 @@ import io.ratiskv.client.Outcome;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.QueueNotFoundException;
+import io.ratiskv.client.QuotaExceededException;
+import io.ratiskv.client.RateLimitedException;
 import io.ratiskv.client.RejectedException;
 import io.ratiskv.client.StaleReadException;
 import io.ratiskv.client.TlsException;
@@ -91,6 +93,10 @@ record ProblemReport(int exitCode, String message, String next) {
                     ExitCode.UNAVAILABLE,
                     text(failure),
                     "allow a greater age, or read with --consistency linearizable");
+        }
+        if (failure instanceof QuotaExceededException || failure instanceof RateLimitedException) {
+            return new ProblemReport(
+                    ExitCode.UNAVAILABLE, text(failure), "'kvctl quota show' lists your quotas and their usage");
         }
         if (failure instanceof OutOfSpaceException) {
             return new ProblemReport(

@@ -9,6 +9,8 @@ import io.ratiskv.client.Bytes;
 import io.ratiskv.client.DeniedRequests;
 import io.ratiskv.client.Grant;
 import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.Quota;
+import io.ratiskv.client.QuotaUsage;
 import io.ratiskv.client.RevokedCertificate;
 import io.ratiskv.client.RoleInfo;
 import io.ratiskv.client.UserInfo;
@@ -18,6 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** Users and roles of a {@link MemoryKv}; a range is covered by a single grant or not at all. */
@@ -28,6 +31,7 @@ final class MemoryAccess implements AccessControl {
     private final Map<String, UserInfo> users = new TreeMap<>();
     private final Map<String, List<Grant>> roles = new TreeMap<>();
     private final List<X509Certificate> revoked = new ArrayList<>();
+    private final Map<String, Quota> quotas = new TreeMap<>();
     private boolean required;
     private long revision;
 
@@ -199,5 +203,25 @@ final class MemoryAccess implements AccessControl {
     @Override
     public List<RevokedCertificate> revokedCertificates() {
         return List.of();
+    }
+
+    @Override
+    public void setQuota(Quota quota) {
+        quotas.put(quota.holder() + " " + quota.resource(), quota);
+    }
+
+    @Override
+    public void removeQuota(Quota.Holder holder, Quota.Resource resource) {
+        quotas.remove(holder + " " + resource);
+    }
+
+    @Override
+    public List<QuotaUsage> quotas() {
+        return quotas.values().stream()
+                .map(quota -> new QuotaUsage(
+                        quota,
+                        quota.resource() == Quota.Resource.RATE ? OptionalLong.empty() : OptionalLong.of(7),
+                        false))
+                .toList();
     }
 }

@@ -30,6 +30,7 @@ final class SampleMessages {
             Fence.getDescriptor().getFile(),
             LoginRequest.getDescriptor().getFile(),
             QueueSpec.getDescriptor().getFile(),
+            Quota.getDescriptor().getFile(),
             BackupManifest.getDescriptor().getFile(),
             AccessRequest.getDescriptor().getFile());
 
@@ -40,6 +41,7 @@ final class SampleMessages {
     private static final Set<String> ADDED_FIELDS = Set.of(
             "LoginRequest.client_address",
             "LoginRequest.client_address_proof",
+            "AccessQueryResponse.quotas",
             "QueueCounters.evicted",
             "QueueRequest.if_absent",
             "QueueSpec.backoff",

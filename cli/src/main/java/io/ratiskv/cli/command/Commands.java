@@ -31,6 +31,7 @@ public final class Commands {
         commands.put("cert", () -> CertCommand.of(session));
         commands.put("user", () -> UserCommand.of(session));
         commands.put("role", () -> RoleCommand.of(session));
+        commands.put("quota", () -> QuotaCommand.of(session));
         commands.put("security", () -> SecurityCommand.of(session));
         commands.put("snapshot", () -> SnapshotCommand.of(session));
         commands.put("top", () -> new TopCommand(session));

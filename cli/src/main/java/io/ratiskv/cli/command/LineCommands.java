@@ -42,6 +42,7 @@ final class LineCommands implements AutoCloseable {
             "topic",
             "user",
             "role",
+            "quota",
             "security");
 
     /** Standard input of a line. An empty stream would make {@code --file -} write an empty value or message. */

@@ -69,6 +69,9 @@ final class MetricsInUseIT {
             "ratiskv_audit_lost_events_total",
             "ratiskv_certificate_refused_handshakes_total",
             "ratiskv_certificate_revocation_list_remaining_seconds",
+            // Nor users: QuotasIT of jepsen-tests.
+            "ratiskv_quota_refused_requests_total",
+            "ratiskv_quota_used_ratio",
             // Databases and sagas are needed: FaultsIT and StuckSagasTest of kv-transactions, TransactionGaugesTest.
             "ratiskv_transaction_damaged_keys",
             "ratiskv_transaction_oldest_unfinished_seconds",

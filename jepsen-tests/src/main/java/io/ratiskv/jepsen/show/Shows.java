@@ -67,6 +67,9 @@ public final class Shows {
           show-secure     a running cluster is given certificates, users and roles, requires them, and goes back to none, while
                           clients write, at first and in the end those of an older build: failed requests, stalls
                           --old=DIRECTORY (as above; default: this build's clients) --rest-ms=3000 --deadline-ms=10000
+          show-quotas     one team floods a secured cluster at a multiple of its rate quota: errors and latency of another team,
+                          alone and beside the flood
+                          --rate=500 --quota=500 --factor=10 --seconds=20 --members=3
 
           show-members    three members become five and three again under load: added, leadership moved, a dead one
                           replaced, the leader removed; failed requests, longest stall, linearizability
@@ -149,6 +152,7 @@ public final class Shows {
                 case "show-disconnects" -> new ShowDisconnects(options, figures).run();
                 case "show-rolling" -> new ShowRolling(options, figures).run();
                 case "show-upgrade" -> new ShowUpgrade(options, figures).run();
+                case "show-quotas" -> new ShowQuotas(options, figures).run();
                 case "show-secure" -> new ShowSecure(options, figures).run();
                 default ->
                     throw new IllegalArgumentException(

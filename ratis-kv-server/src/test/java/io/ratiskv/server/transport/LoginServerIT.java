@@ -37,6 +37,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.ratis.util.ExitUtils;
@@ -72,6 +73,7 @@ class LoginServerIT {
             "--cluster.peers=n0=localhost:" + ports.get(0) + "/localhost:" + ports.get(1),
             "--security.certificates=" + member,
             "--security.audit=writes",
+            "--limits.max-connections=10",
         };
         server = KvServer.start(ServerConfig.parse(flags, Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
             throw new AssertionError(sentence, cause);
@@ -159,6 +161,36 @@ class LoginServerIT {
         assertThat(Files.readAllLines(root.resolve("n0/audit/audit.jsonl")))
                 .anyMatch(line -> line.contains("\"user\":\"ann\",\"via\":\"n0\",\"address\":\"192.0.2.1\"")
                         && line.contains("\"key\":\"a\""));
+    }
+
+    @Test
+    void a_user_cannot_take_the_last_connection_and_an_administrator_connects_to_a_full_member() throws Exception {
+        List<RawClient> open = new ArrayList<>();
+        try {
+            // The member may not have seen the end of the administrator's first connection yet.
+            await("nine connections").atMost(Duration.ofSeconds(60)).until(() -> {
+                RawClient ann = stranger();
+                if (login(ann, "ann", PASSWORD).hasLogin()) {
+                    open.add(ann);
+                } else {
+                    ann.close();
+                }
+                return open.size() == 9;
+            });
+            try (RawClient ann = stranger()) {
+                Error refused = login(ann, "ann", PASSWORD).getError();
+                assertThat(refused.getCode()).isEqualTo(ErrorCode.OVERLOADED);
+                assertThat(refused.getMessage()).contains("reserved for other users");
+            }
+            for (int i = 0; i < 2; i++) {
+                open.add(connect(files.client(CertificateDirectory.USERS.user("admin"))));
+            }
+            change(open.get(10), AccessRequest.newBuilder().setDisableUser("ann"));
+        } finally {
+            for (RawClient client : open) {
+                client.close();
+            }
+        }
     }
 
     @Test
