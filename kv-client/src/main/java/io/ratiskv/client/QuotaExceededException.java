@@ -1,8 +1,8 @@
 package io.ratiskv.client;
 
-import io.ratiskv.protocol.QuotaErrors;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QuotaExceededException extends OutOfSpaceException {
     private static final long serialVersionUID = 1;
+
+    private final Quota.Resource resource;
 
     /** @param resource {@code BYTES} or {@code MESSAGES} */
     public QuotaExceededException(
@@ -21,18 +23,12 @@ public final class QuotaExceededException extends OutOfSpaceException {
             Duration retryAfter,
             List<Tried> tried,
             @Nullable RequestId requestId) {
-        super(
-                message,
-                resource == Quota.Resource.BYTES ? QuotaErrors.BYTES : QuotaErrors.MESSAGES,
-                limit,
-                used,
-                retryAfter,
-                tried,
-                requestId);
+        super(message, "quota." + resource.name().toLowerCase(Locale.ROOT), limit, used, retryAfter, tried, requestId);
+        this.resource = resource;
     }
 
     public Quota.Resource resource() {
-        return setting().equals(QuotaErrors.BYTES) ? Quota.Resource.BYTES : Quota.Resource.MESSAGES;
+        return resource;
     }
 
     /** The quota, in the unit of {@link #resource}. */

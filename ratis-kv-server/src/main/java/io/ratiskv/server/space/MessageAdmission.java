@@ -35,7 +35,6 @@ public final class MessageAdmission {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-
     private final int ownMax;
     private final QueueFacts queues;
     private final BacklogGuard backlogs;

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -52,6 +53,7 @@ class ServerMetricsTest {
         metrics.queue.from(() -> Arrays.stream(QueueMetrics.Figure.values())
                 .map(figure -> new QueueMetrics.Sample(figure, "orders", "", 1))
                 .toList());
+        metrics.quota.from(() -> List.of(new QuotaMetrics.Sample("role a", "bytes", OptionalDouble.of(0.5), 1)));
         String page = metrics.scrape();
         assertThat(metrics.declared().stream()
                         .filter(metric -> !metric.name().startsWith("ratis_"))
