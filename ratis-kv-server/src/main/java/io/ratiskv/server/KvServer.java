@@ -178,6 +178,8 @@ public final class KvServer implements AutoCloseable {
                 reading.access().rates());
         TransactionGauges.connect(
                 monitoring.metrics(),
+                () -> LiveKeys.directories(
+                        on.member().state(), TransactionGauges.NAMESPACE_PREFIX, TransactionGauges.NAMESPACES_MAX),
                 directory -> LiveKeys.revisionsBelow(on.member().state(), directory, TransactionGauges.KEYS_MAX),
                 System::nanoTime);
     }

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,6 +31,7 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl saga list                          stuck ones first",
+            "  kvctl saga list --namespace shop         those of one team",
             "  kvctl saga show order-7                  its steps, and what to do",
             "  kvctl saga retry order-7                 tries again what it could not do",
             "  kvctl saga skip order-7                  goes on without it: somebody has done it by hand",
@@ -89,6 +91,9 @@ final class SagaCommand extends CommandGroup {
                 description = "Beside stuck ones at most so many. Default: ${DEFAULT-VALUE}.")
         private int limit;
 
+        @Mixin
+        private NamespaceOption namespace = new NamespaceOption();
+
         ListAll(Session session) {
             this.session = session;
         }
@@ -96,7 +101,7 @@ final class SagaCommand extends CommandGroup {
         @Override
         public Integer call() {
             try (KvClient db = session.connect();
-                    Sagas sagas = Sagas.of(db)) {
+                    Sagas sagas = Sagas.of(db, namespace.get())) {
                 List<SagaStatus> stuck = sagas.stuck();
                 List<SagaStatus> found = new ArrayList<>(stuck);
                 try (Stream<SagaStatus> others = sagas.list()) {
@@ -109,7 +114,7 @@ final class SagaCommand extends CommandGroup {
                 if (!stuck.isEmpty()) {
                     session.console()
                             .note(stuck.size() + " stuck: 'kvctl saga show "
-                                    + stuck.get(0).id() + "' shows what to do");
+                                    + stuck.get(0).id() + namespace.suffix() + "' shows what to do");
                 }
                 sagas.withoutRunner()
                         .forEach(kind -> session.console()
@@ -124,6 +129,9 @@ final class SagaCommand extends CommandGroup {
         @Parameters(index = "0", paramLabel = "ID", description = "The saga.")
         String id = "";
 
+        @Mixin
+        NamespaceOption namespace = new NamespaceOption();
+
         OfOne(Session session) {
             super(session);
         }
@@ -133,7 +141,7 @@ final class SagaCommand extends CommandGroup {
 
         @Override
         final int run(KvClient db) {
-            try (Sagas sagas = Sagas.of(db)) {
+            try (Sagas sagas = Sagas.of(db, namespace.get())) {
                 String did = run(sagas);
                 if (!did.isEmpty()) {
                     session.output(Format.SIMPLE).one(new Row().text("saga", id), did + " " + id);
@@ -183,10 +191,12 @@ final class SagaCommand extends CommandGroup {
                             row.json("steps", new JsonValue.Array(steps)),
                             lines.toString().stripTrailing());
             if (saga.phase() == Phase.STUCK) {
-                session.console().note("when the cause is mended: 'kvctl saga retry " + id + "'");
-                session.console().note("if somebody has done it by hand: 'kvctl saga skip " + id + "'");
+                session.console().note("when the cause is mended: 'kvctl saga retry " + id + namespace.suffix() + "'");
+                session.console()
+                        .note("if somebody has done it by hand: 'kvctl saga skip " + id + namespace.suffix() + "'");
                 if (saga.undoable()) {
-                    session.console().note("to undo what has happened: 'kvctl saga compensate " + id + "'");
+                    session.console()
+                            .note("to undo what has happened: 'kvctl saga compensate " + id + namespace.suffix() + "'");
                 }
             }
             return "";

@@ -19,6 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -44,24 +45,25 @@ final class TxCommand extends CommandGroup {
                 .addSubcommand(new TxRecoverCommand(session));
     }
 
-    private static Row row(Unfinished entry) {
+    private static Row row(Unfinished entry, NamespaceOption namespace) {
         Duration age = Duration.between(entry.since(), Instant.now());
         return new Row()
                 .text("transaction", entry.id())
                 .text("database", entry.database())
                 .text("state", entry.state().name().toLowerCase(Locale.ROOT).replace('_', ' '))
                 .number("age", age.toMillis(), Units.time(age))
-                .text("toDo", advice(entry));
+                .text("toDo", advice(entry, namespace));
     }
 
-    private static String advice(Unfinished entry) {
+    private static String advice(Unfinished entry, NamespaceOption namespace) {
         return switch (entry.state()) {
             case DAMAGED ->
                 "a branch was ended by hand against the decision: repair the data, then 'kvctl tx settle " + entry.id()
-                        + "'";
+                        + namespace.suffix() + "'";
             case COMMITTING, ROLLING_BACK ->
                 "needs database " + entry.database()
-                        + " and one instance of a service that uses it, or 'kvctl tx recover'";
+                        + " and one instance of a service that uses it, or 'kvctl tx recover" + namespace.suffix()
+                        + "'";
         };
     }
 
@@ -73,6 +75,9 @@ final class TxCommand extends CommandGroup {
     static final class ListAll implements Callable<Integer> {
         private final Session session;
 
+        @Mixin
+        private NamespaceOption namespace = new NamespaceOption();
+
         ListAll(Session session) {
             this.session = session;
         }
@@ -80,11 +85,11 @@ final class TxCommand extends CommandGroup {
         @Override
         public Integer call() {
             try (KvClient db = session.connect()) {
-                List<Unfinished> all = TransactionAdmin.of(db).unfinished();
+                List<Unfinished> all = TransactionAdmin.of(db, namespace.get()).unfinished();
                 list(
                         session,
                         "transactions",
-                        all.stream().map(TxCommand::row).toList(),
+                        all.stream().map(entry -> row(entry, namespace)).toList(),
                         "every decided transaction is over");
                 boolean anyDamaged = all.stream().anyMatch(entry -> entry.state() == TransactionAdmin.State.DAMAGED);
                 return anyDamaged ? ExitCode.NO : ExitCode.OK;
@@ -97,6 +102,9 @@ final class TxCommand extends CommandGroup {
         @Parameters(index = "0", paramLabel = "ID", description = "Of the transaction, as logs and exceptions name it.")
         String id = "";
 
+        @Mixin
+        NamespaceOption namespace = new NamespaceOption();
+
         OfOne(Session session) {
             super(session);
         }
@@ -105,7 +113,7 @@ final class TxCommand extends CommandGroup {
 
         @Override
         final int run(KvClient db) {
-            return run(TransactionAdmin.of(db));
+            return run(TransactionAdmin.of(db, namespace.get()));
         }
     }
 
@@ -139,7 +147,7 @@ final class TxCommand extends CommandGroup {
                     .forEach(entry -> lines.append("\nnot over in ")
                             .append(entry.database())
                             .append(": ")
-                            .append(advice(entry)));
+                            .append(advice(entry, namespace)));
             Row row = new Row()
                     .text("transaction", id)
                     .text("outcome", found.outcome().name().toLowerCase(Locale.ROOT))
@@ -149,7 +157,7 @@ final class TxCommand extends CommandGroup {
                     .json(
                             "notOver",
                             array(found.unfinished().stream()
-                                    .map(entry -> row(entry).toJson())));
+                                    .map(entry -> row(entry, namespace).toJson())));
             session.output(Format.SIMPLE).one(row, lines.toString());
             return found.outcome() == TransactionOutcome.UNDECIDED ? ExitCode.NO : ExitCode.OK;
         }

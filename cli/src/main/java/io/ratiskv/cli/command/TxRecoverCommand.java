@@ -43,6 +43,9 @@ final class TxRecoverCommand implements Callable<Integer> {
     @Mixin
     private DatabaseOptions databases = new DatabaseOptions();
 
+    @Mixin
+    private NamespaceOption namespace = new NamespaceOption();
+
     @Option(names = "--dry-run", description = "Only list the branches; change nothing.")
     private boolean dryRun;
 
@@ -59,7 +62,8 @@ final class TxRecoverCommand implements Callable<Integer> {
         int failure = ExitCode.OK;
         try (KvClient db = session.connect()) {
             Map<String, TransactionRecovery> recoveries = new LinkedHashMap<>();
-            sources.forEach((name, source) -> recoveries.put(name, TransactionRecovery.of(db, name, source)));
+            sources.forEach(
+                    (name, source) -> recoveries.put(name, TransactionRecovery.of(db, namespace.get(), name, source)));
             for (Map.Entry<String, TransactionRecovery> one : recoveries.entrySet()) {
                 String name = one.getKey();
                 failure =

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toList;
 import io.ratiskv.cli.health.Finding.Severity;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
+import io.ratiskv.transactions.Namespace;
 import io.ratiskv.transactions.TransactionAdmin;
 import io.ratiskv.transactions.TransactionAdmin.State;
 import io.ratiskv.transactions.TransactionAdmin.Unfinished;
@@ -28,25 +29,51 @@ public final class TransactionFindings {
 
     private final List<Finding> findings = new ArrayList<>();
 
-    private TransactionFindings() {}
+    private final Namespace namespace;
 
-    /** Asks the cluster, which needs a leader for that. If it does not answer, or not this user, that is the finding. */
+    /** What each suggested command needs at its end. */
+    private final String option;
+
+    private TransactionFindings(Namespace namespace) {
+        this.namespace = namespace;
+        this.option = namespace.isDefault() ? "" : " --namespace " + namespace.name();
+    }
+
+    /**
+     * Examines all namespaces, which needs a leader. If the cluster does not respond or refuses this user, that is the
+     * finding.
+     */
     public static List<Finding> ask(KvClient db) {
-        try (Sagas sagas = Sagas.of(db)) {
-            return of(TransactionAdmin.of(db).unfinished(), sagas.stuck(), sagas.withoutRunner(), Instant.now());
+        List<Finding> all = new ArrayList<>();
+        try {
+            all.addAll(ask(db, Namespace.DEFAULT));
+            Namespace.list(db).forEach(namespace -> all.addAll(ask(db, namespace)));
         } catch (KvException e) {
-            return List.of(new Finding(
+            all.add(new Finding(
                     Severity.NOTE,
                     "",
-                    "transactions and sagas were not looked at: " + e.getMessage(),
-                    "if this user may not, ask as one who may read 'tx/' and see queues 'saga.'"));
+                    "not all transactions and sagas were examined: " + e.getMessage(),
+                    "this needs 'read' over the prefixes 'tx/' and 'tx-'; for one namespace use 'kvctl tx list' and"
+                            + " 'kvctl saga list'"));
+        }
+        return all;
+    }
+
+    private static List<Finding> ask(KvClient db, Namespace namespace) {
+        try (Sagas sagas = Sagas.of(db, namespace)) {
+            List<Unfinished> transactions = TransactionAdmin.of(db, namespace).unfinished();
+            return of(namespace, transactions, sagas.stuck(), sagas.withoutRunner(), Instant.now());
         }
     }
 
     /** @param withoutRunner definitions that no process runs */
     static List<Finding> of(
-            List<Unfinished> transactions, List<SagaStatus> stuck, List<String> withoutRunner, Instant now) {
-        TransactionFindings found = new TransactionFindings();
+            Namespace namespace,
+            List<Unfinished> transactions,
+            List<SagaStatus> stuck,
+            List<String> withoutRunner,
+            Instant now) {
+        TransactionFindings found = new TransactionFindings(namespace);
         transactions.stream()
                 .filter(entry -> entry.state() == State.DAMAGED)
                 .collect(groupingBy(Unfinished::database, TreeMap::new, toList()))
@@ -69,8 +96,8 @@ public final class TransactionFindings {
                 Severity.CRITICAL,
                 "database " + database + " differs from what was decided about " + entries.size()
                         + " transactions, the first " + first + ": somebody has ended them there by hand",
-                "'kvctl tx show " + first + "' says what was decided: repair the data, then 'kvctl tx settle " + first
-                        + "'; 'kvctl tx list' has all of them");
+                "'kvctl tx show " + first + option + "' says what was decided: repair the data, then 'kvctl tx settle "
+                        + first + option + "'; 'kvctl tx list" + option + "' has all of them");
     }
 
     private void unfinished(String database, List<Unfinished> entries, Instant now) {
@@ -82,7 +109,8 @@ public final class TransactionFindings {
                         + oldest.id() + ", for "
                         + Duration.between(oldest.since(), now).toMinutes()
                         + " min: it holds their locks",
-                "start the database and an instance of a service that uses it; 'kvctl tx list' shows when they are over");
+                "start the database and an instance of a service that uses it; 'kvctl tx list" + option
+                        + "' shows when they are over");
     }
 
     private void stuck(String kind, List<SagaStatus> sagas) {
@@ -90,18 +118,20 @@ public final class TransactionFindings {
         found(
                 Severity.WARNING,
                 sagas.size() + " sagas '" + kind + "' are stuck, the first " + first.id() + ": " + first.reason(),
-                "'kvctl saga show " + first.id()
-                        + "' says what can be done; once the reason is gone, 'kvctl saga retry " + first.id() + "'");
+                "'kvctl saga show " + first.id() + option
+                        + "' says what can be done; once the reason is gone, 'kvctl saga retry " + first.id() + option
+                        + "'");
     }
 
     private void unattended(String kind) {
         found(
                 Severity.WARNING,
                 "no process runs sagas '" + kind + "', and some wait",
-                "start a build of their service that has this version; 'kvctl saga list' shows them");
+                "start a build of their service that has this version; 'kvctl saga list" + option + "' shows them");
     }
 
     private void found(Severity severity, String what, String advice) {
-        findings.add(new Finding(severity, "", what, advice));
+        String where = namespace.isDefault() ? "" : "in namespace " + namespace.name() + ", ";
+        findings.add(new Finding(severity, "", where + what, advice));
     }
 }

@@ -3,6 +3,7 @@ package io.ratiskv.cli.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.cli.health.Finding.Severity;
+import io.ratiskv.transactions.Namespace;
 import io.ratiskv.transactions.TransactionAdmin.State;
 import io.ratiskv.transactions.TransactionAdmin.Unfinished;
 import io.ratiskv.transactions.saga.SagaStatus;
@@ -29,7 +30,8 @@ final class TransactionFindingsTest {
         List<Unfinished> young = List.of(
                 transaction("1f-1", "orders", State.COMMITTING, Duration.ofSeconds(50)),
                 transaction("1f-2", "orders", State.ROLLING_BACK, Duration.ofSeconds(1)));
-        assertThat(TransactionFindings.of(young, List.of(), List.of(), NOW)).isEmpty();
+        assertThat(TransactionFindings.of(Namespace.DEFAULT, young, List.of(), List.of(), NOW))
+                .isEmpty();
     }
 
     @Test
@@ -38,7 +40,7 @@ final class TransactionFindingsTest {
                 transaction("1f-3", "stock", State.DAMAGED, Duration.ZERO),
                 transaction("1f-1", "orders", State.COMMITTING, Duration.ofMinutes(3)),
                 transaction("1f-2", "orders", State.ROLLING_BACK, Duration.ofMinutes(7)));
-        List<Finding> findings = TransactionFindings.of(transactions, List.of(), List.of(), NOW);
+        List<Finding> findings = TransactionFindings.of(Namespace.DEFAULT, transactions, List.of(), List.of(), NOW);
         assertThat(findings).extracting(Finding::severity).containsExactly(Severity.CRITICAL, Severity.WARNING);
         assertThat(findings.get(0).what()).contains("database stock", "1f-3");
         assertThat(findings.get(0).advice()).contains("'kvctl tx settle 1f-3'");
@@ -50,7 +52,7 @@ final class TransactionFindingsTest {
     void stuck_sagas_are_counted_by_kind_with_the_first_ones_reason() {
         List<SagaStatus> stuck = List.of(
                 stuck("a", "buy", "ship refused: no address"), stuck("b", "buy", ""), stuck("c", "trip", "full"));
-        List<Finding> findings = TransactionFindings.of(List.of(), stuck, List.of("buy 2"), NOW);
+        List<Finding> findings = TransactionFindings.of(Namespace.DEFAULT, List.of(), stuck, List.of("buy 2"), NOW);
         assertThat(findings)
                 .extracting(Finding::what)
                 .containsExactly(

@@ -39,6 +39,8 @@ final class BranchRecovery {
     private static final String OVERDUE = "a prepared branch was found past its deadline";
 
     private final KvClient store;
+    private final Keys keys;
+    private final Decisions decisions;
     private final Database database;
     private final Connection session;
     private final Consumer<RecoveredBranch> results;
@@ -68,11 +70,14 @@ final class BranchRecovery {
      */
     BranchRecovery(
             KvClient store,
+            Keys keys,
             Database database,
             Connection session,
             Consumer<RecoveredBranch> results,
             Consumer<Txn> cleanUp) {
         this.store = store;
+        this.keys = keys;
+        this.decisions = new Decisions(keys);
         this.database = database;
         this.session = session;
         this.results = results;
@@ -104,7 +109,7 @@ final class BranchRecovery {
     /** The database's records of pending work. */
     List<KeyValue> toDos() {
         List<KeyValue> all = new ArrayList<>();
-        store.scan(Range.prefix(Keys.branches(database.name()))).forEach(all::add);
+        store.scan(Range.prefix(keys.branches(database.name()))).forEach(all::add);
         return all;
     }
 
@@ -112,8 +117,8 @@ final class BranchRecovery {
      * Whether one of the records says that the branch commits. It then does even if it belongs to another group or
      * cluster: the store may have been restored under another name.
      */
-    static boolean isListed(BranchName branch, List<KeyValue> toDos) {
-        String key = Keys.branches(branch.database(), branch.transaction());
+    boolean isListed(BranchName branch, List<KeyValue> toDos) {
+        String key = keys.branches(branch.database(), branch.transaction());
         return toDos.stream()
                 .anyMatch(toDo -> toDo.keyText().equals(key) && Decisions.commits(toDo, branch.toString()));
     }
@@ -161,7 +166,7 @@ final class BranchRecovery {
     /** Reports what {@link #recover} would act on, and changes nothing. */
     void describe(List<BranchName> prepared, List<KeyValue> toDos) throws SQLException {
         for (BranchName branch : prepared) {
-            TxnResult known = store.txn(Decisions.lookUp(branch.transaction(), database.name()));
+            TxnResult known = store.txn(decisions.lookUp(branch.transaction(), database.name()));
             if (known.succeeded()) {
                 reportUndecided(branch, reasonToAbort(branch).map(reason -> "can be rolled back: " + reason));
             } else {
@@ -228,7 +233,7 @@ final class BranchRecovery {
                     .setDecided(decided.committing.isEmpty() ? Decision.Outcome.ABORT : Decision.Outcome.COMMIT)
                     .setFoundMs(System.currentTimeMillis())
                     .build();
-            store.txn(Decisions.damaged(decided.toDo.keyText(), decided.toDo.modRevision(), damage));
+            store.txn(decisions.damaged(decided.toDo.keyText(), decided.toDo.modRevision(), damage));
         }
     }
 
@@ -259,7 +264,7 @@ final class BranchRecovery {
         String name = branch.toString();
         TransactionId id = branch.transaction();
         TxnResult known =
-                store.txn(Decisions.presumeAbort(id, database.name(), reason.get(), System.currentTimeMillis()));
+                store.txn(decisions.presumeAbort(id, database.name(), reason.get(), System.currentTimeMillis()));
         boolean commits = commits(known, branch);
         try {
             database.finish(session, name, commits);
@@ -292,7 +297,7 @@ final class BranchRecovery {
         }
         boolean isAlive = liveProcesses.computeIfAbsent(
                 branch.transaction().process(),
-                process -> store.get(Keys.process(process)).isPresent());
+                process -> store.get(keys.process(process)).isPresent());
         return isAlive ? Optional.empty() : Optional.of(ProcessLease.SILENT);
     }
 

@@ -27,6 +27,8 @@ final class Coordinator implements AutoCloseable {
     private static final Duration DECISION_MIN = Duration.ofSeconds(1);
 
     private final KvClient store;
+    private final Keys keys;
+    private final Decisions decisions;
     private final ProcessLease names;
     private final Upkeep upkeep;
     private final ToDoDeleter done;
@@ -47,8 +49,10 @@ final class Coordinator implements AutoCloseable {
         }
     }
 
-    Coordinator(KvClient store, ProcessLease names, Upkeep upkeep, ToDoDeleter done) {
+    Coordinator(KvClient store, Keys keys, ProcessLease names, Upkeep upkeep, ToDoDeleter done) {
         this.store = store;
+        this.keys = keys;
+        this.decisions = new Decisions(keys);
         this.names = names;
         this.upkeep = upkeep;
         this.done = done;
@@ -112,7 +116,7 @@ final class Coordinator implements AutoCloseable {
         List<BranchName> others = t.calls().branches();
         if (!others.isEmpty() && !t.isDecided()) {
             store.async()
-                    .txn(Decisions.abort(t.context().id(), others, reason, System.currentTimeMillis()))
+                    .txn(decisions.abort(t.context().id(), others, reason, System.currentTimeMillis()))
                     .exceptionally(e -> {
                         Transactions.LOG.log(
                                 Level.DEBUG, "others find out that " + t.id() + " is aborted by its time", e);
@@ -253,7 +257,7 @@ final class Coordinator implements AutoCloseable {
         }
         try {
             TxnResult answer = store.txn(
-                    Decisions.abort(t.context().id(), t.calls().branches(), reason, System.currentTimeMillis()));
+                    decisions.abort(t.context().id(), t.calls().branches(), reason, System.currentTimeMillis()));
             t.decided();
             if (answer.succeeded() || !isCommit(answer.get(0).orElseThrow())) {
                 finish(prepared, false);
@@ -277,7 +281,7 @@ final class Coordinator implements AutoCloseable {
         TxnResult answer;
         try {
             answer = store.withDeadline(left.compareTo(DECISION_MIN) < 0 ? DECISION_MIN : left)
-                    .txn(Decisions.commit(
+                    .txn(decisions.commit(
                             id, branches, t.store().compares(), t.store().operations(), System.currentTimeMillis()));
         } catch (KvException e) {
             if (e.outcome() == Outcome.NOT_APPLIED) {
@@ -301,7 +305,7 @@ final class Coordinator implements AutoCloseable {
         upkeep.unresolved(id, lost);
         TxnResult answer;
         try {
-            answer = store.txn(Decisions.resolve(id, t.calls().branches(), System.currentTimeMillis()));
+            answer = store.txn(decisions.resolve(id, t.calls().branches(), System.currentTimeMillis()));
         } catch (KvException e) {
             lost.addSuppressed(e);
             throw new DecisionUnknownException(
@@ -351,7 +355,7 @@ final class Coordinator implements AutoCloseable {
             if (ended.get(i) == Ended.OTHERWISE) {
                 damaged.add(database);
             } else if (ended.get(i) == Ended.AS_DECIDED && !isShared) {
-                done.done(Keys.branches(database, t.context().id()), revision);
+                done.done(keys.branches(database, t.context().id()), revision);
             }
         }
         if (!damaged.isEmpty()) {

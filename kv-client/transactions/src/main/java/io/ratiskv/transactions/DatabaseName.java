@@ -24,11 +24,13 @@ import java.util.Optional;
  */
 final class DatabaseName {
     private final KvClient store;
+    private final Keys keys;
     private final Database database;
     private volatile boolean isVerified;
 
-    DatabaseName(KvClient store, Database database) {
+    DatabaseName(KvClient store, Keys keys, Database database) {
         this.store = store;
+        this.keys = keys;
         this.database = database;
     }
 
@@ -63,17 +65,17 @@ final class DatabaseName {
                         "this is not database '" + database.name() + "': no transaction has used it, or its inbox table"
                                 + " is not on the search path",
                         null));
-        store.get(Keys.database(database.name())).ifPresentOrElse(known -> compareId(known, identity), () -> {
+        store.get(keys.database(database.name())).ifPresentOrElse(known -> compareId(known, identity), () -> {
             throw new NotPreparableException("no database is registered as '" + database.name() + "'", null);
         });
-        location(store, database.name()).ifPresent(known -> compareLocation(known, identity));
+        location(store, keys, database.name()).ifPresent(known -> compareLocation(known, identity));
         accept(identity);
     }
 
     /** Where the database with this name is. Empty if only services of release 0.2 have used it, or none. */
-    static Optional<DatabaseLocation> location(KvClient store, String name) {
-        return store.get(Keys.database(name))
-                .flatMap(id -> store.get(Keys.location(name)).filter(entry -> entry.modRevision() > id.modRevision()))
+    static Optional<DatabaseLocation> location(KvClient store, Keys keys, String name) {
+        return store.get(keys.database(name))
+                .flatMap(id -> store.get(keys.location(name)).filter(entry -> entry.modRevision() > id.modRevision()))
                 .map(Decisions::location);
     }
 
@@ -86,7 +88,7 @@ final class DatabaseName {
     }
 
     private void register(Identity identity) {
-        String idKey = Keys.database(database.name());
+        String idKey = keys.database(database.name());
         TxnResult id = store.txn(Txn.when(Compare.absent(idKey))
                 .then(Put.of(idKey, id(identity)))
                 .otherwise(Range.key(idKey)));
@@ -97,7 +99,7 @@ final class DatabaseName {
             registered = known.modRevision();
         }
         // An older location belongs to a registration that an operator has deleted.
-        String key = Keys.location(database.name());
+        String key = keys.location(database.name());
         TxnResult location = store.txn(Txn.when(Compare.modRevision(key).lessThan(registered))
                 .then(Put.of(key, location(identity).toByteArray()))
                 .otherwise(Range.key(key)));
@@ -129,7 +131,7 @@ final class DatabaseName {
                     "database '" + database.name() + "' is registered as " + describe(known) + ", but this is "
                             + describe(found)
                             + ", a copy without its prepared transactions: connect to the original, or"
-                            + " delete the key " + Keys.database(database.name()) + " if the database has moved and the"
+                            + " delete the key " + keys.database(database.name()) + " if the database has moved and the"
                             + " original has no prepared transactions",
                     null);
         }

@@ -29,7 +29,11 @@ import java.util.TreeMap;
  * of its request, can decide nothing once somebody else has.
  */
 final class Decisions {
-    private Decisions() {}
+    private final Keys keys;
+
+    Decisions(Keys keys) {
+        this.keys = keys;
+    }
 
     /**
      * The root decides to commit these branches. If it may not, the same commit aborts.
@@ -37,16 +41,15 @@ final class Decisions {
      * @param reads must hold
      * @param writes happen with the decision
      */
-    static Txn commit(
-            TransactionId id, Collection<BranchName> branches, List<Compare> reads, List<Op> writes, long now) {
+    Txn commit(TransactionId id, Collection<BranchName> branches, List<Compare> reads, List<Op> writes, long now) {
         List<Compare> compares = new ArrayList<>();
-        compares.add(Compare.exists(Keys.process(id.process())));
-        compares.add(Compare.absent(Keys.decision(id)));
+        compares.add(Compare.exists(keys.process(id.process())));
+        compares.add(Compare.absent(keys.decision(id)));
         compares.addAll(reads);
         Map<String, List<String>> byDatabase = byDatabase(branches);
         List<Op> success = new ArrayList<>();
         success.add(Put.of(
-                Keys.decision(id),
+                keys.decision(id),
                 Decision.newBuilder()
                         .setOutcome(Decision.Outcome.COMMIT)
                         .addAllBranches(
@@ -57,7 +60,7 @@ final class Decisions {
         byDatabase.forEach((database, names) -> success.add(toDo(database, id, names, now)));
         success.addAll(writes);
         List<Op> failure = List.of(
-                Range.key(Keys.process(id.process())),
+                Range.key(keys.process(id.process())),
                 abort(id, branches, "its process was silent for too long, or a key that it had read has changed", now));
         return new Txn(compares, success, failure);
     }
@@ -69,10 +72,10 @@ final class Decisions {
      *
      * @param branches that may be prepared
      */
-    static Txn resolve(TransactionId id, Collection<BranchName> branches, long now) {
+    Txn resolve(TransactionId id, Collection<BranchName> branches, long now) {
         Txn abort = abort(id, branches, "its root had no answer from the store", now);
         List<Compare> compares = new ArrayList<>(abort.compares());
-        compares.add(Compare.exists(Keys.process(id.process())));
+        compares.add(Compare.exists(keys.process(id.process())));
         return new Txn(compares, abort.success(), abort.failure());
     }
 
@@ -81,29 +84,29 @@ final class Decisions {
      *
      * @param branches that may be prepared: their databases need not wait for the deadline
      */
-    static Txn abort(TransactionId id, Collection<BranchName> branches, String reason, long now) {
+    Txn abort(TransactionId id, Collection<BranchName> branches, String reason, long now) {
         List<Op> success = new ArrayList<>();
         success.add(aborted(id, reason, now));
         byDatabase(branches).keySet().forEach(database -> success.add(toDo(database, id, List.of(), now)));
-        return new Txn(List.of(Compare.absent(Keys.decision(id))), success, List.of(Range.key(Keys.decision(id))));
+        return new Txn(List.of(Compare.absent(keys.decision(id))), success, List.of(Range.key(keys.decision(id))));
     }
 
     /**
      * Aborts a transaction whose branch will not be decided in time, unless the store has a decision. The database's
      * pending work and its damage record outlive the decision, and count as one.
      */
-    static Txn presumeAbort(TransactionId id, String database, String reason, long now) {
+    Txn presumeAbort(TransactionId id, String database, String reason, long now) {
         Txn lookUp = lookUp(id, database);
         return new Txn(lookUp.compares(), List.of(aborted(id, reason, now)), lookUp.failure());
     }
 
     /** Reads what {@link #presumeAbort} reads, and writes nothing. Succeeds if the transaction is undecided. */
-    static Txn lookUp(TransactionId id, String database) {
-        List<String> keys = List.of(Keys.decision(id), Keys.branches(database, id), Keys.damage(database, id));
+    Txn lookUp(TransactionId id, String database) {
+        List<String> records = List.of(keys.decision(id), keys.branches(database, id), keys.damage(database, id));
         return new Txn(
-                keys.stream().map(Compare::absent).toList(),
+                records.stream().map(Compare::absent).toList(),
                 List.of(),
-                keys.stream().<Op>map(Range::key).toList());
+                records.stream().<Op>map(Range::key).toList());
     }
 
     /** The database has done what it was to do about the transaction, as it was written then. */
@@ -112,14 +115,14 @@ final class Decisions {
     }
 
     /** As {@link #done}, but somebody has ended branches by hand, and not as it was decided. */
-    static Txn damaged(String toDo, long revision, Damage damage) {
+    Txn damaged(String toDo, long revision, Damage damage) {
         TransactionId id = Keys.idOf(toDo);
-        return done(toDo, revision).then(Put.of(Keys.damage(damage.getDatabase(), id), damage.toByteArray()));
+        return done(toDo, revision).then(Put.of(keys.damage(damage.getDatabase(), id), damage.toByteArray()));
     }
 
-    private static Put aborted(TransactionId id, String reason, long now) {
+    private Put aborted(TransactionId id, String reason, long now) {
         return Put.of(
-                Keys.decision(id),
+                keys.decision(id),
                 Decision.newBuilder()
                         .setOutcome(Decision.Outcome.ABORT)
                         .setReason(reason)
@@ -128,9 +131,9 @@ final class Decisions {
                         .toByteArray());
     }
 
-    private static Put toDo(String database, TransactionId id, List<String> names, long now) {
+    private Put toDo(String database, TransactionId id, List<String> names, long now) {
         return Put.of(
-                Keys.branches(database, id),
+                keys.branches(database, id),
                 Branches.newBuilder()
                         .addAllNames(names)
                         .setDecidedMs(now)

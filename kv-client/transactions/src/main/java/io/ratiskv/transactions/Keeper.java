@@ -49,6 +49,7 @@ final class Keeper implements AutoCloseable {
     private static final long FORGET_EVERY_NANOS = Duration.ofHours(1).toNanos();
 
     private final KvClient store;
+    private final Keys keys;
     private final ServiceGroup group;
     private final Database database;
     private final DatabaseName databaseName;
@@ -79,9 +80,10 @@ final class Keeper implements AutoCloseable {
 
     Keeper(KvClient store, ServiceGroup group, Database database, TransactionMetrics metrics, Duration sweep) {
         this.store = store;
+        this.keys = group.keys();
         this.group = group;
         this.database = database;
-        this.databaseName = new DatabaseName(store, database);
+        this.databaseName = new DatabaseName(store, keys, database);
         this.finisher = new BranchFinisher(database);
         this.metrics = metrics;
         this.others = new OtherClusters(database.name(), metrics);
@@ -200,7 +202,7 @@ final class Keeper implements AutoCloseable {
     private void watch() {
         if (watch == null) {
             watch = store.watch(
-                    Watch.prefix(Keys.branches(database.name())).onlyPuts().named("transactions " + database.name()),
+                    Watch.prefix(keys.branches(database.name())).onlyPuts().named("transactions " + database.name()),
                     new WatchListener() {
                         @Override
                         public void told(WatchItem item) {
@@ -235,7 +237,7 @@ final class Keeper implements AutoCloseable {
     }
 
     private BranchRecovery newPass() throws SQLException {
-        return new BranchRecovery(store, database, connection(), this::report, this::cleanUp);
+        return new BranchRecovery(store, keys, database, connection(), this::report, this::cleanUp);
     }
 
     private void cleanUp(Txn deletion) {
@@ -282,7 +284,7 @@ final class Keeper implements AutoCloseable {
         List<BranchName> ours = new ArrayList<>();
         List<String> ofOtherClusters = new ArrayList<>();
         for (BranchName branch : all) {
-            if (branch.group().equals(ownGroup) || BranchRecovery.isListed(branch, toDos)) {
+            if (branch.group().equals(ownGroup) || pass.isListed(branch, toDos)) {
                 ours.add(branch);
             } else if (branch.toString().startsWith(BranchName.prefixOfAll(group.chosen()))) {
                 ofOtherClusters.add(branch.toString());

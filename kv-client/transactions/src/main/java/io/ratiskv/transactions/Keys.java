@@ -2,85 +2,87 @@ package io.ratiskv.transactions;
 
 import io.ratiskv.client.KeyRange;
 
-/** Where the store keeps what concerns transactions. */
+/** The keys that hold the transactions of one namespace. */
 final class Keys {
-    private static final String ROOT = "tx/";
+    private final String root;
 
-    private Keys() {}
-
-    /** Exists while a process may decide. */
-    static String process(long process) {
-        return ROOT + "c/" + Long.toHexString(process);
+    Keys(Namespace namespace) {
+        this.root = namespace.keyPrefix();
     }
 
-    static String decision(TransactionId id) {
-        return ROOT + "d/" + id.processText() + "/" + id.numberText();
+    /** Exists while a process may decide. */
+    String process(long process) {
+        return root + "c/" + Long.toHexString(process);
+    }
+
+    String decision(TransactionId id) {
+        return root + "d/" + id.processText() + "/" + id.numberText();
     }
 
     /** Decisions of transactions that the process began before that one. */
-    static KeyRange decisionsBefore(TransactionId id) {
-        return KeyRange.between(ROOT + "d/" + id.processText() + "/", decision(id));
+    KeyRange decisionsBefore(TransactionId id) {
+        return KeyRange.between(root + "d/" + id.processText() + "/", decision(id));
     }
 
-    static KeyRange decisions() {
-        return KeyRange.prefix(ROOT + "d/");
+    KeyRange decisions() {
+        return KeyRange.prefix(root + "d/");
     }
 
     /** What a database has yet to do about a decided transaction. */
-    static String branches(String database, TransactionId id) {
+    String branches(String database, TransactionId id) {
         return branches(database) + id;
     }
 
-    static String branches(String database) {
-        return ROOT + "b/" + database + "/";
+    String branches(String database) {
+        return root + "b/" + database + "/";
     }
 
     /** Which database goes by that name. */
-    static String database(String database) {
-        return ROOT + "r/" + database;
+    String database(String database) {
+        return root + "r/" + database;
     }
 
     /** The server, database and inbox table that the name refers to. */
-    static String location(String database) {
-        return ROOT + "l/" + database;
+    String location(String database) {
+        return root + "l/" + database;
     }
 
     /** All that have ever taken part. */
-    static KeyRange databases() {
+    KeyRange databases() {
         return KeyRange.prefix(database(""));
     }
 
     /** Of a key of {@link #databases}. */
-    static String nameOf(String database) {
+    String nameOf(String database) {
         return database.substring(database("").length());
     }
 
-    static String damage(String database, TransactionId id) {
-        return ROOT + "x/tx/" + database + "/" + id;
+    String damage(String database, TransactionId id) {
+        return root + "x/tx/" + database + "/" + id;
     }
 
-    static KeyRange damages() {
-        return KeyRange.prefix(ROOT + "x/tx/");
+    KeyRange damages() {
+        return KeyRange.prefix(root + "x/tx/");
     }
 
     /** What all databases have yet to do. */
-    static KeyRange branches() {
-        return KeyRange.prefix(ROOT + "b/");
+    KeyRange branches() {
+        return KeyRange.prefix(root + "b/");
     }
 
     /** Of a key of {@link #branches}. */
-    static String databaseOf(String key) {
-        return key.substring(ROOT.length() + 2, key.lastIndexOf('/'));
+    String databaseOf(String key) {
+        return key.substring(root.length() + 2, key.lastIndexOf('/'));
     }
 
     /** The process in a key of {@link #decisions}. */
-    static long processOf(String decision) {
-        return Long.parseUnsignedLong(decision.substring(ROOT.length() + 2, decision.lastIndexOf('/')), 16);
+    long processOf(String decision) {
+        return Long.parseUnsignedLong(decision.substring(root.length() + 2, decision.lastIndexOf('/')), 16);
     }
 
     /** Decisions of all transactions that the process has begun. */
-    static KeyRange decisions(long process) {
-        return KeyRange.prefix(ROOT + "d/" + Long.toHexString(process) + "/");
+    KeyRange decisions(long process) {
+        return KeyRange.prefix(root + "d/" + Long.toHexString(process) + "/");
     }
 
     /** The id at the end of a key. */

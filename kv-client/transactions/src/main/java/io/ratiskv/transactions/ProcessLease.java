@@ -28,6 +28,7 @@ final class ProcessLease {
             "its process was silent for longer than " + TIME_TO_LIVE.toSeconds() + " s and may not decide any more";
 
     private final KvClient store;
+    private final Keys keys;
     private final String group;
     /** Held while the store is asked; names are given meanwhile. */
     private final Object renewal = new Object();
@@ -39,8 +40,9 @@ final class ProcessLease {
     /** Whether the log says that the name is lost; only while {@link #renewal} is held. */
     private boolean isReported;
 
-    ProcessLease(KvClient store, String group) {
+    ProcessLease(KvClient store, Keys keys, String group) {
         this.store = store;
+        this.keys = keys;
         this.group = group;
     }
 
@@ -94,7 +96,7 @@ final class ProcessLease {
 
     private void renew() {
         Lease made = store.leases().grant(TIME_TO_LIVE);
-        String key = Keys.process(made.id());
+        String key = keys.process(made.id());
         byte[] about = LiveProcess.newBuilder()
                 .setGroup(group)
                 .setPid(ProcessHandle.current().pid())

@@ -15,11 +15,13 @@ final class ServiceGroup {
     private static final int CLUSTER_MAX = 40;
 
     private final KvClient store;
+    private final Namespace namespace;
     private final String chosen;
     private volatile @Nullable String name;
 
-    ServiceGroup(KvClient store, String chosen) {
+    ServiceGroup(KvClient store, Namespace namespace, String chosen) {
         this.store = store;
+        this.namespace = namespace;
         this.chosen = BranchName.checkName("group", chosen);
     }
 
@@ -36,10 +38,23 @@ final class ServiceGroup {
     String name() {
         String known = name;
         if (known == null) {
-            known = name(chosen, store.admin().clusterId());
+            known = name(chosen, decider(store, namespace));
             name = known;
         }
         return known;
+    }
+
+    Keys keys() {
+        return new Keys(namespace);
+    }
+
+    /**
+     * Identifies where decisions are stored. Each namespace counts as a cluster of its own: it cannot see the decisions of
+     * another one, so it must neither join that one's transactions nor roll back their branches.
+     */
+    static String decider(KvClient store, Namespace namespace) {
+        String cluster = store.admin().clusterId();
+        return namespace.isDefault() ? cluster : cluster + ".tx-" + namespace.name();
     }
 
     /** Names of clusters may be longer than there is space for in the name of a branch. */

@@ -24,13 +24,20 @@ public final class TransactionAdmin {
     public static final int ENTRIES_MAX = 1_000;
 
     private final Kv store;
+    private final Keys keys;
 
-    private TransactionAdmin(Kv store) {
+    private TransactionAdmin(Kv store, Namespace namespace) {
         this.store = store;
+        this.keys = new Keys(namespace);
     }
 
     public static TransactionAdmin of(Kv store) {
-        return new TransactionAdmin(store);
+        return of(store, Namespace.DEFAULT);
+    }
+
+    /** For the transactions of one namespace. */
+    public static TransactionAdmin of(Kv store, Namespace namespace) {
+        return new TransactionAdmin(store, namespace);
     }
 
     /** Why a transaction is not over in a database. */
@@ -79,8 +86,8 @@ public final class TransactionAdmin {
     /** What is not over: damaged ones first, then the oldest. */
     public List<Unfinished> unfinished() {
         List<Unfinished> all = new ArrayList<>();
-        store.range(Range.of(Keys.damages()).limit(ENTRIES_MAX)).entries().forEach(entry -> all.add(damaged(entry)));
-        store.range(Range.of(Keys.branches()).limit(ENTRIES_MAX)).entries().forEach(entry -> all.add(toDo(entry)));
+        store.range(Range.of(keys.damages()).limit(ENTRIES_MAX)).entries().forEach(entry -> all.add(damaged(entry)));
+        store.range(Range.of(keys.branches()).limit(ENTRIES_MAX)).entries().forEach(entry -> all.add(toDo(entry)));
         all.sort(Comparator.comparing(Unfinished::state).thenComparing(Unfinished::since));
         return all;
     }
@@ -95,11 +102,11 @@ public final class TransactionAdmin {
                 Instant.ofEpochMilli(damage.getFoundMs()));
     }
 
-    private static Unfinished toDo(KeyValue entry) {
+    private Unfinished toDo(KeyValue entry) {
         Branches branches = Decisions.branches(entry);
         return new Unfinished(
                 Keys.idOf(entry.keyText()).toString(),
-                Keys.databaseOf(entry.keyText()),
+                keys.databaseOf(entry.keyText()),
                 branches.getNamesCount() > 0 ? State.COMMITTING : State.ROLLING_BACK,
                 branches.getNamesList(),
                 Instant.ofEpochMilli(branches.getDecidedMs()));
@@ -112,7 +119,7 @@ public final class TransactionAdmin {
      */
     public Details details(String id) {
         TransactionId transaction = TransactionId.parse(id);
-        Optional<Decision> decision = store.get(Keys.decision(transaction)).map(Decisions::decision);
+        Optional<Decision> decision = store.get(keys.decision(transaction)).map(Decisions::decision);
         List<Unfinished> own = unfinished(transaction);
         return new Details(
                 id,
@@ -122,7 +129,7 @@ public final class TransactionAdmin {
                 decision.map(found -> Instant.ofEpochMilli(found.getDecidedMs())),
                 decision.map(Decision::getReason).orElse(""),
                 decision.map(found -> List.copyOf(found.getBranchesList())).orElse(List.of()),
-                store.get(Keys.process(transaction.process())).isPresent(),
+                store.get(keys.process(transaction.process())).isPresent(),
                 own);
     }
 
@@ -137,22 +144,22 @@ public final class TransactionAdmin {
         List<Unfinished> own = unfinished(transaction);
         List<Unfinished> damaged =
                 own.stream().filter(entry -> entry.state() == State.DAMAGED).toList();
-        damaged.forEach(entry -> store.delete(Delete.of(KeyRange.key(Keys.damage(entry.database(), transaction)))));
+        damaged.forEach(entry -> store.delete(Delete.of(KeyRange.key(keys.damage(entry.database(), transaction)))));
         if (!damaged.isEmpty()) {
             return Settled.DAMAGE_FORGOTTEN;
         }
         boolean isKnown =
-                !own.isEmpty() || store.get(Keys.decision(transaction)).isPresent();
+                !own.isEmpty() || store.get(keys.decision(transaction)).isPresent();
         return isKnown ? Settled.NOTHING : Settled.NOT_KNOWN;
     }
 
     /** Of one transaction, however many others wait. */
     private List<Unfinished> unfinished(TransactionId id) {
         List<Unfinished> own = new ArrayList<>();
-        store.scan(Range.of(Keys.databases()).withKeysOnly()).forEach(entry -> {
-            String database = Keys.nameOf(entry.keyText());
-            store.get(Keys.damage(database, id)).map(TransactionAdmin::damaged).ifPresent(own::add);
-            store.get(Keys.branches(database, id)).map(TransactionAdmin::toDo).ifPresent(own::add);
+        store.scan(Range.of(keys.databases()).withKeysOnly()).forEach(entry -> {
+            String database = keys.nameOf(entry.keyText());
+            store.get(keys.damage(database, id)).map(TransactionAdmin::damaged).ifPresent(own::add);
+            store.get(keys.branches(database, id)).map(this::toDo).ifPresent(own::add);
         });
         own.sort(Comparator.comparing(Unfinished::state));
         return own;
@@ -164,7 +171,7 @@ public final class TransactionAdmin {
             case COMMITTING -> TransactionOutcome.COMMITTED;
             case ROLLING_BACK -> TransactionOutcome.ROLLED_BACK;
             case DAMAGED ->
-                store.get(Keys.damage(entry.database(), transaction))
+                store.get(keys.damage(entry.database(), transaction))
                         .map(found -> Decisions.damage(found).getDecided() == Decision.Outcome.COMMIT
                                 ? TransactionOutcome.COMMITTED
                                 : TransactionOutcome.ROLLED_BACK)

@@ -21,10 +21,14 @@ import javax.sql.DataSource;
  */
 public final class TransactionRecovery {
     private final KvClient store;
+    private final Namespace namespace;
+    private final Keys keys;
     private final Database database;
 
-    private TransactionRecovery(KvClient store, Database database) {
+    private TransactionRecovery(KvClient store, Namespace namespace, Database database) {
         this.store = store;
+        this.namespace = namespace;
+        this.keys = new Keys(namespace);
         this.database = database;
     }
 
@@ -35,15 +39,24 @@ public final class TransactionRecovery {
      * @throws InvalidArgumentException if no database is registered under that name
      */
     public static TransactionRecovery of(KvClient store, String name, DataSource source) {
+        return of(store, Namespace.DEFAULT, name, source);
+    }
+
+    /** As {@link #of(KvClient, String, DataSource)}, for a database that is registered in this namespace. */
+    public static TransactionRecovery of(KvClient store, Namespace namespace, String name, DataSource source) {
+        Keys keys = new Keys(namespace);
         BranchName.checkName("database", name);
-        if (store.get(Keys.database(name)).isEmpty()) {
+        if (store.get(keys.database(name)).isEmpty()) {
             throw new InvalidArgumentException(
-                    "database", "no database is registered as '" + name + "'; the keys below tx/r/ are the names");
+                    "database",
+                    "no database is registered as '" + name + "'; the keys below " + keys.database("")
+                            + " are the names");
         }
-        String inbox = DatabaseName.location(store, name)
+        String inbox = DatabaseName.location(store, keys, name)
                 .map(DatabaseLocation::getInbox)
                 .orElse(Transactions.INBOX);
-        return new TransactionRecovery(store, new Database(name, source, inbox, Transactions.Timing.DATABASE_TIMEOUT));
+        return new TransactionRecovery(
+                store, namespace, new Database(name, source, inbox, Transactions.Timing.DATABASE_TIMEOUT));
     }
 
     /**
@@ -73,12 +86,12 @@ public final class TransactionRecovery {
 
     private void run(Consumer<RecoveredBranch> results, Action action) throws SQLException {
         try {
-            new DatabaseName(store, database).checkRegistered();
+            new DatabaseName(store, keys, database).checkRegistered();
         } catch (SQLException e) {
             if (Database.isLockTimeout(e)) {
                 // The inbox table may stay locked until a branch is finished, which needs no verified identity.
                 pass(results, action);
-                new DatabaseName(store, database).checkRegistered();
+                new DatabaseName(store, keys, database).checkRegistered();
                 return;
             }
             throw e;
@@ -87,14 +100,14 @@ public final class TransactionRecovery {
     }
 
     private void pass(Consumer<RecoveredBranch> results, Action action) throws SQLException {
-        String cluster = store.admin().clusterId();
+        String cluster = ServiceGroup.decider(store, namespace);
         try (Connection session = database.sessions().borrow()) {
-            BranchRecovery pass = new BranchRecovery(store, database, session, results, store::txn);
+            BranchRecovery pass = new BranchRecovery(store, keys, database, session, results, store::txn);
             List<BranchName> all = pass.prepared();
             List<KeyValue> toDos = pass.toDos();
             List<BranchName> own = new ArrayList<>();
             for (BranchName branch : all) {
-                if (branch.isOfCluster(cluster) || BranchRecovery.isListed(branch, toDos)) {
+                if (branch.isOfCluster(cluster) || pass.isListed(branch, toDos)) {
                     own.add(branch);
                 } else {
                     pass.report(branch, State.OTHER_CLUSTER, "group and cluster '" + branch.group() + "' decide it");

@@ -50,6 +50,7 @@ public final class Transactions implements AutoCloseable {
     private static final Pattern TABLE_NAME = Pattern.compile("([A-Za-z_]\\w{0,62}\\.)?[A-Za-z_]\\w{0,62}");
 
     private final KvClient store;
+    private final Keys keys;
     private final ServiceGroup group;
     private final TransactionMetrics metrics;
     private final Timing timing;
@@ -77,15 +78,16 @@ public final class Transactions implements AutoCloseable {
         }
     }
 
-    Transactions(KvClient store, String group, TransactionMetrics metrics, Timing timing) {
+    Transactions(KvClient store, Namespace namespace, String group, TransactionMetrics metrics, Timing timing) {
         this.store = store;
-        this.group = new ServiceGroup(store, group);
+        this.group = new ServiceGroup(store, namespace, group);
+        this.keys = new Keys(namespace);
         this.metrics = new GuardedMetrics(metrics);
         this.timing = timing;
-        this.names = new ProcessLease(store, group);
+        this.names = new ProcessLease(store, keys, group);
         ToDoDeleter done = new ToDoDeleter(store);
-        this.upkeep = new Upkeep(store, names, done, timing.retention());
-        this.coordinator = new Coordinator(store, names, upkeep, done);
+        this.upkeep = new Upkeep(store, keys, names, done, timing.retention());
+        this.coordinator = new Coordinator(store, keys, names, upkeep, done);
         upkeep.start();
     }
 
@@ -95,7 +97,17 @@ public final class Transactions implements AutoCloseable {
     }
 
     public static Transactions of(KvClient store, String group, TransactionMetrics metrics) {
-        return new Transactions(store, group, metrics, Timing.STANDARD);
+        return of(store, Namespace.DEFAULT, group, metrics);
+    }
+
+    /** As {@link #of(KvClient, String)}, in a namespace. All services of the group must use the same one. */
+    public static Transactions of(KvClient store, Namespace namespace, String group) {
+        return of(store, namespace, group, TransactionMetrics.NONE);
+    }
+
+    /** See {@link #of(KvClient, Namespace, String)}. */
+    public static Transactions of(KvClient store, Namespace namespace, String group, TransactionMetrics metrics) {
+        return new Transactions(store, namespace, group, metrics, Timing.STANDARD);
     }
 
     /**
@@ -317,7 +329,7 @@ public final class Transactions implements AutoCloseable {
             Keeper keeper = keepers.get(alone.get().database());
             return keeper == null ? TransactionOutcome.UNDECIDED : keeper.outcome(alone.get());
         }
-        return store.get(Keys.decision(TransactionId.parse(id)))
+        return store.get(keys.decision(TransactionId.parse(id)))
                 .map(found -> Decisions.outcome(Decisions.decision(found)))
                 .orElse(TransactionOutcome.UNDECIDED);
     }

@@ -45,6 +45,8 @@ final class Upkeep implements AutoCloseable {
     private static final Duration MARK_EVERY = Duration.ofMinutes(1);
 
     private final KvClient store;
+    private final Keys keys;
+    private final Decisions decisions;
     private final ProcessLease names;
     private final ToDoDeleter done;
     private final Duration retention;
@@ -62,8 +64,10 @@ final class Upkeep implements AutoCloseable {
     private record Mark(TransactionId id, long nanos) {}
 
     /** @param retention of decisions, from the begin of their transactions */
-    Upkeep(KvClient store, ProcessLease names, ToDoDeleter done, Duration retention) {
+    Upkeep(KvClient store, Keys keys, ProcessLease names, ToDoDeleter done, Duration retention) {
         this.store = store;
+        this.keys = keys;
+        this.decisions = new Decisions(keys);
         this.names = names;
         this.done = done;
         this.retention = retention;
@@ -131,7 +135,7 @@ final class Upkeep implements AutoCloseable {
     /** Decides what nobody knows the end of, and makes sure that no request to commit it is still on its way. */
     private void resolve() {
         unresolved.forEach((id, request) -> {
-            store.txn(Decisions.resolve(id, List.of(), System.currentTimeMillis()));
+            store.txn(decisions.resolve(id, List.of(), System.currentTimeMillis()));
             if (store.resolve(request).outcome() != Outcome.UNKNOWN || !names.isCurrent(id)) {
                 unresolved.remove(id);
             }
@@ -144,19 +148,19 @@ final class Upkeep implements AutoCloseable {
         while (!marks.isEmpty()
                 && now - marks.getFirst().nanos() > retention.toNanos()
                 && isOver(marks.getFirst().id())) {
-            store.delete(Delete.of(Keys.decisionsBefore(marks.getFirst().id())));
+            store.delete(Delete.of(keys.decisionsBefore(marks.getFirst().id())));
             marks.removeFirst();
         }
     }
 
     /** Decisions of processes that are gone: nobody can decide for them any more, so these are only kept for those who ask. */
     void forgetDead(Duration age) {
-        KeyRange left = Keys.decisions();
+        KeyRange left = keys.decisions();
         List<KeyValue> first = store.range(Range.of(left).limit(1)).entries();
         while (!first.isEmpty()) {
-            long process = Keys.processOf(first.get(0).keyText());
-            KeyRange own = Keys.decisions(process);
-            if (store.get(Keys.process(process)).isEmpty()) {
+            long process = keys.processOf(first.get(0).keyText());
+            KeyRange own = keys.decisions(process);
+            if (store.get(keys.process(process)).isEmpty()) {
                 forgetOlder(own, System.currentTimeMillis() - age.toMillis());
             }
             left = new KeyRange(own.end(), left.end());
@@ -190,7 +194,7 @@ final class Upkeep implements AutoCloseable {
     void awaitBranches(OpenTransaction t, List<BranchName> branches) {
         try {
             for (BranchName branch : branches) {
-                String key = Keys.branches(branch.database(), branch.transaction());
+                String key = keys.branches(branch.database(), branch.transaction());
                 try (WatchStream watch = store.watch(Watch.key(key).fromSnapshot())) {
                     awaitDeletion(t, watch);
                 }

@@ -33,6 +33,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** What the application can do with the connections of a transaction, on HikariCP and a real PostgreSQL. */
 final class ConnectionsIT {
+    private static final Keys KEYS = new Keys(Namespace.DEFAULT);
     private static final String TAKE = "UPDATE account SET amount = amount - 10";
     private static final String TAKE_IN_QUERY = "WITH taken AS (" + TAKE + " RETURNING id) SELECT * FROM taken";
     private static final String UNCOMMITTED = "call commit() or rollback() before closing it";
@@ -462,7 +463,7 @@ final class ConnectionsIT {
             return t.id();
         });
         assertThat(databases.amounts()).isEqualTo("110 100");
-        assertThat(db.get(Keys.decision(TransactionId.parse(id)))).isEmpty();
+        assertThat(db.get(KEYS.decision(TransactionId.parse(id)))).isEmpty();
     }
 
     @Test

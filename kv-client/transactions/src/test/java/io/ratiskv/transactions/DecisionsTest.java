@@ -30,6 +30,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * late. The requests are the product's own.
  */
 final class DecisionsTest {
+    private static final Keys KEYS = new Keys(Namespace.DEFAULT);
+    private static final Decisions DECISIONS = new Decisions(KEYS);
     private static final TransactionId ID = new TransactionId(7, 1);
 
     /** Branches: two that the root knows of, and one, in the first one's database, that it does not. */
@@ -135,7 +137,7 @@ final class DecisionsTest {
 
     private static Optional<String> search(Set<Omission> omissions) {
         ModelStore begin = ModelStore.empty()
-                .apply(Txn.of(Put.of(Keys.process(ID.process()), "")))
+                .apply(Txn.of(Put.of(KEYS.process(ID.process()), "")))
                 .after();
         Map<At, Branch> prepared = new EnumMap<>(At.class);
         for (At at : At.values()) {
@@ -199,13 +201,13 @@ final class DecisionsTest {
         });
         // A day after the process has lost its lease, anybody deletes its decisions. It may be paused, and go on
         // afterwards.
-        if (state.store().get(Bytes.of(Keys.process(ID.process()))).isEmpty()) {
+        if (state.store().get(Bytes.of(KEYS.process(ID.process()))).isEmpty()) {
             to.accept(state.store(
-                    state.store().apply(Txn.of(Delete.key(Keys.decision(ID)))).after()));
+                    state.store().apply(Txn.of(Delete.key(KEYS.decision(ID)))).after()));
         }
         // The lease ends: the root was paused, or is dead.
         to.accept(state.store(state.store()
-                .apply(Txn.of(Delete.key(Keys.process(ID.process()))))
+                .apply(Txn.of(Delete.key(KEYS.process(ID.process()))))
                 .after()));
         for (int keeper = 0; keeper < 2; keeper++) {
             keeper(state, keeper, omissions, to);
@@ -216,7 +218,7 @@ final class DecisionsTest {
         if (state.root() == Root.ACTIVE || state.root() == Root.WAITS) {
             to.accept(state.root(Root.DEAD));
             // Gives up, or does without an answer: what the store says now counts.
-            Txn request = state.root() == Root.ACTIVE ? abort() : Decisions.resolve(ID, LISTED, 0);
+            Txn request = state.root() == Root.ACTIVE ? abort() : DECISIONS.resolve(ID, LISTED, 0);
             ModelStore.Applied asked = state.store().apply(without(request, omissions));
             boolean isKnown =
                     asked.answer().succeeded() || asked.answer().get(0).isPresent();
@@ -227,7 +229,7 @@ final class DecisionsTest {
             List<BranchName> voted = omissions.contains(Omission.VOTES_IGNORED)
                     ? List.of(At.LISTED_A.branch(), At.LISTED_B.branch(), At.STRAY_A.branch())
                     : LISTED;
-            Txn request = without(Decisions.commit(ID, voted, List.of(), List.of(), 0), omissions);
+            Txn request = without(DECISIONS.commit(ID, voted, List.of(), List.of(), 0), omissions);
             to.accept(new State(
                     state.store(),
                     Root.WAITS,
@@ -243,12 +245,12 @@ final class DecisionsTest {
         // Decisions go once no request can be applied any more.
         if (isOver && (state.request().isEmpty() || omissions.contains(Omission.FORGOTTEN_TOO_EARLY))) {
             to.accept(state.store(
-                    state.store().apply(Txn.of(Delete.key(Keys.decision(ID)))).after()));
+                    state.store().apply(Txn.of(Delete.key(KEYS.decision(ID)))).after()));
         }
     }
 
     private static Txn abort() {
-        return Decisions.abort(ID, LISTED, "", 0);
+        return DECISIONS.abort(ID, LISTED, "", 0);
     }
 
     private static boolean commits(TxnResult abort) {
@@ -275,7 +277,7 @@ final class DecisionsTest {
             return;
         }
         for (String database : List.of("a", "b")) {
-            Optional<KeyValue> toDo = state.store().get(Bytes.of(Keys.branches(database, ID)));
+            Optional<KeyValue> toDo = state.store().get(Bytes.of(KEYS.branches(database, ID)));
             if (toDo.isPresent()) {
                 Map<At, Boolean> commits = new EnumMap<>(At.class);
                 for (At at : At.values()) {
@@ -291,7 +293,7 @@ final class DecisionsTest {
         for (At at : At.values()) {
             if (state.branches().get(at) == Branch.PREPARED) {
                 ModelStore.Applied applied =
-                        state.store().apply(without(Decisions.presumeAbort(ID, at.database, "", 0), omissions));
+                        state.store().apply(without(DECISIONS.presumeAbort(ID, at.database, "", 0), omissions));
                 Optional<Boolean> verdict = Decisions.verdict(applied.answer(), at.branch());
                 State after = state.store(applied.after());
                 to.accept(

@@ -55,7 +55,7 @@ final class FaultsIT {
         member = new StoreMember(directory);
         db = member.client();
         databases = new Databases("orders", "stock");
-        other = new Transactions(db, "shop", TransactionMetrics.NONE, FAST);
+        other = new Transactions(db, Namespace.DEFAULT, "shop", TransactionMetrics.NONE, FAST);
         other.database("orders", databases.pool("orders"));
         otherStock = other.database("stock", databases.pool("stock"));
     }
@@ -109,8 +109,12 @@ final class FaultsIT {
                 .endpoints(member.endpoint())
                 .deadline(Duration.ofSeconds(3))
                 .build();
-        Transactions tx =
-                new Transactions(process.client(client), "shop", TransactionMetrics.NONE, Transactions.Timing.STANDARD);
+        Transactions tx = new Transactions(
+                process.client(client),
+                Namespace.DEFAULT,
+                "shop",
+                TransactionMetrics.NONE,
+                Transactions.Timing.STANDARD);
         try {
             DataSource orders = tx.database("orders", process.pool(databases.pool("orders")));
             DataSource stock = tx.database("stock", process.pool(databases.pool("stock")));

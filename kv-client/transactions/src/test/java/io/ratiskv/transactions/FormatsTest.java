@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** Keys, values, names and headers as they are in stores, databases and calls of running services: a later build must read them. */
 final class FormatsTest {
+    private static final Keys KEYS = new Keys(Namespace.DEFAULT);
+    private static final Decisions DECISIONS = new Decisions(KEYS);
     private static final TransactionId ID = new TransactionId(0x1f, 0x2a);
     private static final BranchName BRANCH =
             new BranchName("shop/prod", ID, "orders", new TransactionId(0x20, 1), 1_790_000_000_000L);
@@ -55,7 +57,7 @@ final class FormatsTest {
 
     @Test
     void a_decision_to_commit_and_what_databases_have_to_do() {
-        Txn commit = Decisions.commit(ID, List.of(BRANCH), List.of(), List.of(), 5);
+        Txn commit = DECISIONS.commit(ID, List.of(BRANCH), List.of(), List.of(), 5);
         assertThat(written(commit.success()))
                 .containsExactly(
                         "tx/d/1f/000000002a = " + base64("\u0008\u0001\u0012=" + BRANCH_TEXT + "\u0018\u0005"),
@@ -64,7 +66,7 @@ final class FormatsTest {
 
     @Test
     void a_decision_to_abort_and_damage() {
-        Txn abort = Decisions.abort(ID, List.of(BRANCH), "why", 5);
+        Txn abort = DECISIONS.abort(ID, List.of(BRANCH), "why", 5);
         assertThat(written(abort.success()))
                 .containsExactly(
                         "tx/d/1f/000000002a = " + base64("\u0008\u0002\u0018\u0005\"\u0003why"),
@@ -75,7 +77,8 @@ final class FormatsTest {
                 .setDecided(Decision.Outcome.COMMIT)
                 .setFoundMs(5)
                 .build();
-        assertThat(written(Decisions.damaged("tx/b/orders/1f-000000002a", 3, damage)
+        assertThat(written(DECISIONS
+                        .damaged("tx/b/orders/1f-000000002a", 3, damage)
                         .success()))
                 .containsExactly(
                         "tx/x/tx/orders/1f-000000002a = " + base64("\n\u0006orders\u0012\u0001b\u0018\u0001 \u0005"));
@@ -129,6 +132,6 @@ final class FormatsTest {
                 "1;a b/prod;1f-000000002a;5;1")) {
             assertThatThrownBy(() -> Context.parse(header)).isInstanceOf(InvalidArgumentException.class);
         }
-        assertThat(Bytes.of(Keys.process(0x1f)).utf8()).isEqualTo("tx/c/1f");
+        assertThat(Bytes.of(KEYS.process(0x1f)).utf8()).isEqualTo("tx/c/1f");
     }
 }

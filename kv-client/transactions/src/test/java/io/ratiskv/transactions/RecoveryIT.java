@@ -46,6 +46,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** Recovery with shared databases, replicas, copies, roles, locks and servers that hang. Each test has its own databases. */
 final class RecoveryIT {
+    private static final Keys KEYS = new Keys(Namespace.DEFAULT);
     private static final Duration SWEEP = Duration.ofMillis(100);
     private static final Duration LONG = Duration.ofMinutes(5);
 
@@ -198,8 +199,8 @@ final class RecoveryIT {
         service.run(t -> update(source, DEPOSIT));
         // Test servers are copies of one data directory, so the registration stands for the other server.
         db.txn(Txn.of(Put.of(
-                Keys.location("dumped"),
-                DatabaseName.location(db, "dumped").orElseThrow().toBuilder()
+                KEYS.location("dumped"),
+                DatabaseName.location(db, KEYS, "dumped").orElseThrow().toBuilder()
                         .setServer("1")
                         .build()
                         .toByteArray())));
@@ -451,7 +452,7 @@ final class RecoveryIT {
                 .addBranches(branch)
                 .setDecided(Decision.Outcome.COMMIT)
                 .build();
-        db.txn(Txn.of(Put.of(Keys.damage("misjudged", new TransactionId(0x1f, 7)), damage.toByteArray())));
+        db.txn(Txn.of(Put.of(KEYS.damage("misjudged", new TransactionId(0x1f, 7)), damage.toByteArray())));
 
         instance().database("misjudged", pool);
 
@@ -535,8 +536,8 @@ final class RecoveryIT {
                 alerts.add(database);
             }
         };
-        Transactions instance =
-                new Transactions(db, "shop", metrics, new Transactions.Timing(SWEEP, LONG, databaseTimeout));
+        Transactions instance = new Transactions(
+                db, Namespace.DEFAULT, "shop", metrics, new Transactions.Timing(SWEEP, LONG, databaseTimeout));
         instances.add(instance);
         return instance;
     }
@@ -544,8 +545,8 @@ final class RecoveryIT {
     /** A called service prepares a branch and stops before the decision. It finishes no earlier branch either. */
     private static void prepareAndStop(GlobalTransaction t, String name, DataSource pool, String sql)
             throws SQLException {
-        try (Transactions service =
-                new Transactions(db, "shop", TransactionMetrics.NONE, new Transactions.Timing(LONG, LONG))) {
+        try (Transactions service = new Transactions(
+                db, Namespace.DEFAULT, "shop", TransactionMetrics.NONE, new Transactions.Timing(LONG, LONG))) {
             DataSource source = service.database(name, pool);
             t.vote(service.join(t.header(), joined -> update(source, sql)).vote());
         }

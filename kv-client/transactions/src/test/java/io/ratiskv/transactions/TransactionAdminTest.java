@@ -14,15 +14,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class TransactionAdminTest {
+    private static final Keys KEYS = new Keys(Namespace.DEFAULT);
+    private static final Decisions DECISIONS = new Decisions(KEYS);
+
     @Test
     void a_transaction_is_found_by_its_id_however_many_others_wait(@TempDir Path directory) throws Exception {
         try (StoreMember member = new StoreMember(directory);
                 KvClient db = member.client()) {
-            db.put(Keys.database("orders"), "");
+            db.put(KEYS.database("orders"), "");
             List<CompletableFuture<TxnResult>> answers = IntStream.rangeClosed(0, TransactionAdmin.ENTRIES_MAX)
                     .mapToObj(TransactionAdminTest::id)
                     .map(id -> new BranchName("shop/test", id, "orders", id, 0))
-                    .map(branch -> db.async().txn(Decisions.abort(branch.transaction(), List.of(branch), "", 0)))
+                    .map(branch -> db.async().txn(DECISIONS.abort(branch.transaction(), List.of(branch), "", 0)))
                     .toList();
             answers.forEach(CompletableFuture::join);
             TransactionAdmin admin = TransactionAdmin.of(db);
@@ -33,7 +36,7 @@ final class TransactionAdminTest {
                     .singleElement()
                     .satisfies(found -> assertThat(found.state()).isEqualTo(State.ROLLING_BACK))
                     .satisfies(found -> assertThat(found.database()).isEqualTo("orders"));
-            db.delete(Keys.decision(id(TransactionAdmin.ENTRIES_MAX)));
+            db.delete(KEYS.decision(id(TransactionAdmin.ENTRIES_MAX)));
             assertThat(admin.settle(last)).isEqualTo(Settled.NOTHING);
         }
     }

@@ -34,6 +34,8 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** Plain JDBC in databases of a real PostgreSQL, and the real store. */
 final class TransactionsIT {
+    private static final Keys KEYS = new Keys(Namespace.DEFAULT);
+
     @TempDir
     static Path directory;
 
@@ -184,7 +186,7 @@ final class TransactionsIT {
             return t.id();
         });
         assertThat(databases.amounts()).isEqualTo("90 100");
-        assertThat(db.get(Keys.decision(TransactionId.parse(id)))).isEmpty();
+        assertThat(db.get(KEYS.decision(TransactionId.parse(id)))).isEmpty();
     }
 
     @Test
@@ -244,7 +246,7 @@ final class TransactionsIT {
             }
         };
         Transactions.Timing fast = new Transactions.Timing(Duration.ofMillis(50), Duration.ofMinutes(1));
-        try (Transactions other = new Transactions(db, "shop", metrics, fast)) {
+        try (Transactions other = new Transactions(db, Namespace.DEFAULT, "shop", metrics, fast)) {
             other.database("stock", pool);
             await().until(() -> reported.equals(List.of("stock 1-0000000001")));
         }

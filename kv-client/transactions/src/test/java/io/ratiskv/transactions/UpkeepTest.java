@@ -17,6 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class UpkeepTest {
+    private static final Keys KEYS = new Keys(Namespace.DEFAULT);
+    private static final Decisions DECISIONS = new Decisions(KEYS);
+
     @TempDir
     Path directory;
 
@@ -36,13 +39,13 @@ final class UpkeepTest {
     }
 
     private boolean isDecided(TransactionId id) {
-        return db.get(Keys.decision(id)).isPresent();
+        return db.get(KEYS.decision(id)).isPresent();
     }
 
     @Test
     void a_process_deletes_its_decisions_after_their_time_but_none_that_is_open() {
         Transactions.Timing quick = new Transactions.Timing(Duration.ofSeconds(5), Duration.ofMillis(100));
-        try (Transactions tx = new Transactions(db, "shop", TransactionMetrics.NONE, quick)) {
+        try (Transactions tx = new Transactions(db, Namespace.DEFAULT, "shop", TransactionMetrics.NONE, quick)) {
             TransactionId first = begin(tx);
             assertThat(tx.outcome(first.toString())).isEqualTo(TransactionOutcome.COMMITTED);
             await().until(() -> {
@@ -52,10 +55,10 @@ final class UpkeepTest {
             tx.run(t -> {
                 TransactionId open = TransactionId.parse(t.id());
                 // Somebody else aborts it: while it is open, that is what refuses its commit.
-                db.txn(Decisions.abort(open, List.of(), "", 0));
+                db.txn(DECISIONS.abort(open, List.of(), "", 0));
                 TransactionId later = onOtherThread(tx);
                 await().during(Duration.ofMillis(500)).until(() -> isDecided(open) && isDecided(later));
-                db.delete(Keys.decision(open));
+                db.delete(KEYS.decision(open));
             });
         }
     }
@@ -77,13 +80,14 @@ final class UpkeepTest {
         TransactionId old = new TransactionId(5, 1);
         TransactionId young = new TransactionId(5, 2);
         TransactionId other = new TransactionId(0xf, 1);
-        db.put(Keys.process(live.process()), "");
+        db.put(KEYS.process(live.process()), "");
         long now = System.currentTimeMillis();
         long longAgo = now - Duration.ofHours(2).toMillis();
-        List.of(live, old, other).forEach(id -> db.txn(Decisions.abort(id, List.of(), "", longAgo)));
-        db.txn(Decisions.abort(young, List.of(), "", now));
+        List.of(live, old, other).forEach(id -> db.txn(DECISIONS.abort(id, List.of(), "", longAgo)));
+        db.txn(DECISIONS.abort(young, List.of(), "", now));
 
-        Upkeep upkeep = new Upkeep(db, new ProcessLease(db, "shop"), new ToDoDeleter(db), Duration.ofMinutes(1));
+        Upkeep upkeep =
+                new Upkeep(db, KEYS, new ProcessLease(db, KEYS, "shop"), new ToDoDeleter(db), Duration.ofMinutes(1));
         upkeep.forgetDead(Duration.ofHours(1));
         upkeep.close();
 
@@ -99,7 +103,7 @@ final class UpkeepTest {
                 .endpoints(member.endpoint())
                 .deadline(Duration.ofMillis(200))
                 .build()) {
-            ProcessLease names = new ProcessLease(impatient, "shop");
+            ProcessLease names = new ProcessLease(impatient, KEYS, "shop");
             await().ignoreExceptions().until(() -> names.next().number() > 0);
             names.lost(names.next());
 
@@ -128,15 +132,15 @@ final class UpkeepTest {
         for (int i = 1; i <= 100; i++) {
             TransactionId id = new TransactionId(5, i);
             BranchName branch = new BranchName("shop/test", id, "orders", id, 0);
-            long revision = db.txn(Decisions.abort(id, List.of(branch), "", 0)).revision();
-            done.done(Keys.branches("orders", id), i == 7 ? revision - 1 : revision);
+            long revision = db.txn(DECISIONS.abort(id, List.of(branch), "", 0)).revision();
+            done.done(KEYS.branches("orders", id), i == 7 ? revision - 1 : revision);
         }
         long before = db.range(Range.prefix("tx/b/")).revision();
 
         done.flush();
 
         await().until(() -> db.range(Range.prefix("tx/b/")).entries().size() == 1);
-        assertThat(db.get(Keys.branches("orders", new TransactionId(5, 7)))).isPresent();
+        assertThat(db.get(KEYS.branches("orders", new TransactionId(5, 7)))).isPresent();
         assertThat(db.range(Range.prefix("tx/b/")).revision()).isEqualTo(before + 2);
     }
 }

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Counts the keys under which {@code kv-transactions} keeps what is not over, so that alerts need no service to be there. A member knows
@@ -17,10 +19,17 @@ public final class TransactionGauges {
     /** Most keys of each directory that a scrape looks at. */
     public static final int KEYS_MAX = 1_000;
 
-    private static final String DAMAGED = "tx/x/tx/";
-    private static final String STUCK_SAGAS = "tx/x/saga/";
+    /** Most namespaces that a scrape looks at, besides the default one. */
+    public static final int NAMESPACES_MAX = 100;
+
+    /** The root of a namespace is this prefix, its name and a slash. */
+    public static final String NAMESPACE_PREFIX = "tx-";
+
+    private static final String DEFAULT_ROOT = "tx/";
+    private static final String DAMAGED = "x/tx/";
+    private static final String STUCK_SAGAS = "x/saga/";
     /** One for each database and transaction that it has yet to end. */
-    private static final String TO_DO = "tx/b/";
+    private static final String TO_DO = "b/";
 
     private final Function<String, List<Long>> revisionsBelow;
     private final LongSupplier nanoTime;
@@ -32,9 +41,20 @@ public final class TransactionGauges {
         this.nanoTime = nanoTime;
     }
 
-    /** @param revisionsBelow of the keys in a directory, up to {@link #KEYS_MAX} */
+    /**
+     * @param namespaces the roots of the named namespaces, up to {@link #NAMESPACES_MAX}
+     * @param revisionsOfDirectory of the keys in a directory, up to {@link #KEYS_MAX}
+     */
     public static void connect(
-            ServerMetrics metrics, Function<String, List<Long>> revisionsBelow, LongSupplier nanoTime) {
+            ServerMetrics metrics,
+            Supplier<List<String>> namespaces,
+            Function<String, List<Long>> revisionsOfDirectory,
+            LongSupplier nanoTime) {
+        Function<String, List<Long>> revisionsBelow =
+                directory -> Stream.concat(Stream.of(DEFAULT_ROOT), namespaces.get().stream())
+                        .map(root -> revisionsOfDirectory.apply(root + directory))
+                        .flatMap(List::stream)
+                        .toList();
         TransactionGauges gauges = new TransactionGauges(revisionsBelow, nanoTime);
         metrics.transaction.damaged.from(() -> revisionsBelow.apply(DAMAGED).size());
         metrics.transaction.stuckSagas.from(

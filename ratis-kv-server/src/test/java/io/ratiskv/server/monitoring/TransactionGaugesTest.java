@@ -20,7 +20,7 @@ final class TransactionGaugesTest {
 
     @BeforeEach
     void connect() {
-        TransactionGauges.connect(metrics, directory -> store.getOrDefault(directory, List.of()), clock);
+        TransactionGauges.connect(metrics, List::of, directory -> store.getOrDefault(directory, List.of()), clock);
     }
 
     @AfterEach

@@ -23,7 +23,7 @@ final class SagaPages {
     static void addTo(Api api) {
         api.read("sagas", (view, query) -> list(view.db(), query));
         api.read("saga", (view, query) -> {
-            try (Sagas sagas = Sagas.of(view.db())) {
+            try (Sagas sagas = Sagas.of(view.db(), TransactionPages.namespace(query))) {
                 return new Json()
                         .put("saga", saga(sagas.status(query.required("id")), Integer.MAX_VALUE))
                         .done();
@@ -33,7 +33,7 @@ final class SagaPages {
         api.change("saga/skip", command(Sagas::skip));
         api.change("saga/compensate", command(Sagas::compensate));
         api.change("saga/signal", (db, form) -> {
-            try (Sagas sagas = Sagas.of(db)) {
+            try (Sagas sagas = Sagas.of(db, TransactionPages.namespace(form))) {
                 boolean isFirst = sagas.signal(form.text("id"), form.text("signal"), form.bytes("body"));
                 return QueuePages.changed(isFirst ? 1 : 0);
             }
@@ -42,7 +42,7 @@ final class SagaPages {
 
     private static Api.Change command(BiConsumer<Sagas, String> command) {
         return (db, form) -> {
-            try (Sagas sagas = Sagas.of(db)) {
+            try (Sagas sagas = Sagas.of(db, TransactionPages.namespace(form))) {
                 command.accept(sagas, form.text("id"));
                 return QueuePages.changed(1);
             }
@@ -52,7 +52,7 @@ final class SagaPages {
     private static JsonValue list(KvClient db, Query query) {
         boolean all = query.flag("all");
         long limit = query.number("limit", LISTED, 1, LISTED_MAX);
-        try (Sagas sagas = Sagas.of(db)) {
+        try (Sagas sagas = Sagas.of(db, TransactionPages.namespace(query))) {
             List<JsonValue> found = new ArrayList<>();
             sagas.stuck().forEach(saga -> found.add(saga(saga, ANSWER_BYTES_MAX)));
             Json answer = new Json().number("stuck", found.size());
@@ -68,7 +68,7 @@ final class SagaPages {
             try {
                 answer.texts("withoutRunner", sagas.withoutRunner());
             } catch (PermissionDeniedException noObserver) {
-                // Whoever may read sagas sees them all the same.
+                // Members of release 0.2 list queues only for users with observe. The sagas are shown regardless.
             }
             return answer.done();
         }

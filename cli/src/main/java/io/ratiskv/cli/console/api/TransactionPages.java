@@ -1,6 +1,7 @@
 package io.ratiskv.cli.console.api;
 
 import io.ratiskv.cli.text.JsonValue;
+import io.ratiskv.transactions.Namespace;
 import io.ratiskv.transactions.TransactionAdmin;
 import io.ratiskv.transactions.TransactionAdmin.Details;
 import io.ratiskv.transactions.TransactionAdmin.Settled;
@@ -14,14 +15,26 @@ final class TransactionPages {
         api.read(
                 "transactions",
                 (view, query) -> new Json()
-                        .list("transactions", TransactionAdmin.of(view.db()).unfinished(), TransactionPages::unfinished)
+                        .list(
+                                "transactions",
+                                TransactionAdmin.of(view.db(), namespace(query)).unfinished(),
+                                TransactionPages::unfinished)
                         .done());
         api.read(
                 "transaction",
-                (view, query) -> details(TransactionAdmin.of(view.db()).details(query.required("id"))));
+                (view, query) ->
+                        details(TransactionAdmin.of(view.db(), namespace(query)).details(query.required("id"))));
         api.change(
                 "transaction/settle",
-                (db, form) -> settled(TransactionAdmin.of(db).settle(form.text("id"))));
+                (db, form) -> settled(TransactionAdmin.of(db, namespace(form)).settle(form.text("id"))));
+    }
+
+    static Namespace namespace(Query query) {
+        return Namespace.of(query.text("namespace").orElse(""));
+    }
+
+    static Namespace namespace(Form form) {
+        return Namespace.of(form.optional("namespace").orElse(""));
     }
 
     private static JsonValue.Document unfinished(Unfinished entry) {

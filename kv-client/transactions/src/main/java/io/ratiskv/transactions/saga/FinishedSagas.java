@@ -20,10 +20,12 @@ final class FinishedSagas implements Runnable {
     private static final int AT_A_TIME = 100;
 
     private final KvClient db;
+    private final SagaKeys keys;
     private final Clock clock;
 
-    FinishedSagas(KvClient db, Clock clock) {
+    FinishedSagas(KvClient db, SagaKeys keys, Clock clock) {
         this.db = db;
+        this.keys = keys;
         this.clock = clock;
     }
 
@@ -42,7 +44,7 @@ final class FinishedSagas implements Runnable {
         // Of an hour the last one may have ended just before the next.
         Instant hour = clock.instant().minus(KEPT).minus(Duration.ofHours(1));
         KeyRange old = KeyRange.between(
-                Names.FINISHED, Names.finished(hour, "").prefixEnd().utf8());
+                keys.finishedPrefix(), keys.finished(hour, "").prefixEnd().utf8());
         long deleted = 0;
         while (true) {
             List<Txn> deletions = db.range(Range.of(old).limit(AT_A_TIME).withKeysOnly()).entries().stream()
@@ -57,9 +59,9 @@ final class FinishedSagas implements Runnable {
     }
 
     /** Nothing if another process has deleted it: its ID may belong to a new saga. */
-    private static Txn deletion(String finished) {
+    private Txn deletion(String finished) {
         String id = finished.substring(finished.lastIndexOf('/') + 1);
         return Txn.when(Compare.exists(finished))
-                .then(Delete.key(finished), Delete.key(Names.record(id)), Delete.of(Names.inputs(id)));
+                .then(Delete.key(finished), Delete.key(keys.record(id)), Delete.of(keys.inputs(id)));
     }
 }

@@ -38,22 +38,23 @@ final class LostTurns implements Runnable {
 
     private static final int BYTES_PER_PASS_MAX = 4 * 1024 * 1024;
     private static final int MESSAGES_PER_PAGE = 1_000;
-    private static final String RECORDS_END =
-            Bytes.of(Names.RECORDS).prefixEnd().utf8();
     private static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
 
     private final KvClient db;
+    private final SagaKeys keys;
     private final TurnQueues queues;
     private final Predicate<String> isOwnQueue;
     private final Clock clock;
-    private String nextKey = Names.RECORDS;
+    private String nextKey;
 
     /** A saga that needs a turn, as of one revision of its record. */
     private record Overdue(long revision, long turn) {}
 
     /** @param isOwnQueue selects the queues of the definitions that this process runs */
-    LostTurns(KvClient db, TurnQueues queues, Predicate<String> isOwnQueue, Clock clock) {
+    LostTurns(KvClient db, SagaKeys keys, TurnQueues queues, Predicate<String> isOwnQueue, Clock clock) {
         this.db = db;
+        this.keys = keys;
+        this.nextKey = keys.recordPrefix();
         this.queues = queues;
         this.isOwnQueue = isOwnQueue;
         this.clock = clock;
@@ -81,20 +82,21 @@ final class LostTurns implements Runnable {
 
     private Map<String, Map<String, Overdue>> overdueByQueue() {
         Map<String, Map<String, Overdue>> found = new HashMap<>();
-        try (Stream<KeyValue> scan = db.scan(Range.between(nextKey, RECORDS_END))) {
+        String end = Bytes.of(keys.recordPrefix()).prefixEnd().utf8();
+        try (Stream<KeyValue> scan = db.scan(Range.between(nextKey, end))) {
             Iterator<KeyValue> entries = scan.iterator();
             long bytes = 0;
             for (int count = 0; count < RECORDS_PER_PASS_MAX && bytes < BYTES_PER_PASS_MAX; count++) {
                 if (!entries.hasNext()) {
-                    nextKey = Names.RECORDS;
+                    nextKey = keys.recordPrefix();
                     break;
                 }
                 KeyValue entry = entries.next();
                 nextKey = entry.keyText() + "\0";
                 bytes += entry.value().length();
-                String id = entry.keyText().substring(Names.RECORDS.length());
+                String id = entry.keyText().substring(keys.recordPrefix().length());
                 SagaRecord saga = Names.parsed(entry.value());
-                String queue = Names.queue(saga.getName(), saga.getVersion());
+                String queue = keys.queue(saga.getName(), saga.getVersion());
                 if (isOwnQueue.test(queue) && isOverdue(id, saga)) {
                     found.computeIfAbsent(queue, any -> new HashMap<>())
                             .put(id, new Overdue(entry.modRevision(), saga.getTurn()));
@@ -106,7 +108,7 @@ final class LostTurns implements Runnable {
 
     private boolean isOverdue(String id, SagaRecord saga) {
         if (saga.getPhase() == Phase.STUCK) {
-            return !PendingInputs.read(id, saga, db::get).isEmpty();
+            return !PendingInputs.read(keys, id, saga, db::get).isEmpty();
         }
         return Transitions.isLive(saga) && clock.millis() >= Transitions.runnableSinceMillis(saga) + OVERDUE.toMillis();
     }
@@ -130,7 +132,7 @@ final class LostTurns implements Runnable {
     }
 
     private void replaceTurn(String queue, String id, Overdue saga) {
-        Txn replacement = Txn.when(Compare.modRevision(Names.RECORDS + id).equalTo(saga.revision()))
+        Txn replacement = Txn.when(Compare.modRevision(keys.recordPrefix() + id).equalTo(saga.revision()))
                 .then(Names.turn(queue, id, Names.LOOK));
         if (db.txn(replacement).succeeded()) {
             LOG.log(Level.WARNING, () -> "saga " + id + " had no message in queue " + queue + "; a new one was sent");

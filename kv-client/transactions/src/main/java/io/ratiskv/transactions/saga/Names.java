@@ -5,23 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.InvalidArgumentException;
-import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Message;
 import io.ratiskv.transactions.saga.records.SagaRecord;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Names of sagas, and of the keys and queues that belong to them. */
+/** Names and limits of sagas. {@link SagaKeys} has the names that depend on the namespace. */
 final class Names {
-    static final String RECORDS = "tx/s/";
-    static final String INPUTS = "tx/in/";
-    static final String STUCK = "tx/x/saga/";
-    static final String FINISHED = "tx/z/";
-
     /** Most bytes of a saga's record: input, steps and answers. */
     static final int RECORD_BYTES_MAX = 256 * 1024;
 
@@ -35,10 +25,8 @@ final class Names {
     static final int QUEUE_FAILURES_MAX = 1_000;
 
     private static final int ID_BYTES_MAX = 128;
-    private static final String NAME_PATTERN = "[A-Za-z0-9_.-]{1,64}";
+    static final String NAME_PATTERN = "[A-Za-z0-9_.-]{1,64}";
     private static final Pattern NAME = Pattern.compile(NAME_PATTERN);
-    private static final String QUEUES = "saga.";
-    private static final Pattern QUEUE = Pattern.compile("saga\\.(" + NAME_PATTERN + ")\\.([0-9]+)");
 
     private Names() {}
 
@@ -69,27 +57,6 @@ final class Names {
         return time;
     }
 
-    static Bytes record(String id) {
-        return Bytes.of(RECORDS + id);
-    }
-
-    static KeyRange inputs(String id) {
-        return KeyRange.prefix(INPUTS + id + "/");
-    }
-
-    static Bytes input(String id, String name) {
-        return Bytes.of(INPUTS + id + "/" + name);
-    }
-
-    static Bytes stuck(String id) {
-        return Bytes.of(STUCK + id);
-    }
-
-    /** @param hour the key is in order of hours */
-    static Bytes finished(Instant hour, String id) {
-        return Bytes.of(FINISHED + hour.truncatedTo(ChronoUnit.HOURS) + "/" + id);
-    }
-
     static Message turn(String queue, String id, String body) {
         return Message.to(queue).group(id).body(body);
     }
@@ -105,15 +72,5 @@ final class Names {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("the record of a saga cannot be read", e);
         }
-    }
-
-    static String queue(String saga, int version) {
-        return QUEUES + saga + "." + version;
-    }
-
-    /** Name and version of the sagas whose turns are in this queue; empty if it has none. */
-    static Optional<String> definition(String queue) {
-        Matcher parts = QUEUE.matcher(queue);
-        return parts.matches() ? Optional.of(parts.group(1) + " " + parts.group(2)) : Optional.empty();
     }
 }

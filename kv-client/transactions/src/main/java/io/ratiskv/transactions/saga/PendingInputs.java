@@ -24,11 +24,11 @@ record PendingInputs(@Nullable Command command, @Nullable ByteString signal) {
     static final PendingInputs NONE = new PendingInputs(null, null);
 
     /** @param store reads one key; a transaction's read makes its commit depend on the result */
-    static PendingInputs read(String id, SagaRecord saga, Function<Bytes, Optional<KeyValue>> store) {
+    static PendingInputs read(SagaKeys keys, String id, SagaRecord saga, Function<Bytes, Optional<KeyValue>> store) {
         Optional<InputRecord> command =
-                store.apply(Names.input(id, Names.COMMAND)).map(PendingInputs::parsed);
+                store.apply(keys.input(id, Names.COMMAND)).map(PendingInputs::parsed);
         Optional<InputRecord> signal = Transitions.awaitedSignal(saga)
-                .flatMap(name -> store.apply(Names.input(id, name)))
+                .flatMap(name -> store.apply(keys.input(id, name)))
                 .map(PendingInputs::parsed);
         return new PendingInputs(
                 command.map(InputRecord::getCommand).orElse(null),

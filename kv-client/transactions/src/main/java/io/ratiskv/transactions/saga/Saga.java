@@ -58,11 +58,6 @@ public final class Saga<T> {
         return input;
     }
 
-    /** The queue that holds the turns of this definition and version. */
-    String queue() {
-        return Names.queue(name, version);
-    }
-
     List<Stage<T>> stages() {
         return stages;
     }

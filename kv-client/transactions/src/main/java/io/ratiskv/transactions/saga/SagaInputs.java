@@ -23,11 +23,13 @@ import java.util.Optional;
  */
 final class SagaInputs {
     private final KvClient db;
+    private final SagaKeys keys;
     private final TurnQueues queues;
     private final Clock clock;
 
-    SagaInputs(KvClient db, TurnQueues queues, Clock clock) {
+    SagaInputs(KvClient db, SagaKeys keys, TurnQueues queues, Clock clock) {
         this.db = db;
+        this.keys = keys;
         this.queues = queues;
         this.clock = clock;
     }
@@ -37,10 +39,10 @@ final class SagaInputs {
         boolean unused = queues.recreating(() -> db.transact(tx -> {
             SagaRecord saga = record(tx, id);
             if (command != Command.RETRY || !Transitions.isLive(saga)) {
-                PendingInputs pending = PendingInputs.read(id, saga, tx::get);
+                PendingInputs pending = PendingInputs.read(keys, id, saga, tx::get);
                 check(id, saga, pending, command);
                 if (pending.command() != command) {
-                    tx.put(Names.input(id, Names.COMMAND), input(command, Bytes.EMPTY));
+                    tx.put(keys.input(id, Names.COMMAND), input(command, Bytes.EMPTY));
                 }
             }
             tx.send(turn(id, saga));
@@ -61,11 +63,11 @@ final class SagaInputs {
     private boolean signal(String id, String name, Bytes body, boolean withTurn) {
         return db.transact(tx -> {
             SagaRecord saga = record(tx, id);
-            Bytes key = Names.input(id, name);
+            Bytes key = keys.input(id, name);
             if (signalState(id, saga, name) != StepState.OPEN
                     || tx.get(key).isPresent()
                     || (saga.getPhase() == Phase.STUCK
-                            && PendingInputs.read(id, saga, tx::get).skips(saga, name))) {
+                            && PendingInputs.read(keys, id, saga, tx::get).skips(saga, name))) {
                 return false;
             }
             tx.put(key, input(Command.SIGNAL, body));
@@ -80,11 +82,11 @@ final class SagaInputs {
     Optional<SagaRecord> stuckWithoutInput(String id) {
         return db.transact(tx -> Optional.of(record(tx, id))
                 .filter(saga -> saga.getPhase() == Phase.STUCK
-                        && PendingInputs.read(id, saga, tx::get).isEmpty()));
+                        && PendingInputs.read(keys, id, saga, tx::get).isEmpty()));
     }
 
-    private static SagaRecord record(Transaction tx, String id) {
-        return tx.get(Names.record(Names.checkedId(id)))
+    private SagaRecord record(Transaction tx, String id) {
+        return tx.get(keys.record(Names.checkedId(id)))
                 .map(entry -> Names.parsed(entry.value()))
                 .orElseThrow(() -> new UnknownSagaException(id));
     }
@@ -98,8 +100,8 @@ final class SagaInputs {
                 .toByteArray());
     }
 
-    private static Message turn(String id, SagaRecord saga) {
-        return Names.turn(Names.queue(saga.getName(), saga.getVersion()), id, Names.LOOK);
+    private Message turn(String id, SagaRecord saga) {
+        return Names.turn(keys.queue(saga.getName(), saga.getVersion()), id, Names.LOOK);
     }
 
     private void check(String id, SagaRecord saga, PendingInputs pending, Command command) {

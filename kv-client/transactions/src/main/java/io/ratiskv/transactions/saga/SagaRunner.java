@@ -50,12 +50,13 @@ public final class SagaRunner implements AutoCloseable {
         });
     }
 
-    static <T> SagaRunner start(KvClient db, Saga<T> saga, int parallel, SagaMetrics metrics, Clock clock) {
-        Deliveries turns =
-                db.queues().take(Consume.from(saga.queue()).workers(parallel).prefetch(parallel));
+    static <T> SagaRunner start(
+            KvClient db, SagaKeys keys, Saga<T> saga, int parallel, SagaMetrics metrics, Clock clock) {
+        Deliveries turns = db.queues()
+                .take(Consume.from(keys.queue(saga)).workers(parallel).prefetch(parallel));
         SagaRunner runner = new SagaRunner(db, saga.name() + "-" + saga.version(), parallel, turns);
-        runner.threads.execute(() -> runner.takeTurns(
-                delivery -> new SagaTurn<>(db, saga, metrics, clock, runner.threads, () -> !runner.closing, delivery)));
+        runner.threads.execute(() -> runner.takeTurns(delivery ->
+                new SagaTurn<>(db, keys, saga, metrics, clock, runner.threads, () -> !runner.closing, delivery)));
         return runner;
     }
 

@@ -94,7 +94,7 @@ public record SagaStatus(
 
     /** Of a saga's key and value. */
     static SagaStatus of(KeyValue entry) {
-        return of(entry.keyText().substring(Names.RECORDS.length()), Names.parsed(entry.value()));
+        return of(entry.keyText().substring(entry.keyText().lastIndexOf('/') + 1), Names.parsed(entry.value()));
     }
 
     static SagaStatus of(String id, SagaRecord record) {

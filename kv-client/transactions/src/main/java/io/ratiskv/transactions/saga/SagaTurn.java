@@ -49,6 +49,7 @@ final class SagaTurn<T> {
     private static final Duration FIRST_TIME = Duration.ofMinutes(10);
 
     private final KvClient db;
+    private final SagaKeys keys;
     /** A record that is not the newest would be written over the newest. */
     private final Kv newest;
 
@@ -65,6 +66,7 @@ final class SagaTurn<T> {
     /** @param goesOn whether to begin another stage */
     SagaTurn(
             KvClient db,
+            SagaKeys keys,
             Saga<T> saga,
             SagaMetrics metrics,
             Clock clock,
@@ -72,6 +74,7 @@ final class SagaTurn<T> {
             BooleanSupplier goesOn,
             Delivery delivery) {
         this.db = db;
+        this.keys = keys;
         this.newest = db.withConsistency(Consistency.LINEARIZABLE);
         this.saga = saga;
         this.metrics = metrics;
@@ -85,7 +88,7 @@ final class SagaTurn<T> {
 
     /** @throws KvException if the store could not do its part: the turn is to be given back */
     void run() throws InterruptedException {
-        Optional<SagaRecord> found = newest.get(Names.record(id)).map(SagaTurn::parsed);
+        Optional<SagaRecord> found = newest.get(keys.record(id)).map(SagaTurn::parsed);
         if (found.isEmpty() || isObsolete(found.get())) {
             delivery.done();
             return;
@@ -93,7 +96,7 @@ final class SagaTurn<T> {
         if (!Names.LOOK.equals(message.bodyText())) {
             notBeforeMillis = found.get().getDueMs();
         }
-        PendingInputs inputs = PendingInputs.read(id, found.get(), newest::get);
+        PendingInputs inputs = PendingInputs.read(keys, id, found.get(), newest::get);
         if (inputs.isEmpty() && !Transitions.isLive(found.get())) {
             delivery.done();
             return;
@@ -118,7 +121,7 @@ final class SagaTurn<T> {
         if (message.deliveries() < DELIVERIES_MAX) {
             return false;
         }
-        Optional<KeyValue> entry = newest.get(Names.record(id));
+        Optional<KeyValue> entry = newest.get(keys.record(id));
         Optional<SagaRecord> found = entry.map(SagaTurn::parsed).filter(record -> !isObsolete(record));
         if (found.isEmpty()) {
             return false;
@@ -132,7 +135,7 @@ final class SagaTurn<T> {
                 inputs -> stuckIfLive(inputs.commanded(record, now()).orElse(record), reason),
                 tx -> {
                     // The failed commit may have an unknown outcome, and be applied late.
-                    if (!tx.get(Names.record(id)).equals(entry)) {
+                    if (!tx.get(keys.record(id)).equals(entry)) {
                         throw new IllegalStateException("saga " + id + " has made progress");
                     }
                 });
@@ -252,26 +255,26 @@ final class SagaTurn<T> {
     private void write(SagaRecord before, PendingInputs inputs, SagaRecord after, Consumer<Transaction> steps) {
         SagaRecord written = after.toBuilder().setChangedMs(clock.millis()).build();
         Consumer<Transaction> all = tx -> {
-            PendingInputs actual = PendingInputs.read(id, before, tx::get);
+            PendingInputs actual = PendingInputs.read(keys, id, before, tx::get);
             if (!actual.equals(inputs)) {
                 throw new InputsChangedException(actual);
             }
             steps.accept(tx);
-            tx.put(Names.record(id), Bytes.of(written.toByteArray()));
+            tx.put(keys.record(id), Bytes.of(written.toByteArray()));
             if (inputs.command() != null) {
-                tx.delete(Names.input(id, Names.COMMAND));
+                tx.delete(keys.input(id, Names.COMMAND));
             }
-            PendingInputs.consumedSignal(before, after).ifPresent(name -> tx.delete(Names.input(id, name)));
+            PendingInputs.consumedSignal(before, after).ifPresent(name -> tx.delete(keys.input(id, name)));
             if (after.getPhase() == Phase.STUCK) {
-                tx.put(Names.stuck(id), Bytes.of(after.getLastError()));
+                tx.put(keys.stuck(id), Bytes.of(after.getLastError()));
             } else if (before.getPhase() == Phase.STUCK) {
-                tx.delete(Names.stuck(id));
+                tx.delete(keys.stuck(id));
             }
             if (Transitions.isFinished(after)) {
-                tx.put(Names.finished(clock.instant(), id), Bytes.EMPTY);
+                tx.put(keys.finished(clock.instant(), id), Bytes.EMPTY);
             }
             if (Transitions.isLive(after) && after.getDueMs() > 0) {
-                tx.send(Names.turn(saga.queue(), id, String.valueOf(after.getTurn()))
+                tx.send(Names.turn(keys.queue(saga), id, String.valueOf(after.getTurn()))
                         .delay(Duration.ofMillis(Math.max(1, after.getDueMs() - clock.millis()))));
             }
             if (keepsTurn(after)) {

@@ -20,6 +20,7 @@ import io.ratiskv.client.TxnResult;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchStream;
+import io.ratiskv.transactions.Namespace;
 import io.ratiskv.transactions.saga.records.Command;
 import io.ratiskv.transactions.saga.records.Phase;
 import io.ratiskv.transactions.saga.records.SagaRecord;
@@ -51,6 +52,7 @@ public final class Sagas implements AutoCloseable {
     private static final int STUCK_MAX = 1_000;
 
     private final KvClient db;
+    private final SagaKeys keys;
     private final Kv newest;
     private final SagaMetrics metrics;
     private final Clock clock;
@@ -60,13 +62,14 @@ public final class Sagas implements AutoCloseable {
     private final SagaInputs inputs;
     private final ScheduledExecutorService upkeep;
 
-    private Sagas(KvClient db, SagaMetrics metrics, Clock clock) {
+    private Sagas(KvClient db, Namespace namespace, SagaMetrics metrics, Clock clock) {
         this.db = requireNonNull(db, "db");
+        this.keys = new SagaKeys(requireNonNull(namespace, "namespace"));
         this.newest = db.withConsistency(Consistency.LINEARIZABLE);
         this.metrics = new GuardedSagaMetrics(requireNonNull(metrics, "metrics"));
         this.clock = clock;
         this.queues = new TurnQueues(db);
-        this.inputs = new SagaInputs(db, queues, clock);
+        this.inputs = new SagaInputs(db, keys, queues, clock);
         this.upkeep = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "sagas-upkeep");
             thread.setDaemon(true);
@@ -81,7 +84,17 @@ public final class Sagas implements AutoCloseable {
 
     /** See {@link #of(KvClient)}. */
     public static Sagas of(KvClient db, SagaMetrics metrics) {
-        return new Sagas(db, metrics, Clock.systemUTC());
+        return of(db, Namespace.DEFAULT, metrics);
+    }
+
+    /** As {@link #of(KvClient)}, for the sagas of one namespace. IDs and definitions of other namespaces are unrelated. */
+    public static Sagas of(KvClient db, Namespace namespace) {
+        return of(db, namespace, SagaMetrics.NONE);
+    }
+
+    /** See {@link #of(KvClient, Namespace)}. */
+    public static Sagas of(KvClient db, Namespace namespace, SagaMetrics metrics) {
+        return new Sagas(db, namespace, metrics, Clock.systemUTC());
     }
 
     /** This process takes turns of all sagas of this definition and version, until the runner or this is closed. */
@@ -91,20 +104,20 @@ public final class Sagas implements AutoCloseable {
 
     /** @param parallel how many at a time, 1 to 1,000 */
     public synchronized SagaRunner run(Saga<?> saga, int parallel) {
-        queues.ensure(saga.queue());
-        SagaRunner runner = SagaRunner.start(db, saga, parallel, metrics, clock);
+        queues.ensure(keys.queue(saga));
+        SagaRunner runner = SagaRunner.start(db, keys, saga, parallel, metrics, clock);
         if (runners.isEmpty()) {
             // Not all processes of a service at once.
             long firstMillis = ThreadLocalRandom.current().nextLong(UPKEEP_EVERY.toMillis());
             upkeep.scheduleWithFixedDelay(
-                    new FinishedSagas(db, clock), firstMillis, UPKEEP_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+                    new FinishedSagas(db, keys, clock), firstMillis, UPKEEP_EVERY.toMillis(), TimeUnit.MILLISECONDS);
             upkeep.scheduleWithFixedDelay(
-                    new LostTurns(db, queues, consumedQueues::contains, clock),
+                    new LostTurns(db, keys, queues, consumedQueues::contains, clock),
                     2 * LostTurns.OVERDUE.toMillis(),
                     LostTurns.INTERVAL.toMillis(),
                     TimeUnit.MILLISECONDS);
         }
-        consumedQueues.add(saga.queue());
+        consumedQueues.add(keys.queue(saga));
         runners.add(runner);
         return runner;
     }
@@ -120,10 +133,10 @@ public final class Sagas implements AutoCloseable {
      */
     public <T> SagaHandle start(Saga<T> saga, String id, T input) {
         SagaRecord record = begun(saga, Names.checkedId(id), input);
-        queues.ensure(saga.queue());
-        Txn start = Txn.when(Compare.absent(Names.record(id)))
-                .then(Put.of(Names.record(id), Bytes.of(record.toByteArray())), Names.turn(saga.queue(), id, "0"))
-                .otherwise(Range.key(Names.record(id)));
+        queues.ensure(keys.queue(saga));
+        Txn start = Txn.when(Compare.absent(keys.record(id)))
+                .then(Put.of(keys.record(id), Bytes.of(record.toByteArray())), Names.turn(keys.queue(saga), id, "0"))
+                .otherwise(Range.key(keys.record(id)));
         TxnResult result = queues.recreating(() -> db.txn(start));
         return result.succeeded()
                 ? new SagaHandle(this, id, true)
@@ -145,13 +158,13 @@ public final class Sagas implements AutoCloseable {
      */
     public <T> SagaHandle startIn(Transaction tx, Saga<T> saga, String id, T input) {
         SagaRecord record = begun(saga, Names.checkedId(id), input);
-        queues.ensure(saga.queue());
-        Optional<KeyValue> known = tx.get(Names.record(id));
+        queues.ensure(keys.queue(saga));
+        Optional<KeyValue> known = tx.get(keys.record(id));
         if (known.isPresent()) {
             return existing(id, record, known.get());
         }
-        tx.put(Names.record(id), Bytes.of(record.toByteArray()));
-        tx.send(Names.turn(saga.queue(), id, "0"));
+        tx.put(keys.record(id), Bytes.of(record.toByteArray()));
+        tx.send(Names.turn(keys.queue(saga), id, "0"));
         return new SagaHandle(this, id, true);
     }
 
@@ -187,7 +200,7 @@ public final class Sagas implements AutoCloseable {
     }
 
     public SagaStatus status(String id) {
-        return newest.get(Names.record(Names.checkedId(id)))
+        return newest.get(keys.record(Names.checkedId(id)))
                 .map(SagaStatus::of)
                 .orElseThrow(() -> new UnknownSagaException(id));
     }
@@ -198,7 +211,7 @@ public final class Sagas implements AutoCloseable {
      */
     public SagaStatus await(String id, Duration timeout) throws InterruptedException {
         long endNanos = System.nanoTime() + timeout.toNanos();
-        Bytes key = Names.record(Names.checkedId(id));
+        Bytes key = keys.record(Names.checkedId(id));
         try (WatchStream changes =
                 db.watch(Watch.of(KeyRange.key(key)).fromSnapshot().named("await saga " + id))) {
             SagaStatus last = null;
@@ -291,23 +304,26 @@ public final class Sagas implements AutoCloseable {
 
     /** Those that are stuck, in the order of their IDs, up to a thousand. */
     public List<SagaStatus> stuck() {
-        return newest.range(Range.prefix(Names.STUCK).withKeysOnly().limit(STUCK_MAX)).entries().stream()
-                .map(entry -> entry.keyText().substring(Names.STUCK.length()))
-                .flatMap(id -> newest.get(Names.record(id)).stream())
+        return newest.range(Range.prefix(keys.stuckPrefix()).withKeysOnly().limit(STUCK_MAX)).entries().stream()
+                .map(entry -> entry.keyText().substring(keys.stuckPrefix().length()))
+                .flatMap(id -> newest.get(keys.record(id)).stream())
                 .map(SagaStatus::of)
                 .toList();
     }
 
     /** All of them, finished ones for another day, in the order of their IDs; read page by page. */
     public Stream<SagaStatus> list() {
-        return newest.scan(Range.prefix(Names.RECORDS)).map(SagaStatus::of);
+        return newest.scan(Range.prefix(keys.recordPrefix())).map(SagaStatus::of);
     }
 
-    /** Definitions with sagas that can go on, and no process that runs them: name and version of each. */
+    /**
+     * Definitions with sagas that can go on, and no process that runs them: name and version of each. Covers the queues that
+     * the user may see.
+     */
     public List<String> withoutRunner() {
         return db.queues().list().stream()
                 .filter(queue -> queue.messages() > 0 && queue.consumers() == 0)
-                .flatMap(queue -> Names.definition(queue.name()).stream())
+                .flatMap(queue -> keys.definition(queue.name()).stream())
                 .toList();
     }
 

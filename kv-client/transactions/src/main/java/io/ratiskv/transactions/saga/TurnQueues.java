@@ -41,7 +41,7 @@ final class TurnQueues {
         known.add(queue);
     }
 
-    /** Peeks, because looking a queue up requires the cluster-wide permission {@code observe}. */
+    /** Peeks first, because members of release 0.2 look a queue up only for users with {@code observe}. */
     private boolean exists(String queue) {
         try {
             db.queues().peek(queue, 0, 1);
@@ -49,7 +49,7 @@ final class TurnQueues {
         } catch (QueueNotFoundException missing) {
             return false;
         } catch (PermissionDeniedException mayNotReceive) {
-            // A process that only starts sagas may have observe instead.
+            // A process that only starts sagas may have manage or observe instead.
             return db.queues().find(queue).isPresent();
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.transactions.Namespace;
 import io.ratiskv.transactions.StoreMember;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A saga obeys every signal and command that was accepted, whenever it arrives. */
 final class SagaInputsTest {
+    private static final SagaKeys KEYS = new SagaKeys(Namespace.DEFAULT);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
@@ -80,7 +82,7 @@ final class SagaInputsTest {
 
         assertThat(end.phase()).isEqualTo(Phase.UNDONE);
         assertThat(calls).containsExactly("return to shelf");
-        assertThat(db.get(Names.input(end.id(), Names.COMMAND))).isEmpty();
+        assertThat(db.get(KEYS.input(end.id(), Names.COMMAND))).isEmpty();
     }
 
     @Test
@@ -166,7 +168,7 @@ final class SagaInputsTest {
 
         assertThat(sagas.await("late", TIMEOUT).phase()).isEqualTo(Phase.DONE);
         assertThat(calls).containsExactly("thanks Ann");
-        assertThat(db.get(Names.stuck("late"))).isEmpty();
+        assertThat(db.get(KEYS.stuck("late"))).isEmpty();
     }
 
     @Test
@@ -215,7 +217,7 @@ final class SagaInputsTest {
             }
         };
 
-        try (SagaRunner runner = SagaRunner.start(db, saga, 1, SagaMetrics.NONE, expired)) {
+        try (SagaRunner runner = SagaRunner.start(db, KEYS, saga, 1, SagaMetrics.NONE, expired)) {
             assertThat(handle.await(TIMEOUT).answer("approved")).contains("Ann");
         }
         assertThat(calls).containsExactly("accepted: true");

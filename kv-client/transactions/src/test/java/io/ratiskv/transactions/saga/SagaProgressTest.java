@@ -12,6 +12,7 @@ import io.ratiskv.client.QueueFullException;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.recipes.ContradictionException;
+import io.ratiskv.transactions.Namespace;
 import io.ratiskv.transactions.StoreMember;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A saga with a runner ends or becomes stuck, whatever its steps do and whatever happens to its queue. */
 final class SagaProgressTest {
+    private static final SagaKeys KEYS = new SagaKeys(Namespace.DEFAULT);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
@@ -161,13 +163,13 @@ final class SagaProgressTest {
 
         sagas.retry("deleted");
 
-        try (SagaRunner runner = SagaRunner.start(db, saga, 1, SagaMetrics.NONE, Clock.systemUTC())) {
+        try (SagaRunner runner = SagaRunner.start(db, KEYS, saga, 1, SagaMetrics.NONE, Clock.systemUTC())) {
             assertThat(handle.await(TIMEOUT).phase()).isEqualTo(Phase.DONE);
         }
     }
 
     private static void repair(String queue) {
-        new LostTurns(db, new TurnQueues(db), queue::equals, Clock.offset(Clock.systemUTC(), Duration.ofHours(1)))
+        new LostTurns(db, KEYS, new TurnQueues(db), queue::equals, Clock.offset(Clock.systemUTC(), Duration.ofHours(1)))
                 .repair();
     }
 
@@ -218,7 +220,7 @@ final class SagaProgressTest {
         SagaHandle handle = sagas.start(saga, "waited", "");
 
         Clock nextDay = Clock.offset(Clock.systemUTC(), Duration.ofDays(1));
-        try (SagaRunner runner = SagaRunner.start(db, saga, 1, SagaMetrics.NONE, nextDay)) {
+        try (SagaRunner runner = SagaRunner.start(db, KEYS, saga, 1, SagaMetrics.NONE, nextDay)) {
             assertThat(handle.await(TIMEOUT).phase()).isEqualTo(Phase.DONE);
         }
     }

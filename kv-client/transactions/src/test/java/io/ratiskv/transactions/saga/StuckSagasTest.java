@@ -15,6 +15,7 @@ import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.Transaction;
 import io.ratiskv.client.recipes.ContradictionException;
+import io.ratiskv.transactions.Namespace;
 import io.ratiskv.transactions.StoreMember;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import java.nio.file.Path;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What people have to decide about, and how. */
 final class StuckSagasTest {
+    private static final SagaKeys KEYS = new SagaKeys(Namespace.DEFAULT);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration SHORT = Duration.ofMillis(1);
 
@@ -320,9 +322,9 @@ final class StuckSagasTest {
     private Phase after(Saga<String> saga, String id, int deaths) throws Exception {
         sagas.start(saga, id, "");
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (Deliveries turns = db.queues().take(Consume.from(Names.queue(saga.name(), saga.version())))) {
+        try (Deliveries turns = db.queues().take(Consume.from(KEYS.queue(saga.name(), saga.version())))) {
             Delivery turn = new AfterDeaths(turns.next(), deaths);
-            new SagaTurn<>(db, saga, SagaMetrics.NONE, Clock.systemUTC(), threads, () -> true, turn).run();
+            new SagaTurn<>(db, KEYS, saga, SagaMetrics.NONE, Clock.systemUTC(), threads, () -> true, turn).run();
         } finally {
             threads.shutdown();
         }
@@ -366,9 +368,9 @@ final class StuckSagasTest {
         sagas.signal("old-1", "go", "");
         assertThat(finished.await(PATIENCE).phase()).isEqualTo(Phase.DONE);
         SagaHandle waiting = sagas.start(saga, "old-2", "");
-        new FinishedSagas(db, Clock.offset(Clock.systemUTC(), Duration.ofHours(23))).delete();
+        new FinishedSagas(db, KEYS, Clock.offset(Clock.systemUTC(), Duration.ofHours(23))).delete();
         assertThat(finished.status().phase()).isEqualTo(Phase.DONE);
-        new FinishedSagas(db, Clock.offset(Clock.systemUTC(), Duration.ofHours(26))).delete();
+        new FinishedSagas(db, KEYS, Clock.offset(Clock.systemUTC(), Duration.ofHours(26))).delete();
         assertThatThrownBy(finished::status).isInstanceOf(UnknownSagaException.class);
         assertThat(waiting.status().phase()).isEqualTo(Phase.RUNNING);
         assertThat(db.get("tx/in/old-1/go")).isEmpty();
@@ -404,7 +406,7 @@ final class StuckSagasTest {
             }
         };
         SagaHandle handle = sagas.start(saga, "twice-1", "");
-        try (SagaRunner runner = SagaRunner.start(db, saga, 1, SagaMetrics.NONE, clock)) {
+        try (SagaRunner runner = SagaRunner.start(db, KEYS, saga, 1, SagaMetrics.NONE, clock)) {
             assertThat(handle.await(PATIENCE).phase()).isEqualTo(Phase.STUCK);
             obeys.set(true);
             sagas.retry("twice-1");

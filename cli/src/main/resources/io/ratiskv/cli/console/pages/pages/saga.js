@@ -22,10 +22,11 @@ const STATES = {open: 'not finished', done: 'done', skipped: 'skipped', undone: 
 
 export function Saga({parameters}) {
     const id = parameters.get('id') ?? '';
-    const answer = useAnswer(`api/saga?id=${encodeURIComponent(id)}`, LIVE_MS);
+    const namespace = parameters.get('namespace') ?? '';
+    const answer = useAnswer(`api/saga?id=${encodeURIComponent(id)}&namespace=${encodeURIComponent(namespace)}`, LIVE_MS);
     const saga = answer.data?.saga;
     return html`<${Page} title=${html`Saga <${Visible} text=${id} />`} name=${`Saga ${id}`}
-        above=${html`<a href=${link('transactions')}>All transactions</a>`}>
+        above=${html`<a href=${link('transactions', {namespace})}>All transactions</a>`}>
         <${Answer} answer=${answer}>${saga && html`
             ${saga.phase === 'stuck' && html`<p class="notice bad"><strong>Stuck:</strong> <${Visible} text=${saga.reason} lines /></p>`}
             <${Facts} of=${[
@@ -38,7 +39,7 @@ export function Saga({parameters}) {
                 ['Reason', saga.phase !== 'stuck' && saga.reason && html`<${Visible} text=${saga.reason} />`],
             ]} />
             <${Section} title="Steps"><${Steps} of=${saga.steps} /><//>
-            ${mayChange() && html`<${Ways} saga=${saga} onDone=${answer.again} />`}
+            ${mayChange() && html`<${Ways} saga=${saga} namespace=${namespace} onDone=${answer.again} />`}
         `}<//>
     <//>`;
 }
@@ -54,13 +55,13 @@ function Steps({of}) {
     </li>`)}</ol>`;
 }
 
-function Ways({saga, onDone}) {
+function Ways({saga, namespace, onDone}) {
     const {run, problem, isBusy} = useAction();
     const {id, phase, undoable} = saga;
     const isStuck = phase === 'stuck';
     const send = (action, done) =>
         run(async () => {
-            await change(`api/saga/${action}`, {id});
+            await change(`api/saga/${action}`, {id, namespace});
             say(done);
             onDone();
         });
@@ -99,10 +100,10 @@ function Ways({saga, onDone}) {
                 <dt><button type="button" disabled=${isBusy} onClick=${act}>${name}</button></dt><dd>${when}</dd></div>`)}</dl>
             <${Problem} of=${problem} />
         <//>`}
-        ${phase === 'running' && html`<${Signal} ...${{id, saga, onDone}} />`}`;
+        ${phase === 'running' && html`<${Signal} ...${{id, namespace, saga, onDone}} />`}`;
 }
 
-function Signal({id, saga, onDone}) {
+function Signal({id, namespace, saga, onDone}) {
     const waiting = saga.steps.filter(({current}) => current).map(step => step.name);
     const [name, setName] = useState(waiting[0] ?? '');
     const [body, setBody] = useState('');
@@ -110,7 +111,7 @@ function Signal({id, saga, onDone}) {
     const submit = event => {
         event.preventDefault();
         run(async () => {
-            const {changed} = await change('api/saga/signal', {id, signal: name, body: {text: body}});
+            const {changed} = await change('api/saga/signal', {id, namespace, signal: name, body: {text: body}});
             say(changed > 0 ? 'The saga has the signal.' : 'The saga has got this signal before; the first one counts.');
             onDone();
         });

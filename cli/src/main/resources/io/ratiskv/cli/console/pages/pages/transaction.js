@@ -15,12 +15,13 @@ const OUTCOMES = {committed: 'Committed', 'rolled-back': 'Rolled back'};
 
 export function Transaction({parameters}) {
     const id = parameters.get('id') ?? '';
-    const answer = useAnswer(`api/transaction?id=${encodeURIComponent(id)}`, LIVE_MS);
+    const namespace = parameters.get('namespace') ?? '';
+    const answer = useAnswer(`api/transaction?id=${encodeURIComponent(id)}&namespace=${encodeURIComponent(namespace)}`, LIVE_MS);
     const found = answer.data;
     const isDamaged = found?.unfinished.some(({state}) => state === 'damaged');
     return html`<${Page} title=${html`Transaction <${Visible} text=${id} />`} name=${`Transaction ${id}`}
-        above=${html`<a href=${link('transactions')}>All transactions</a>`}
-        actions=${isDamaged && mayChange() && html`<${Settle} id=${id} onDone=${answer.again} />`}>
+        above=${html`<a href=${link('transactions', {namespace})}>All transactions</a>`}
+        actions=${isDamaged && mayChange() && html`<${Settle} id=${id} namespace=${namespace} onDone=${answer.again} />`}>
         <${Answer} answer=${answer}>${found && html`
             <${Facts} of=${[
                 ['Outcome', OUTCOMES[found.outcome] ?? undecided(found)],
@@ -45,7 +46,7 @@ const undecided = ({rootAlive}) =>
         ? 'Undecided: it is running, or was forgotten after its time'
         : 'Never decided, or forgotten after its time: databases roll back what is still prepared';
 
-function Settle({id, onDone}) {
+function Settle({id, namespace, onDone}) {
     const {run, problem, isBusy} = useAction();
     const settle = async () => {
         const isSure = await confirmed({
@@ -56,7 +57,7 @@ function Settle({id, onDone}) {
         });
         if (isSure) {
             run(async () => {
-                const {done} = await change('api/transaction/settle', {id});
+                const {done} = await change('api/transaction/settle', {id, namespace});
                 say(`Settled: ${done}.`);
                 onDone();
             });

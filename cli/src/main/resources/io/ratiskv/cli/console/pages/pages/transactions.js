@@ -7,17 +7,32 @@ import {Answer, Empty} from '../parts/notices.js';
 import {Page, Section} from '../parts/page.js';
 import {Table} from '../parts/table.js';
 import {Visible} from '../parts/text.js';
-import {link} from '../route.js';
+import {go, link} from '../route.js';
 import {Advice} from './findings.js';
 
 const SAGAS_MAX = 200;
 
-export function Transactions() {
-    return html`<${Page} title="Transactions"><${Sagas} /><${TwoPhase} /><//>`;
+export function Transactions({parameters}) {
+    const namespace = parameters.get('namespace') ?? '';
+    return html`<${Page} title="Transactions"><${Namespace} key=${namespace} current=${namespace} />
+        <${Sagas} namespace=${namespace} /><${TwoPhase} namespace=${namespace} /><//>`;
 }
 
-const SAGA_COLUMNS = [
-    {head: 'Saga', wide: 1, cell: ({id}) => html`<a href=${link('saga', {id})}><${Visible} text=${id} /></a>`},
+function Namespace({current}) {
+    const [namespace, setNamespace] = useState(current);
+    const submit = event => {
+        event.preventDefault();
+        go('transactions', {namespace});
+    };
+    return html`<form class="line" onSubmit=${submit}>
+        <div class="field"><label for="namespace">Namespace</label>
+            <input id="namespace" autocomplete="off" value=${namespace} onInput=${event => setNamespace(event.target.value)} /></div>
+        <button>Change namespace</button>
+    </form>`;
+}
+
+const sagaColumns = namespace => [
+    {head: 'Saga', wide: 1, cell: ({id}) => html`<a href=${link('saga', {id, namespace})}><${Visible} text=${id} /></a>`},
     {head: 'Kind', cell: ({kind, version}) => html`<${Visible} text=${kind} /> ${version}`},
     {head: 'Phase', cell: ({phase, failures}) => phase === 'stuck'
         ? html`<span class="tag bad">stuck</span>`
@@ -29,9 +44,9 @@ const SAGA_COLUMNS = [
     {head: 'Reason', wide: 3, cell: ({reason}) => (reason ? html`<${Visible} text=${reason} />` : '–')},
 ];
 
-function Sagas() {
+function Sagas({namespace}) {
     const [isAll, setAll] = useState(false);
-    const answer = useAnswer(`api/sagas?limit=${SAGAS_MAX}${isAll ? '&all=true' : ''}`, LIVE_MS);
+    const answer = useAnswer(`api/sagas?limit=${SAGAS_MAX}${isAll ? '&all=true' : ''}&namespace=${encodeURIComponent(namespace)}`, LIVE_MS);
     const {sagas = [], stuck = 0, withoutRunner = []} = answer.data ?? {};
     return html`<${Section} title="Sagas" actions=${html`<label class="switch"><input type="checkbox" checked=${isAll}
             onChange=${event => setAll(event.target.checked)} /> Also those that ended today</label>`}>
@@ -41,27 +56,27 @@ function Sagas() {
                 until one is started that has this version.</p>`}
             ${sagas.length === 0
                 ? html`<${Empty}>No saga is running.<//>`
-                : html`<${Table} caption="Sagas, stuck ones first" columns=${SAGA_COLUMNS} rows=${sagas} keyOf=${({id}) => id}
+                : html`<${Table} caption="Sagas, stuck ones first" columns=${sagaColumns(namespace)} rows=${sagas} keyOf=${({id}) => id}
                     look=${({phase}) => (phase === 'stuck' ? 'bad' : '')} />`}
         <//>
     <//>`;
 }
 
-const TRANSACTION_COLUMNS = [
-    {head: 'Transaction', wide: 1, cell: ({id}) => html`<a href=${link('transaction', {id})}><${Visible} text=${id} /></a>`},
+const transactionColumns = namespace => [
+    {head: 'Transaction', wide: 1, cell: ({id}) => html`<a href=${link('transaction', {id, namespace})}><${Visible} text=${id} /></a>`},
     {head: 'Database', wide: 1, cell: ({database}) => html`<${Visible} text=${database} />`},
     {head: 'State', cell: ({state}) => html`<span class=${state === 'damaged' ? 'tag bad' : ''}>${state.replace('-', ' ')}</span>`},
     {head: 'Decided', cell: ({since}) => html`<${Time} at=${since} />`},
     {head: 'What to do', wide: 3, cell: ({advice}) => html`<${Advice} text=${advice} />`},
 ];
 
-function TwoPhase() {
-    const answer = useAnswer('api/transactions', LIVE_MS);
+function TwoPhase({namespace}) {
+    const answer = useAnswer(`api/transactions?namespace=${encodeURIComponent(namespace)}`, LIVE_MS);
     const found = answer.data?.transactions ?? [];
     return html`<${Section} title="Two-phase commits"><${Answer} answer=${answer}>
         ${found.length === 0
             ? html`<${Empty}>Every decided transaction is over in all its databases.<//>`
-            : html`<${Table} caption="Decided and not over, damaged ones first" columns=${TRANSACTION_COLUMNS} rows=${found}
+            : html`<${Table} caption="Decided and not over, damaged ones first" columns=${transactionColumns(namespace)} rows=${found}
                 keyOf=${({id, database}) => `${id} ${database}`} look=${({state}) => (state === 'damaged' ? 'bad' : '')} />`}
     <//><//>`;
 }

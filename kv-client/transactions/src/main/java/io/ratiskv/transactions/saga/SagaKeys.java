@@ -1,0 +1,71 @@
+package io.ratiskv.transactions.saga;
+
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.transactions.Namespace;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The keys and queues that hold the sagas of one namespace. */
+final class SagaKeys {
+    private final String root;
+    private final String queuePrefix;
+    private final Pattern queueName;
+
+    SagaKeys(Namespace namespace) {
+        this.root = namespace.keyPrefix();
+        this.queuePrefix = namespace.queuePrefix();
+        this.queueName = Pattern.compile(Pattern.quote(queuePrefix) + "(" + Names.NAME_PATTERN + ")\\.([0-9]+)");
+    }
+
+    String recordPrefix() {
+        return root + "s/";
+    }
+
+    String stuckPrefix() {
+        return root + "x/saga/";
+    }
+
+    String finishedPrefix() {
+        return root + "z/";
+    }
+
+    Bytes record(String id) {
+        return Bytes.of(recordPrefix() + id);
+    }
+
+    KeyRange inputs(String id) {
+        return KeyRange.prefix(input(id, ""));
+    }
+
+    Bytes input(String id, String name) {
+        return Bytes.of(root + "in/" + id + "/" + name);
+    }
+
+    Bytes stuck(String id) {
+        return Bytes.of(stuckPrefix() + id);
+    }
+
+    /** @param hour the key is in order of hours */
+    Bytes finished(Instant hour, String id) {
+        return Bytes.of(finishedPrefix() + hour.truncatedTo(ChronoUnit.HOURS) + "/" + id);
+    }
+
+    /** The queue that holds the turns of a definition and version. */
+    String queue(String saga, int version) {
+        return queuePrefix + saga + "." + version;
+    }
+
+    String queue(Saga<?> saga) {
+        return queue(saga.name(), saga.version());
+    }
+
+    /** Name and version of the sagas whose turns are in this queue; empty if it has none. */
+    Optional<String> definition(String queue) {
+        Matcher parts = queueName.matcher(queue);
+        return parts.matches() ? Optional.of(parts.group(1) + " " + parts.group(2)) : Optional.empty();
+    }
+}
