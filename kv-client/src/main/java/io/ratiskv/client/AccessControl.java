@@ -40,7 +40,7 @@ public interface AccessControl {
 
     void enableUser(String name);
 
-    /** Open connections stay open. */
+    /** Open connections stay open. A user who has a password may replace it without being an administrator. */
     void setPassword(String user, String password);
 
     /** The user needs a certificate from now on. */

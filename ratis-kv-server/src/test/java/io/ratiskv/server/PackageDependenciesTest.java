@@ -139,7 +139,7 @@ class PackageDependenciesTest {
             entry("membership", Set.of("propose", "read", "consensus", "command")),
             entry("backup", Set.of("consensus")),
             entry("propose", Set.of("consensus", "runtime", "command")),
-            entry("read", Set.of("consensus", "runtime", "mvcc", "command")),
+            entry("read", Set.of("access", "consensus", "runtime", "mvcc", "command")),
             entry("watch", Set.of("access", "consensus", "runtime", "mvcc", "command")),
             entry("quota", Set.of("access", "consensus", "command")),
             entry("space", Set.of("access", "consensus", "command", "mvcc", "storage")),

@@ -148,7 +148,9 @@ final class ClusterFindings {
                             + (used < BOUNDED_APPLY_FORMAT
                                     ? ": until it is raised, one large request can hold up all writes for seconds, a"
                                             + " cycle of dead-letter queues can block a group permanently, and messages"
-                                            + " that only wait can become dead letters"
+                                            + " that only wait can become dead letters; with security on, a topic binding"
+                                            + " outlives its user's permission, only administrators can lift a"
+                                            + " protection, and users cannot change their own passwords"
                                     : ""),
                     "when the upgrade is final, set raft.log-format=" + supported
                             + " on every member and restart one at a"

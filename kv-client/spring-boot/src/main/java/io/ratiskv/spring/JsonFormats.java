@@ -30,7 +30,8 @@ final class JsonFormats {
      */
     static JsonFormat find(ListableBeanFactory beans, Environment environment) {
         boolean prefersJackson2 = List.of("spring.http.converters", "spring.http.codecs").stream()
-                .anyMatch(group -> "jackson2".equalsIgnoreCase(environment.getProperty(group + ".preferred-json-mapper")));
+                .anyMatch(group ->
+                        "jackson2".equalsIgnoreCase(environment.getProperty(group + ".preferred-json-mapper")));
         return (prefersJackson2 ? List.of(JACKSON_2, JACKSON_3) : List.of(JACKSON_3, JACKSON_2))
                 .stream()
                         .filter(name -> ClassUtils.isPresent(name, LOADER))
@@ -44,8 +45,9 @@ final class JsonFormats {
     }
 
     private static Optional<JsonFormat> find(ListableBeanFactory beans, Class<?> mapperType) {
-        Optional<JsonFormat> primary =
-                Optional.ofNullable(beans.getBeanProvider(mapperType).getIfUnique()).flatMap(JsonFormats::of);
+        Optional<JsonFormat> primary = Optional.ofNullable(
+                        beans.getBeanProvider(mapperType).getIfUnique())
+                .flatMap(JsonFormats::of);
         if (primary.isPresent()) {
             return primary;
         }

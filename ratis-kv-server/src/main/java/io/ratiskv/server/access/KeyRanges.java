@@ -47,9 +47,32 @@ public final class KeyRanges {
         return end != null && reaches(first, end) ? first : KeyInterval.of(first.from(), end == null ? OPEN : end);
     }
 
+    /** Whether at least one key of the range is covered. */
+    boolean overlaps(KeyInterval range) {
+        int below = countStartingUpTo(range.from());
+        return (below > 0 && intervals.get(below - 1).contains(range.from()))
+                || (below < intervals.size()
+                        && range.contains(intervals.get(below).from()));
+    }
+
+    /** The number of intervals that start at or before the key. */
+    private int countStartingUpTo(byte[] key) {
+        int below = 0;
+        int above = intervals.size();
+        while (below < above) {
+            int middle = (below + above) >>> 1;
+            if (Arrays.compareUnsigned(intervals.get(middle).from(), key) <= 0) {
+                below = middle + 1;
+            } else {
+                above = middle;
+            }
+        }
+        return below;
+    }
+
     /** The first key of the range that is not covered; null if all of it is. */
     byte @Nullable [] firstNotCovered(KeyInterval wanted) {
-        int below = startingAtOrBefore(wanted.from());
+        int below = countStartingUpTo(wanted.from());
         if (below == 0) {
             return wanted.from();
         }
@@ -66,7 +89,7 @@ public final class KeyRanges {
     }
 
     public boolean contains(byte[] key) {
-        int found = startingAtOrBefore(key);
+        int found = countStartingUpTo(key);
         return found > 0 && intervals.get(found - 1).contains(key);
     }
 
@@ -76,20 +99,5 @@ public final class KeyRanges {
                 && IntStream.range(0, intervals.size())
                         .allMatch(i -> intervals.get(i).covers(other.intervals.get(i))
                                 && other.intervals.get(i).covers(intervals.get(i)));
-    }
-
-    /** How many intervals start at or before the key. */
-    private int startingAtOrBefore(byte[] key) {
-        int below = 0;
-        int above = intervals.size();
-        while (below < above) {
-            int middle = (below + above) >>> 1;
-            if (Arrays.compareUnsigned(intervals.get(middle).from(), key) <= 0) {
-                below = middle + 1;
-            } else {
-                above = middle;
-            }
-        }
-        return below;
     }
 }

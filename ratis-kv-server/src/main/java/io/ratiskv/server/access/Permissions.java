@@ -6,6 +6,7 @@ import io.ratiskv.protocol.AccessMode;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Grant.Verb;
+import io.ratiskv.protocol.NewPassword;
 import io.ratiskv.protocol.PutRequest;
 import io.ratiskv.protocol.RevokedCertificate;
 import io.ratiskv.server.command.Command;
@@ -202,7 +203,26 @@ public final class Permissions {
         return refusal(caller, OBSERVE) == null;
     }
 
-    /** Whether somebody may see them by a role, not only because permissions are not required yet. */
+    /** What lists show to this caller. */
+    public Visibility visibility(Caller caller) {
+        return new Visibility(mayObserve(caller), enabledUser(caller));
+    }
+
+    /**
+     * Whether the command replaces its own user's password. A user who has no password cannot set one, because it would
+     * outlive the revocation of the user's certificate.
+     */
+    public boolean replacesOwnPassword(Command command) {
+        User user = byId.get(command.getUser());
+        NewPassword change = command.getAccess().getSetPassword();
+        return change.hasPassword()
+                && user != null
+                && !user.isDisabled()
+                && user.password() != null
+                && user.name().equals(change.getUser());
+    }
+
+    /** Whether the caller has {@code observe} by a role, not only because permissions are not required yet. */
     public boolean isObserver(Caller caller) {
         return caller.isMember() || refusalIfRequired(idOf(caller), OBSERVE) == null;
     }

@@ -33,7 +33,9 @@ public final class RequestNeeds {
                 yield queue == null ? LOGIN : new Needs(From.USERS, List.of(Need.receiveFrom(queue)));
             }
             case QUEUE_STATUS -> queueStatus(request.getQueueStatus().getQueue());
-            case HASH, WATCH_LIST, LEASE_LIST, PROTECTED_RANGES, QUEUE_LIST, TOPIC_LIST -> cluster(Verb.OBSERVE);
+            // Visibility selects the entries.
+            case WATCH_LIST, LEASE_LIST, PROTECTED_RANGES, QUEUE_LIST, TOPIC_LIST -> LOGIN;
+            case HASH -> cluster(Verb.OBSERVE);
             case SNAPSHOT -> cluster(Verb.OPERATE);
             case MEMBERSHIP -> membership(request.getMembership());
             case BACKUP -> cluster(Verb.BACKUP);

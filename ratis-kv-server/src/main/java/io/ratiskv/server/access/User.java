@@ -70,6 +70,12 @@ public final class User {
         return granted().containsKey(Verb.ADMIN) || firstNotCovered(Need.of(verb, key, rangeEnd)) == null;
     }
 
+    /** Whether at least one key of the range is granted for that. */
+    boolean mayAny(Verb verb, KeyInterval range) {
+        return granted().containsKey(Verb.ADMIN)
+                || granted().getOrDefault(verb, KeyRanges.NONE).overlaps(range);
+    }
+
     private Map<Verb, KeyRanges> granted() {
         Map<Verb, KeyRanges> granted = allowed;
         if (granted == null) {

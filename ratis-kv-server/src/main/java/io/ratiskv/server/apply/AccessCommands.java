@@ -8,10 +8,12 @@ import io.ratiskv.server.access.CommandNeeds;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.StateFacts;
 import io.ratiskv.server.command.Command;
+import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.lease.LeaseTable;
 import io.ratiskv.server.queue.QueueTable;
 import io.ratiskv.server.queue.QueueView;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Whether the running command's user may do what it asks for, and whose leases and sessions it may use. */
@@ -20,9 +22,11 @@ final class AccessCommands implements StateFacts {
     private final LeaseTable leases;
     private final QueueTable queues;
     private final ByteCounters byteCounters;
+    private final IntSupplier storeFormat;
     private long user;
 
-    AccessCommands(Tables tables) {
+    AccessCommands(Tables tables, IntSupplier storeFormat) {
+        this.storeFormat = storeFormat;
         this.access = tables.access();
         this.leases = tables.leases();
         this.queues = tables.queues();
@@ -39,7 +43,9 @@ final class AccessCommands implements StateFacts {
     Error refusal(Command command) {
         Permissions now = access.permissions();
         boolean plainlyAllowed = now.allowAll(user) ? !command.hasAccess() : now.grantPut(user, command);
-        return plainlyAllowed ? null : now.refusal(user, CommandNeeds.of(command, this));
+        boolean allowed =
+                plainlyAllowed || (command.hasAccess() && recordsOwners() && now.replacesOwnPassword(command));
+        return allowed ? null : now.refusal(user, CommandNeeds.of(command, this));
     }
 
     /** Whose the running command is; see {@link Permissions#idOf}. */
@@ -50,6 +56,22 @@ final class AccessCommands implements StateFacts {
     /** Whether the running command is an administrator's, by a role. */
     boolean administers() {
         return access.permissions().administers(user);
+    }
+
+    /** Whether the rules of {@link LogFormat#OWNED_GRANTS} apply to the running command. */
+    boolean recordsOwners() {
+        return storeFormat.getAsInt() >= LogFormat.OWNED_GRANTS;
+    }
+
+    /**
+     * The owner to record for a binding or protection that the running command makes: {@link Permissions#MEMBER} for every
+     * administrator, and {@link Permissions#NOBODY} if the user is unknown or the log format has no owners.
+     */
+    long owner() {
+        if (!recordsOwners()) {
+            return Permissions.NOBODY;
+        }
+        return administers() ? Permissions.MEMBER : user;
     }
 
     /** Whether this was a user, who was removed. */
@@ -77,10 +99,29 @@ final class AccessCommands implements StateFacts {
     }
 
     AccessResponse change(Command command, RollingHash hash, long nowMillis) {
+        Permissions before = access.permissions();
         long revision = access.change(command.getAccess(), command.getLoginSecret(), hash::add);
         byteCounters.accessChanged(access.permissions().quotas());
         endForbiddenConsumers(nowMillis);
+        if (!command.getAccess().hasSetPassword()) {
+            endForbiddenBindings(before, hash);
+        }
         return AccessResponse.newBuilder().setAccessRevision(revision).build();
+    }
+
+    /** Removes the bindings whose owner may no longer receive from the topic. */
+    private void endForbiddenBindings(Permissions before, RollingHash hash) {
+        Permissions now = access.permissions();
+        if (!now.areRequired()) {
+            return;
+        }
+        // A restore that resets all users leaves owners that no longer exist. It must not cost the cluster its
+        // bindings.
+        int removed =
+                queues.unbindOwned((topic, owner) -> !before.isGone(owner) && !now.allow(owner, Verb.RECEIVE, topic));
+        if (removed > 0) {
+            hash.add(removed);
+        }
     }
 
     /** What a consumer has comes again when its user may no longer take from the queue: others can work on it at once. */

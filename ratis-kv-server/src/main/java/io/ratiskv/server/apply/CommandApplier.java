@@ -41,10 +41,10 @@ final class CommandApplier {
         this.sessions = tables.sessions();
         this.leaseTable = tables.leases();
         this.reserve = new ReserveCheck(tables, storeFormat);
-        this.access = new AccessCommands(tables);
+        this.access = new AccessCommands(tables, storeFormat);
         this.queues = new QueueCommands(tables.queues(), this::leaseExists, storeFormat, access::user);
         this.leases = new LeaseCommands(tables.leases(), access, storeFormat, queues::leaseEnded);
-        this.fences = new FenceCommands(tables.fences());
+        this.fences = new FenceCommands(tables.fences(), access);
     }
 
     /** Advances log time: ends sessions and leases that are due. Called before the first command of each entry. */
@@ -128,9 +128,13 @@ final class CommandApplier {
                 case LEASE_REVOKE ->
                     AnswerBytes.of(
                             Response.LEASE_REVOKE_FIELD_NUMBER, leases.revoke(command.getLeaseRevoke(), txn, events));
-                case PROTECT -> AnswerBytes.of(Response.PROTECT_FIELD_NUMBER, fences.protect(command.getProtect()));
+                case PROTECT ->
+                    AnswerBytes.of(Response.PROTECT_FIELD_NUMBER, fences.protect(command.getProtect(), events.hash()));
                 case CONSUMER -> AnswerBytes.of(Response.CONSUMER_FIELD_NUMBER, queues.consumer(command.getConsumer()));
-                case QUEUE -> AnswerBytes.of(Response.QUEUE_FIELD_NUMBER, queues.queue(command.getQueue()));
+                case QUEUE ->
+                    AnswerBytes.of(
+                            Response.QUEUE_FIELD_NUMBER,
+                            queues.queue(command.getQueue(), access.owner(), events.hash()));
                 case ACCESS -> AnswerBytes.of(Response.ACCESS_FIELD_NUMBER, administer(command, events, nowMillis));
                 case DENIED -> throw new Rejection(command.getDenied());
                 default -> changeKeys(command, txn, events);
@@ -160,6 +164,7 @@ final class CommandApplier {
     }
 
     private byte[] changeKeys(Command command, WriteTxn txn, EntryEvents events) {
+        fences.requireIssued(command, txn.revision());
         byte[] answer = new CommandEvaluator(txn, this::leaseExists, queues).evaluate(command);
         List<ProtectedRange> seen = List.of();
         if (!fences.isEmpty() || leaseTable.size() > 0) {

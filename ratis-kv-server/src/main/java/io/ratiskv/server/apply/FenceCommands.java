@@ -1,8 +1,12 @@
 package io.ratiskv.server.apply;
 
+import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.Fence;
 import io.ratiskv.protocol.ProtectRequest;
 import io.ratiskv.protocol.ProtectResponse;
+import io.ratiskv.server.access.FenceRules;
+import io.ratiskv.server.access.Permissions;
+import io.ratiskv.server.command.Command;
 import io.ratiskv.server.lease.FenceTable;
 import io.ratiskv.server.lease.FenceToken;
 import io.ratiskv.server.lease.ProtectedRange;
@@ -15,16 +19,48 @@ import java.util.List;
  */
 final class FenceCommands {
     private final FenceTable fences;
+    private final AccessCommands access;
 
-    FenceCommands(FenceTable fences) {
+    FenceCommands(FenceTable fences, AccessCommands access) {
         this.fences = fences;
+        this.access = access;
     }
 
-    ProtectResponse protect(ProtectRequest request) {
+    ProtectResponse protect(ProtectRequest request, RollingHash hash) {
+        boolean changed = request.getRemove() ? lift(request) : add(request, hash);
+        return ProtectResponse.newBuilder().setChanged(changed).build();
+    }
+
+    private boolean add(ProtectRequest request, RollingHash hash) {
+        long owner = access.owner();
+        if (owner != Permissions.NOBODY) {
+            hash.add(owner);
+        }
+        return fences.protect(
+                request.getKey().toByteArray(),
+                request.getRangeEnd().toByteArray(),
+                owner > Permissions.MEMBER ? owner : ProtectedRange.NO_OWNER);
+    }
+
+    private boolean lift(ProtectRequest request) {
         byte[] key = request.getKey().toByteArray();
         byte[] rangeEnd = request.getRangeEnd().toByteArray();
-        boolean changed = request.getRemove() ? fences.lift(key, rangeEnd) : fences.protect(key, rangeEnd);
-        return ProtectResponse.newBuilder().setChanged(changed).build();
+        ProtectedRange range = fences.find(key, rangeEnd);
+        if (range != null
+                && range.owner() == ProtectedRange.NO_OWNER
+                && access.recordsOwners()
+                && !access.mayUse(Permissions.NOBODY)) {
+            throw new Rejection(FenceRules.liftNeedsAdmin(request));
+        }
+        return fences.lift(key, rangeEnd);
+    }
+
+    /** Rejects the running command if it has a token that is greater than the store's revision. */
+    void requireIssued(Command command, long revision) {
+        Error unissued = access.recordsOwners() ? FenceRules.unissuedToken(command, revision) : null;
+        if (unissued != null) {
+            throw new Rejection(unissued);
+        }
     }
 
     /**

@@ -8,9 +8,13 @@ import io.ratiskv.protocol.LeaseTimeToLiveRequest;
 import io.ratiskv.protocol.LeaseTimeToLiveResponse;
 import io.ratiskv.protocol.ProtectedRange;
 import io.ratiskv.protocol.ProtectedRangesResponse;
+import io.ratiskv.server.access.AccessTable;
+import io.ratiskv.server.access.Caller;
+import io.ratiskv.server.access.Visibility;
 import io.ratiskv.server.lease.FenceTable;
 import io.ratiskv.server.lease.LeaseFacts;
 import io.ratiskv.server.lease.LeaseTable;
+import io.ratiskv.server.mvcc.KeyInterval;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
@@ -24,6 +28,7 @@ public final class LeaseAnswers {
 
     private final LeaseTable leases;
     private final FenceTable fences;
+    private final AccessTable access;
     private final Lock writer;
     private final LongSupplier logTime;
 
@@ -32,6 +37,7 @@ public final class LeaseAnswers {
         this.logTime = logTime;
         this.leases = tables.leases();
         this.fences = tables.fences();
+        this.access = tables.access();
     }
 
     private <T> T look(Supplier<T> question) {
@@ -63,23 +69,27 @@ public final class LeaseAnswers {
         return Math.max(nowMillis, logTime.getAsLong());
     }
 
-    /** A page of leases; see {@link #timeToLive}. */
-    public LeaseListResponse list(LeaseListRequest request, long nowMillis) {
-        return look(() -> page(request, now(nowMillis)));
+    /** A page of the leases that the caller may see; see {@link #timeToLive}. */
+    public LeaseListResponse list(LeaseListRequest request, Caller caller, long nowMillis) {
+        return look(() -> page(request, access.permissions().visibility(caller), now(nowMillis)));
     }
 
-    private LeaseListResponse page(LeaseListRequest request, long nowMillis) {
+    private LeaseListResponse page(LeaseListRequest request, Visibility visible, long nowMillis) {
         int limit = request.getLimit() == 0 ? PAGE_MAX : Math.min(PAGE_MAX, request.getLimit());
         // One more than is returned, to know whether there is more.
-        List<LeaseFacts> found = leases.list(request.getAfter(), limit + 1);
+        List<LeaseFacts> found = leases.list(request.getAfter(), limit + 1, visible::showsLease);
         LeaseListResponse.Builder response = LeaseListResponse.newBuilder().setMore(found.size() > limit);
         found.stream().limit(limit).forEach(lease -> response.addLeases(status(lease, nowMillis)));
         return response.build();
     }
 
-    public ProtectedRangesResponse protectedRanges() {
+    /** The protected ranges that the caller may see. */
+    public ProtectedRangesResponse protectedRanges(Caller caller) {
         ProtectedRangesResponse.Builder response = ProtectedRangesResponse.newBuilder();
-        look(fences::list)
+        var all = look(fences::list);
+        Visibility visible = access.permissions().visibility(caller);
+        all.stream()
+                .filter(range -> visible.showsProtectedRange(KeyInterval.of(range.key(), range.rangeEnd())))
                 .forEach(range -> response.addRanges(ProtectedRange.newBuilder()
                         .setKey(UnsafeByteOperations.unsafeWrap(range.key()))
                         .setRangeEnd(UnsafeByteOperations.unsafeWrap(range.rangeEnd()))

@@ -17,6 +17,8 @@ import io.ratiskv.protocol.TopicBinding;
 import io.ratiskv.protocol.TopicListRequest;
 import io.ratiskv.protocol.TopicListResponse;
 import io.ratiskv.protocol.TopicStatus;
+import io.ratiskv.server.access.AccessTable;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.queue.MessageFigures;
 import io.ratiskv.server.queue.QueueFigures;
 import io.ratiskv.server.queue.QueueRoutes;
@@ -50,12 +52,14 @@ public final class QueueAnswers {
     private static final int ANSWER_BYTES_MAX = 2 * 1024 * 1024;
 
     private final QueueView queues;
+    private final AccessTable access;
     private final RocksStore store;
     private final Lock writer;
     private final LongSupplier logTime;
 
-    QueueAnswers(QueueView queues, RocksStore store, Lock writer, LongSupplier logTime) {
-        this.queues = queues;
+    QueueAnswers(Tables tables, RocksStore store, Lock writer, LongSupplier logTime) {
+        this.queues = tables.queues().view();
+        this.access = tables.access();
         this.store = store;
         this.writer = writer;
         this.logTime = logTime;
@@ -126,11 +130,12 @@ public final class QueueAnswers {
         }
     }
 
-    /** A page of queues. */
-    public QueueListResponse list(QueueListRequest request, long nowMillis) {
+    /** A page of the queues that the caller may see. */
+    public QueueListResponse list(QueueListRequest request, Caller caller, long nowMillis) {
         int limit = limit(request.getLimit(), PAGE_MAX);
         // One more than is answered, to know whether there is more.
-        List<QueueFigures> found = look(() -> queues.queues(request.getAfter(), limit + 1));
+        List<QueueFigures> found = look(() -> queues.queues(
+                request.getAfter(), limit + 1, access.permissions().visibility(caller)::showsQueue));
         QueueListResponse.Builder response = QueueListResponse.newBuilder().setMore(found.size() > limit);
         long now = now(nowMillis);
         found.stream().limit(limit).forEach(queue -> response.addQueues(QueueMessages.status(queue, now)));
@@ -189,10 +194,11 @@ public final class QueueAnswers {
         });
     }
 
-    /** A page of topics. */
-    public TopicListResponse topics(TopicListRequest request) {
+    /** A page of topics, with the bindings that the caller may see. */
+    public TopicListResponse topics(TopicListRequest request, Caller caller) {
         int limit = limit(request.getLimit(), PAGE_MAX);
-        List<QueueView.Topic> found = look(() -> queues.topics(request.getAfter(), limit + 1));
+        List<QueueView.Topic> found = look(() -> queues.topics(
+                request.getAfter(), limit + 1, access.permissions().visibility(caller)::showsBinding));
         TopicListResponse.Builder response = TopicListResponse.newBuilder();
         int bytes = 0;
         for (QueueView.Topic topic : found) {

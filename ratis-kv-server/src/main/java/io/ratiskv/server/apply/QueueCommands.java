@@ -9,6 +9,7 @@ import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.SendResponse;
 import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.SettleResponse;
+import io.ratiskv.protocol.TopicBinding;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.queue.NewMessage;
@@ -148,7 +149,8 @@ final class QueueCommands {
         return ConsumerResponse.getDefaultInstance();
     }
 
-    QueueResponse queue(QueueRequest request) {
+    /** @param owner of a new binding; see {@link AccessCommands#owner} */
+    QueueResponse queue(QueueRequest request, long owner, RollingHash hash) {
         QueueResponse.Builder response = QueueResponse.newBuilder();
         switch (request.getChangeCase()) {
             case DEFINE -> response.setCreated(define(request.getDefine(), request.getIfAbsent()));
@@ -160,11 +162,7 @@ final class QueueCommands {
                         queues.redrive(request.getRedrive(), request.getFirstId(), request.getLastId(), nowMillis),
                         response);
             case DELETE -> moved(queues.delete(request.getDelete(), request.getForce()), response);
-            case BIND ->
-                response.setCreated(queues.bind(
-                        request.getBind().getTopic(),
-                        request.getBind().getQueue(),
-                        request.getBind().getPattern()));
+            case BIND -> response.setCreated(bind(request.getBind(), owner, hash));
             case UNBIND ->
                 queues.unbind(
                         request.getUnbind().getTopic(),
@@ -173,6 +171,13 @@ final class QueueCommands {
             case CHANGE_NOT_SET -> throw new IllegalStateException("an empty change is not valid");
         }
         return response.build();
+    }
+
+    private boolean bind(TopicBinding binding, long owner, RollingHash hash) {
+        if (owner != Permissions.NOBODY) {
+            hash.add(owner);
+        }
+        return queues.bind(binding.getTopic(), binding.getQueue(), binding.getPattern(), owner);
     }
 
     private static void moved(QueueTable.Moved moved, QueueResponse.Builder response) {

@@ -66,7 +66,7 @@ public final class ReplicatedState implements AutoCloseable {
         this.tables = Tables.load(store, applied.sessionsOpened());
         this.applier = new CommandApplier(tables, format::newest);
         this.leaseAnswers = new LeaseAnswers(tables, writer, this::logTimeMillis);
-        this.queueAnswers = new QueueAnswers(tables.queues().view(), store, writer, this::logTimeMillis);
+        this.queueAnswers = new QueueAnswers(tables, store, writer, this::logTimeMillis);
         this.accessAnswers = new AccessAnswers(tables, writer);
         this.quotaAnswers = new QuotaAnswers(tables);
         this.notifications = new Notifications(tables);

@@ -28,7 +28,7 @@ public final class LogFormat {
      * the grant. Clients learn the number from the answer, so nobody names one before the format is in use. And there are users
      * and roles; once there are, commands name their user.
      *
-     * <p>From 5 on, see {@link #BOUNDED_APPLY}.
+     * <p>From 5 on, see {@link #BOUNDED_APPLY} and {@link #OWNED_GRANTS}.
      */
     public static final int VERSION = 5;
 
@@ -39,6 +39,12 @@ public final class LogFormat {
      * format of the store, which includes the entry being applied and never decreases.
      */
     public static final int BOUNDED_APPLY = 5;
+
+    /**
+     * The first format that records which user made a topic binding or protected a range, refuses fencing tokens that
+     * cannot have been issued, and lets users replace their own passwords. Compared as {@link #BOUNDED_APPLY} is.
+     */
+    public static final int OWNED_GRANTS = 5;
 
     /** The first with queues. */
     private static final int QUEUES = 4;

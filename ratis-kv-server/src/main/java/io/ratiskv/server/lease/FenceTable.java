@@ -47,11 +47,16 @@ public final class FenceTable {
     /**
      * From now on writes to the range need a fence. Returns whether they did not before.
      *
+     * @param owner see {@link ProtectedRange#owner}. With {@link ProtectedRange#NO_OWNER}, an existing range loses its owner
      * @throws DeniedException {@code TOO_MANY_PROTECTED}
      */
-    public boolean protect(byte[] key, byte[] rangeEnd) {
-        ProtectedRange range = new ProtectedRange(key, rangeEnd, 0);
-        if (ranges.contains(range)) {
+    public boolean protect(byte[] key, byte[] rangeEnd, long owner) {
+        ProtectedRange range = new ProtectedRange(key, rangeEnd, 0, owner);
+        ProtectedRange known = find(key, rangeEnd);
+        if (known != null) {
+            if (owner == ProtectedRange.NO_OWNER && known.owner() != owner) {
+                put(known.withoutOwner());
+            }
             return false;
         }
         if (ranges.size() >= RANGES_MAX) {
@@ -67,12 +72,20 @@ public final class FenceTable {
         return true;
     }
 
+    /** Null unless exactly this range is protected. */
+    public @Nullable ProtectedRange find(byte[] key, byte[] rangeEnd) {
+        ProtectedRange wanted = new ProtectedRange(key, rangeEnd, 0, ProtectedRange.NO_OWNER);
+        ProtectedRange found = ranges.floor(wanted);
+        return found != null && ProtectedRange.ORDER.compare(found, wanted) == 0 ? found : null;
+    }
+
     /** Lifts the protection and forgets its token. Returns whether there was one. */
     public boolean lift(byte[] key, byte[] rangeEnd) {
-        ProtectedRange range = new ProtectedRange(key, rangeEnd, 0);
-        if (!ranges.remove(range)) {
+        ProtectedRange range = find(key, rangeEnd);
+        if (range == null) {
             return false;
         }
+        ranges.remove(range);
         bytes -= range.bytes();
         touch(range);
         return true;
@@ -136,9 +149,9 @@ public final class FenceTable {
     /** Puts everything that changed since the last call into the batch. */
     public void save(StoreBatch batch) {
         for (ProtectedRange range : touched) {
-            ProtectedRange now = ranges.floor(range);
-            if (now != null && ProtectedRange.ORDER.compare(now, range) == 0) {
-                batch.put(Family.LEASES, now.rowKey(), LeaseRows.number(now.newestToken()));
+            ProtectedRange now = find(range.key(), range.rangeEnd());
+            if (now != null) {
+                batch.put(Family.LEASES, now.rowKey(), now.row());
             } else {
                 batch.delete(Family.LEASES, range.rowKey());
             }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * Every lease, when it ends and what goes with it. Replicated; every bound in it is the same on all members.
@@ -305,8 +306,9 @@ public final class LeaseTable {
     }
 
     /** Leases after an id, ascending. */
-    public List<LeaseFacts> list(long after, int limit) {
+    public List<LeaseFacts> list(long after, int limit, LongPredicate ofOwner) {
         return leases.tailMap(after, false).values().stream()
+                .filter(lease -> ofOwner.test(lease.owner))
                 .limit(limit)
                 .map(Lease::facts)
                 .toList();

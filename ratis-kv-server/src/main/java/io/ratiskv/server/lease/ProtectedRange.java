@@ -10,15 +10,20 @@ public final class ProtectedRange {
     static final Comparator<ProtectedRange> ORDER = Comparator.comparing(ProtectedRange::key, Arrays::compareUnsigned)
             .thenComparing(ProtectedRange::rangeEnd, Arrays::compareUnsigned);
 
+    /** The owner of a range that an administrator protected, or that was protected before owners were recorded. */
+    public static final long NO_OWNER = 0;
+
     private final byte[] key;
     private final byte[] rangeEnd;
     private final long newestToken;
+    private final long owner;
 
     /** @param rangeEnd as in the protocol: empty is just the key, one zero byte is everything from the key on */
-    ProtectedRange(byte[] key, byte[] rangeEnd, long newestToken) {
+    ProtectedRange(byte[] key, byte[] rangeEnd, long newestToken, long owner) {
         this.key = key;
         this.rangeEnd = rangeEnd;
         this.newestToken = newestToken;
+        this.owner = owner;
     }
 
     /** The first one. */
@@ -35,8 +40,17 @@ public final class ProtectedRange {
         return newestToken;
     }
 
+    /** The id of the user who protected it, or {@link #NO_OWNER}. */
+    public long owner() {
+        return owner;
+    }
+
     ProtectedRange withToken(long token) {
-        return new ProtectedRange(key, rangeEnd, token);
+        return new ProtectedRange(key, rangeEnd, token, owner);
+    }
+
+    ProtectedRange withoutOwner() {
+        return new ProtectedRange(key, rangeEnd, newestToken, NO_OWNER);
     }
 
     boolean contains(byte[] other) {
@@ -61,12 +75,23 @@ public final class ProtectedRange {
                 .array();
     }
 
+    /** The token, followed by the owner if there is one. */
+    byte[] row() {
+        return owner == NO_OWNER
+                ? LeaseRows.number(newestToken)
+                : ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(newestToken)
+                        .putLong(owner)
+                        .array();
+    }
+
     static ProtectedRange ofRow(byte[] rowKey, byte[] row) {
         int keyAt = 1 + Integer.BYTES;
         int endAt = keyAt + ByteBuffer.wrap(rowKey).getInt(1);
         return new ProtectedRange(
                 Arrays.copyOfRange(rowKey, keyAt, endAt),
                 Arrays.copyOfRange(rowKey, endAt, rowKey.length),
-                ByteBuffer.wrap(row).getLong());
+                ByteBuffer.wrap(row).getLong(),
+                row.length > Long.BYTES ? ByteBuffer.wrap(row).getLong(Long.BYTES) : NO_OWNER);
     }
 }

@@ -105,6 +105,24 @@ public final class LiveAccess implements AccessCheck {
     }
 
     @Override
+    public int logFormat() {
+        try {
+            return live.get().format();
+        } catch (NotAppendedException installing) {
+            return 0;
+        }
+    }
+
+    @Override
+    public long revision() {
+        try {
+            return live.get().revision();
+        } catch (NotAppendedException installing) {
+            return 0;
+        }
+    }
+
+    @Override
     public boolean isBeginning() {
         return isWithoutUsers(true);
     }

@@ -20,6 +20,7 @@ import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.protocol.TakeResponse;
 import io.ratiskv.protocol.TopicListRequest;
 import io.ratiskv.protocol.TopicListResponse;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.apply.CommandReads;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.command.Command;
@@ -125,13 +126,13 @@ public final class LiveStateReader implements StateReader {
     }
 
     @Override
-    public LeaseListResponse leases(LeaseListRequest request) {
-        return answer(() -> state().leases().list(request, logTime.atMostMs()));
+    public LeaseListResponse leases(LeaseListRequest request, Caller caller) {
+        return answer(() -> state().leases().list(request, caller, logTime.atMostMs()));
     }
 
     @Override
-    public ProtectedRangesResponse protectedRanges() {
-        return answer(() -> state().leases().protectedRanges());
+    public ProtectedRangesResponse protectedRanges(Caller caller) {
+        return answer(() -> state().leases().protectedRanges(caller));
     }
 
     @Override
@@ -176,8 +177,8 @@ public final class LiveStateReader implements StateReader {
         }
 
         @Override
-        public QueueListResponse list(QueueListRequest request) {
-            return answer(() -> state().queues().list(request, logTime.atMostMs()));
+        public QueueListResponse list(QueueListRequest request, Caller caller) {
+            return answer(() -> state().queues().list(request, caller, logTime.atMostMs()));
         }
 
         @Override
@@ -193,8 +194,8 @@ public final class LiveStateReader implements StateReader {
         }
 
         @Override
-        public TopicListResponse topics(TopicListRequest request) {
-            return answer(() -> state().queues().topics(request));
+        public TopicListResponse topics(TopicListRequest request, Caller caller) {
+            return answer(() -> state().queues().topics(request, caller));
         }
 
         private ReadRefusedException notFound(String queue) {

@@ -13,9 +13,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -119,13 +117,13 @@ final class QueueLoader {
         return queue;
     }
 
-    private static List<String> patterns(DataInputStream row) throws IOException {
-        row.skipNBytes(1);
-        List<String> patterns = new ArrayList<>();
+    private static Map<String, Long> patterns(DataInputStream row) throws IOException {
+        boolean owned = row.readByte() == QueueRows.WITH_OWNERS;
+        Map<String, Long> patterns = new TreeMap<>();
         while (row.available() > 0) {
-            patterns.add(row.readUTF());
+            patterns.put(row.readUTF(), owned ? row.readLong() : BindingOwner.UNKNOWN);
         }
-        return patterns.isEmpty() ? List.of(TopicBindings.ALL) : patterns;
+        return patterns.isEmpty() ? Map.of(TopicBindings.ALL, BindingOwner.UNKNOWN) : patterns;
     }
 
     private void readConsumer(long id, byte[] key, DataInputStream row) throws IOException {

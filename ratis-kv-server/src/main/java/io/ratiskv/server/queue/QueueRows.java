@@ -16,8 +16,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +38,9 @@ final class QueueRows {
     static final char BODY = 'F';
     /** See {@link LeakedHolds}. Between the rows of leases and those of fences, where no older build reads. */
     static final char LEAKED_HOLD = 'N';
+
+    /** The first byte of the row of a binding that lists owners. */
+    static final byte WITH_OWNERS = 1;
 
     /** Precedes the digest of a message id in the key of its row; never occurs in UTF-8. */
     static final byte DIGEST_MARK = (byte) 0xFF;
@@ -73,15 +76,23 @@ final class QueueRows {
         delete(KeyLayout.row(QUEUE, queue.id.number()));
     }
 
-    /** The row of a binding to everything is a zero, as in log format 4; otherwise the patterns follow the zero. */
-    void bound(String topic, MessageQueue queue, List<String> patterns) {
-        List<String> listed = patterns.equals(List.of(TopicBindings.ALL)) ? List.of() : patterns;
+    /**
+     * The row of a binding to everything is a zero, as in log format 4; otherwise the patterns follow the zero. If any
+     * pattern has an owner, the row begins with {@link #WITH_OWNERS}, and each pattern is followed by its owner.
+     */
+    void bound(String topic, MessageQueue queue, NavigableMap<String, Long> patterns) {
+        boolean owned = patterns.values().stream().anyMatch(owner -> owner != BindingOwner.UNKNOWN);
+        boolean implicit = !owned && patterns.size() == 1 && patterns.containsKey(TopicBindings.ALL);
+        Map<String, Long> listed = implicit ? Map.of() : patterns;
         rows.put(
                 ByteBuffer.wrap(named(QUEUE, queue.id.number(), topic)),
                 store -> encoded(row -> {
-                    row.write(NOTHING);
-                    for (String pattern : listed) {
-                        row.writeUTF(pattern);
+                    row.writeByte(owned ? WITH_OWNERS : 0);
+                    for (Map.Entry<String, Long> pattern : listed.entrySet()) {
+                        row.writeUTF(pattern.getKey());
+                        if (owned) {
+                            row.writeLong(pattern.getValue());
+                        }
                     }
                 }));
     }

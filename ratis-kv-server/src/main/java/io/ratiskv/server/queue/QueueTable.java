@@ -181,11 +181,17 @@ public final class QueueTable {
      * The queue gets a copy of what is sent to the topic from now on.
      *
      * @param pattern that routing keys must match; empty: all do
+     * @param owner see {@link BindingOwner}
      * @return whether that is new
      * @throws QueueRefusedException {@code TOO_MANY}
      */
-    public boolean bind(String topic, String queue, String pattern) {
-        return topics.bind(topic, queues.require(queue), pattern.isEmpty() ? TopicBindings.ALL : pattern);
+    public boolean bind(String topic, String queue, String pattern, long owner) {
+        return topics.bind(topic, queues.require(queue), pattern.isEmpty() ? TopicBindings.ALL : pattern, owner);
+    }
+
+    /** Removes the bindings of users for whom the topic is revoked, and returns their number. */
+    public int unbindOwned(BindingOwner.Revoked revoked) {
+        return topics.unbindOwned(revoked, queues);
     }
 
     /** Removes one pattern of the queue, or all of them if {@code pattern} is empty. */

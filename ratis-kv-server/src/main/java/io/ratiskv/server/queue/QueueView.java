@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -119,8 +120,12 @@ public final class QueueView {
     }
 
     /** Queues after a name, in the order of their names. */
-    public List<QueueFigures> queues(String after, int limit) {
-        return queues.after(after).stream().limit(limit).map(this::figures).toList();
+    public List<QueueFigures> queues(String after, int limit, Predicate<String> shown) {
+        return queues.after(after).stream()
+                .filter(queue -> shown.test(queue.id.name()))
+                .limit(limit)
+                .map(this::figures)
+                .toList();
     }
 
     /** Those with dead letters first, and then those with the most messages. */
@@ -167,14 +172,24 @@ public final class QueueView {
         return topics.bindingsOf(topic).patternsOf(queue);
     }
 
-    /** Topics after a name, in the order of their names. */
-    public List<Topic> topics(String after, int limit) {
-        return topics.after(after).stream().limit(limit).map(this::topic).toList();
+    /**
+     * Topics after a name, in the order of their names.
+     *
+     * @param shown selects bindings by topic and queue; a topic without a selected binding is left out
+     */
+    public List<Topic> topics(String after, int limit, BiPredicate<String, String> shown) {
+        return topics.after(after).stream()
+                .map(name -> topic(name, shown))
+                .filter(topic -> !topic.patterns().isEmpty())
+                .limit(limit)
+                .toList();
     }
 
-    private Topic topic(String name) {
+    private Topic topic(String name, BiPredicate<String, String> shown) {
         Map<String, List<String>> patterns = new LinkedHashMap<>();
-        topics.bindingsOf(name).queues().forEach(queue -> patterns.put(queue, patternsOf(name, queue)));
+        topics.bindingsOf(name).queues().stream()
+                .filter(queue -> shown.test(name, queue))
+                .forEach(queue -> patterns.put(queue, patternsOf(name, queue)));
         return new Topic(name, patterns);
     }
 

@@ -1,7 +1,7 @@
 package io.ratiskv.server.queue;
 
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -14,22 +14,24 @@ final class TopicBindings {
 
     static final TopicBindings NONE = new TopicBindings(new TreeMap<>());
 
-    /** By queue; the words of each pattern by its text. */
-    private final NavigableMap<String, NavigableMap<String, List<String>>> byQueue;
+    private record Pattern(List<String> words, long owner) {}
+
+    /** By queue, then by the text of the pattern. */
+    private final NavigableMap<String, NavigableMap<String, Pattern>> byQueue;
 
     /** Whether every queue gets every message. */
     private final boolean unfiltered;
 
-    private TopicBindings(NavigableMap<String, NavigableMap<String, List<String>>> byQueue) {
+    private TopicBindings(NavigableMap<String, NavigableMap<String, Pattern>> byQueue) {
         this.byQueue = byQueue;
         this.unfiltered = byQueue.values().stream().allMatch(patterns -> patterns.containsKey(ALL));
     }
 
-    /** A copy in which the queue has exactly these patterns; without any it is not bound. */
-    TopicBindings with(String queue, Collection<String> patterns) {
-        NavigableMap<String, List<String>> parsed = new TreeMap<>();
-        patterns.forEach(pattern -> parsed.put(pattern, RoutingKey.words(pattern)));
-        NavigableMap<String, NavigableMap<String, List<String>>> changed = new TreeMap<>(byQueue);
+    /** A copy in which the queue has exactly these patterns, each with its owner; without any it is not bound. */
+    TopicBindings with(String queue, Map<String, Long> patterns) {
+        NavigableMap<String, Pattern> parsed = new TreeMap<>();
+        patterns.forEach((pattern, owner) -> parsed.put(pattern, new Pattern(RoutingKey.words(pattern), owner)));
+        NavigableMap<String, NavigableMap<String, Pattern>> changed = new TreeMap<>(byQueue);
         if (parsed.isEmpty()) {
             changed.remove(queue);
         } else {
@@ -45,8 +47,16 @@ final class TopicBindings {
 
     /** Ascending; empty if the queue is not bound. */
     List<String> patternsOf(String queue) {
-        Map<String, List<String>> patterns = byQueue.get(queue);
+        Map<String, Pattern> patterns = byQueue.get(queue);
         return patterns == null ? List.of() : List.copyOf(patterns.keySet());
+    }
+
+    /** A modifiable copy of the queue's patterns, each with its {@link BindingOwner}. */
+    NavigableMap<String, Long> ownersOf(String queue) {
+        NavigableMap<String, Long> owners = new TreeMap<>();
+        byQueue.getOrDefault(queue, Collections.emptyNavigableMap())
+                .forEach((text, pattern) -> owners.put(text, pattern.owner()));
+        return owners;
     }
 
     /** The number of patterns of all queues. */
@@ -62,7 +72,7 @@ final class TopicBindings {
         RoutingKey key = new RoutingKey(routingKey);
         List<String> matching = new ArrayList<>();
         byQueue.forEach((queue, patterns) -> {
-            if (patterns.values().stream().anyMatch(key::matches)) {
+            if (patterns.values().stream().anyMatch(pattern -> key.matches(pattern.words()))) {
                 matching.add(queue);
             }
         });

@@ -4,9 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Which queues get copies of what is sent to a topic. A topic without queues does not exist. */
@@ -23,17 +21,26 @@ final class TopicTable {
         this.rows = rows;
     }
 
-    /** @return whether the queue did not have this pattern before */
-    boolean bind(String topic, MessageQueue queue, String pattern) {
+    /**
+     * @param owner see {@link BindingOwner}
+     * @return whether the queue did not have this pattern before
+     */
+    boolean bind(String topic, MessageQueue queue, String pattern, long owner) {
         TopicBindings bound = bindingsOf(topic);
         if (!topics.containsKey(topic) && topics.size() >= QueueBounds.TOPICS_MAX) {
             throw QueueRefusedException.tooMany("topics", QueueBounds.TOPICS_MAX);
         }
-        NavigableSet<String> patterns = new TreeSet<>(bound.patternsOf(queue.id.name()));
+        NavigableMap<String, Long> patterns = bound.ownersOf(queue.id.name());
         if (patterns.isEmpty() && bound.queues().size() >= QueueBounds.QUEUES_OF_TOPIC_MAX) {
             throw QueueRefusedException.tooMany("queues of topic " + topic, QueueBounds.QUEUES_OF_TOPIC_MAX);
         }
-        if (!patterns.add(pattern)) {
+        Long known = patterns.putIfAbsent(pattern, owner);
+        if (known != null) {
+            long next = BindingOwner.afterRebinding(known, owner);
+            if (next != known) {
+                patterns.put(pattern, next);
+                change(topic, queue, patterns);
+            }
             return false;
         }
         if (bound.size() >= QueueBounds.PATTERNS_OF_TOPIC_MAX) {
@@ -42,22 +49,35 @@ final class TopicTable {
         if (!pattern.equals(TopicBindings.ALL) && filters >= QueueBounds.PATTERNS_MAX) {
             throw QueueRefusedException.tooMany("patterns", QueueBounds.PATTERNS_MAX);
         }
-        change(topic, queue, List.copyOf(patterns));
+        change(topic, queue, patterns);
         return true;
     }
 
     /** @param pattern empty: all patterns of the queue */
     void unbind(String topic, MessageQueue queue, String pattern) {
-        List<String> before = bindingsOf(topic).patternsOf(queue.id.name());
-        List<String> left = pattern.isEmpty()
-                ? List.of()
-                : before.stream().filter(other -> !other.equals(pattern)).toList();
-        if (left.size() < before.size()) {
-            change(topic, queue, left);
+        NavigableMap<String, Long> patterns = bindingsOf(topic).ownersOf(queue.id.name());
+        if (patterns.keySet().removeIf(other -> pattern.isEmpty() || other.equals(pattern))) {
+            change(topic, queue, patterns);
         }
     }
 
-    private void change(String topic, MessageQueue queue, List<String> patterns) {
+    /** Removes the patterns of users for whom the topic is revoked, and returns their number. */
+    int unbindOwned(BindingOwner.Revoked revoked, QueueDirectory queues) {
+        int removed = 0;
+        for (String topic : List.copyOf(topics.keySet())) {
+            for (String queue : bindingsOf(topic).queues()) {
+                NavigableMap<String, Long> patterns = bindingsOf(topic).ownersOf(queue);
+                int before = patterns.size();
+                if (patterns.values().removeIf(owner -> BindingOwner.isUser(owner) && revoked.test(topic, owner))) {
+                    removed += before - patterns.size();
+                    change(topic, queues.require(queue), patterns);
+                }
+            }
+        }
+        return removed;
+    }
+
+    private void change(String topic, MessageQueue queue, NavigableMap<String, Long> patterns) {
         restore(topic, queue, patterns);
         if (patterns.isEmpty()) {
             rows.unbound(topic, queue);
@@ -66,11 +86,11 @@ final class TopicTable {
         }
     }
 
-    /** Gives the queue exactly these patterns. */
-    void restore(String topic, MessageQueue queue, List<String> patterns) {
+    /** Gives the queue exactly these patterns, each with its owner. */
+    void restore(String topic, MessageQueue queue, Map<String, Long> patterns) {
         TopicBindings before = bindingsOf(topic);
         TopicBindings after = before.with(queue.id.name(), patterns);
-        filters += filtersIn(patterns) - filtersIn(before.patternsOf(queue.id.name()));
+        filters += filtersIn(patterns.keySet()) - filtersIn(before.patternsOf(queue.id.name()));
         if (after.size() == 0) {
             topics.remove(topic);
         } else {
@@ -79,7 +99,7 @@ final class TopicTable {
         routes.bound(topic, after);
     }
 
-    private static int filtersIn(List<String> patterns) {
+    private static int filtersIn(Collection<String> patterns) {
         return patterns.size() - (patterns.contains(TopicBindings.ALL) ? 1 : 0);
     }
 

@@ -10,6 +10,7 @@ import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.protocol.TakeResponse;
 import io.ratiskv.protocol.TopicListRequest;
 import io.ratiskv.protocol.TopicListResponse;
+import io.ratiskv.server.access.Caller;
 
 /**
  * Queues in the newest applied state.
@@ -20,8 +21,8 @@ public interface QueueReader {
     /** What a consumer has. */
     TakeResponse take(TakeRequest request);
 
-    /** A page of queues. */
-    QueueListResponse list(QueueListRequest request);
+    /** A page of the queues that the caller may see. */
+    QueueListResponse list(QueueListRequest request, Caller caller);
 
     /** @throws ReadRefusedException {@code QUEUE_NOT_FOUND} */
     QueueStatusResponse status(QueueStatusRequest request);
@@ -29,6 +30,6 @@ public interface QueueReader {
     /** @throws ReadRefusedException {@code QUEUE_NOT_FOUND} */
     PeekResponse peek(PeekRequest request);
 
-    /** A page of topics. */
-    TopicListResponse topics(TopicListRequest request);
+    /** A page of topics, with the bindings that the caller may see. */
+    TopicListResponse topics(TopicListRequest request, Caller caller);
 }

@@ -8,6 +8,7 @@ import io.ratiskv.protocol.ProtectedRangesResponse;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.ResolveResponse;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import org.jspecify.annotations.Nullable;
 
@@ -48,11 +49,11 @@ public interface StateReader {
      */
     LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request);
 
-    /** Leases in the newest state, a page of them. */
-    LeaseListResponse leases(LeaseListRequest request);
+    /** A page of the leases that the caller may see, in the newest state. */
+    LeaseListResponse leases(LeaseListRequest request, Caller caller);
 
-    /** Protected ranges in the newest state. */
-    ProtectedRangesResponse protectedRanges();
+    /** The protected ranges that the caller may see, in the newest state. */
+    ProtectedRangesResponse protectedRanges(Caller caller);
 
     /** What can be asked about queues. */
     QueueReader queues();

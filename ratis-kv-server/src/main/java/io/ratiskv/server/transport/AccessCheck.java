@@ -26,6 +26,12 @@ public interface AccessCheck {
     @Nullable
     Refusal rateRefusal(Caller caller, Request request);
 
+    /** The log format of the applied state; 0 while a snapshot is being installed. Never waits. */
+    int logFormat();
+
+    /** The newest applied revision; 0 while a snapshot is being installed. Never waits. */
+    long revision();
+
     /** Names of members that do not use TLS with this one: they would be cut off if everybody had to. */
     List<String> membersWithoutTls();
 

@@ -11,10 +11,12 @@ import io.ratiskv.protocol.WatchRequest;
 import io.ratiskv.protocol.WouldBeDenied;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.CommandNeeds;
+import io.ratiskv.server.access.FenceRules;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.RequestNeeds;
 import io.ratiskv.server.access.StateFacts;
 import io.ratiskv.server.command.Command;
+import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.read.ReadService;
@@ -186,6 +188,52 @@ final class AccessGate {
         return now.areUsed() || request.hasAccess() ? now.idOf(reply.caller()) : Permissions.NOBODY;
     }
 
+    /** Why the caller's roles, or the state of the cluster, do not allow the command; null if they do. */
+    private @Nullable Error denial(Command command, Permissions now, PendingReply reply) {
+        Caller caller = reply.caller();
+        if (now.allowAll(caller) && !command.hasAccess()) {
+            if (DryRun.isOn(now)) {
+                dryRun.look(now, caller, CommandNeeds.of(command, StateFacts.UNKNOWN), nowNanos(reply));
+            }
+            return null;
+        }
+        if (now.grantPut(command.getUser(), command) || now.replacesOwnPassword(command)) {
+            return null;
+        }
+        Error denied = now.refusal(caller, CommandNeeds.of(command, StateFacts.UNKNOWN));
+        return denied != null ? denied : notReady(command.getAccess(), now, reply);
+    }
+
+    /** Stands in for the rules that are checked at apply time from {@link LogFormat#OWNED_GRANTS} on. */
+    private @Nullable Error denialOfOlderFormat(Command command, Permissions now) {
+        boolean concerned = command.getFencesCount() > 0 || command.hasProtect() || command.hasAccess();
+        if (!concerned || access.logFormat() >= LogFormat.OWNED_GRANTS) {
+            return null;
+        }
+        if (command.getProtect().getRemove() && !now.mayUse(command.getUser(), Permissions.NOBODY)) {
+            return FenceRules.liftNeedsAdmin(command.getProtect());
+        }
+        if (now.replacesOwnPassword(command) && !now.administers(command.getUser())) {
+            return Error.newBuilder()
+                    .setCode(ErrorCode.PERMISSION_DENIED)
+                    .setField("admin")
+                    .setMessage("users can change their own password from log format " + LogFormat.OWNED_GRANTS
+                            + " on: ask an administrator to change it, or to raise raft.log-format")
+                    .build();
+        }
+        return FenceRules.unissuedToken(command, access.revision());
+    }
+
+    /**
+     * Whether {@link #admit} must wait for a read barrier. A client may have its token from a member that has applied more
+     * than this leader.
+     */
+    boolean needsFreshRevision(Command command) {
+        return command.getFencesCount() > 0
+                && access.logFormat() < LogFormat.OWNED_GRANTS
+                && FenceRules.unissuedToken(command, access.revision()) != null;
+    }
+
     /**
      * The command as it is proposed. What is not to be done has no body any more: only whether it was done before is still
      * to be found out. Null: it is refused, because it has no id by which it could have been done before.
@@ -195,19 +243,9 @@ final class AccessGate {
     @Nullable
     Command admit(Command command, PendingReply reply) {
         Permissions now = access.permissions();
-        Caller caller = reply.caller();
-        if (now.allowAll(caller) && !command.hasAccess()) {
-            if (DryRun.isOn(now)) {
-                dryRun.look(now, caller, CommandNeeds.of(command, StateFacts.UNKNOWN), nowNanos(reply));
-            }
-            return command;
-        }
-        if (now.grantPut(command.getUser(), command)) {
-            return command;
-        }
-        Error denied = now.refusal(caller, CommandNeeds.of(command, StateFacts.UNKNOWN));
+        Error denied = denial(command, now, reply);
         if (denied == null) {
-            denied = notReady(command.getAccess(), now, reply);
+            denied = denialOfOlderFormat(command, now);
         }
         if (denied == null) {
             return command.hasAccess() && now.loginSecret().isEmpty()

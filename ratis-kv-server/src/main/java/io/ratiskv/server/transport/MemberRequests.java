@@ -6,6 +6,7 @@ import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.TermRequest;
 import io.ratiskv.protocol.TermResponse;
+import io.ratiskv.server.access.Visibility;
 import io.ratiskv.server.backup.BackupRefused;
 import io.ratiskv.server.consensus.FailoverState;
 import io.ratiskv.server.consensus.NotAppendedException;
@@ -51,7 +52,10 @@ final class MemberRequests {
                         services.backups().handle(request.getBackup(), deadlineNanos),
                         reply,
                         Response.Builder::setBackup);
-            case WATCH_LIST -> answer(services.watches().list(), reply, Response.Builder::setWatchList);
+            case WATCH_LIST -> {
+                Visibility visible = services.admin().access().permissions().visibility(reply.caller());
+                answer(services.watches().list(visible::showsWatch), reply, Response.Builder::setWatchList);
+            }
             default -> throw new IllegalArgumentException("not about members: " + request.getBodyCase());
         }
     }

@@ -120,21 +120,21 @@ final class RequestDispatcher implements Dispatcher {
                 case LEASE_LIST ->
                     ask(
                             services.validator().check(request.getLeaseList()),
-                            state -> state.leases(request.getLeaseList()),
+                            state -> state.leases(request.getLeaseList(), reply.caller()),
                             request,
                             reply,
                             Response.Builder::setLeaseList);
                 case PROTECTED_RANGES ->
                     ask(
                             Optional.empty(),
-                            StateReader::protectedRanges,
+                            state -> state.protectedRanges(reply.caller()),
                             request,
                             reply,
                             Response.Builder::setProtectedRanges);
                 case QUEUE_LIST ->
                     ask(
                             services.validator().check(request.getQueueList()),
-                            state -> state.queues().list(request.getQueueList()),
+                            state -> state.queues().list(request.getQueueList(), reply.caller()),
                             request,
                             reply,
                             Response.Builder::setQueueList);
@@ -155,7 +155,7 @@ final class RequestDispatcher implements Dispatcher {
                 case TOPIC_LIST ->
                     ask(
                             services.validator().check(request.getTopicList()),
-                            state -> state.queues().topics(request.getTopicList()),
+                            state -> state.queues().topics(request.getTopicList(), reply.caller()),
                             request,
                             reply,
                             Response.Builder::setTopicList);
@@ -234,6 +234,15 @@ final class RequestDispatcher implements Dispatcher {
             reply.refused(closed.get());
             return;
         }
+        if (access.needsFreshRevision(command)) {
+            Runnable admit = () -> answering(request, reply, () -> admit(command, request, reply));
+            services.reads().whenFresh(0, deadlineNanos(request, reply), admit, reply::refused);
+        } else {
+            admit(command, request, reply);
+        }
+    }
+
+    private void admit(Command command, Request request, PendingReply reply) {
         Command admitted = access.admit(command, reply);
         if (admitted != null) {
             long deadline = deadlineNanos(request, reply);

@@ -4,6 +4,7 @@ import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.WatchControlRequest;
 import io.ratiskv.protocol.WatchListResponse;
 import io.ratiskv.protocol.WatchRequest;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.RequestNeeds;
 import io.ratiskv.server.consensus.Refusal;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -287,8 +289,11 @@ final class WatchHub {
         return groups.recentBytes();
     }
 
-    WatchListResponse list() {
+    WatchListResponse list(Predicate<Caller> ofCaller) {
         seal();
-        return WatchStatuses.of(watches.all(), groups.sealed(), limits.listBytesMax());
+        List<Watcher> shown = watches.all().stream()
+                .filter(watcher -> ofCaller.test(watcher.connected.link.caller()))
+                .toList();
+        return WatchStatuses.of(shown, groups.sealed(), limits.listBytesMax());
     }
 }

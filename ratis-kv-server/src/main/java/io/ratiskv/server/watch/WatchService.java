@@ -4,6 +4,7 @@ import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.WatchControlRequest;
 import io.ratiskv.protocol.WatchListResponse;
 import io.ratiskv.protocol.WatchRequest;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.runtime.Alarm;
@@ -13,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -127,11 +129,11 @@ public final class WatchService {
     }
 
     /** All watches of this member. */
-    public CompletableFuture<WatchListResponse> list() {
+    public CompletableFuture<WatchListResponse> list(Predicate<Caller> ofCaller) {
         CompletableFuture<WatchListResponse> list = new CompletableFuture<>();
         inbox.call(() -> {
             try {
-                list.complete(hub.list());
+                list.complete(hub.list(ofCaller));
             } finally {
                 list.completeExceptionally(new IllegalStateException("watches could not be listed"));
             }

@@ -275,7 +275,7 @@ class AccessStateTest {
         assertThat(refusal("ann", "queue_status { queue: 'm' }")).isNull();
         assertThat(refusal("ann", "queue_status { queue: 'r' }")).isNull();
         assertThat(refusal("ann", "queue_status { queue: 's' }")).isEqualTo(ErrorCode.PERMISSION_DENIED);
-        assertThat(refusal("ann", "queue_list {}")).isEqualTo(ErrorCode.PERMISSION_DENIED);
+        assertThat(refusal("ann", "hash {}")).isEqualTo(ErrorCode.PERMISSION_DENIED);
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.ProtectRequest;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.TxnRequest;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.lease.LeaseTable;
@@ -53,17 +54,17 @@ class LeaseStateTest {
                             protect("p", "q"),
                             grant(5, 1_000),
                             grant(0, 2_000),
-                            fenced(9, leased("p/a", 5)),
-                            leased("b", 5)));
+                            leased("b", 5),
+                            fenced(2, leased("p/a", 5))));
             state.checkpoint(parent.resolve("copy"));
         }
         for (String name : List.of("db", "copy")) {
             try (ReplicatedState state = open(name)) {
                 assertThat(state.nextLeaseDeadlineMillis()).isEqualTo(1_000);
                 assertThat(state.figures().leases()).isEqualTo(2);
-                assertThat(error(state.apply(1, 1, entry(fenced(8, put("p/a", "2")))), 0)
+                assertThat(error(state.apply(1, 1, entry(fenced(1, put("p/a", "2")))), 0)
                                 .getActual())
-                        .isEqualTo(9);
+                        .isEqualTo(2);
                 state.apply(1, 2, entry(1_000, List.of()));
                 assertThat(value(state, "p/a")).isNull();
                 assertThat(value(state, "b")).isNull();
@@ -278,11 +279,11 @@ class LeaseStateTest {
         try (ReplicatedState state = open("db")) {
             state.apply(1, 0, entry(grant(1, 1_000), grant(2, 1_000), grant(3, 1_000)));
             LeaseListResponse first = state.leases()
-                    .list(LeaseListRequest.newBuilder().setLimit(2).build(), 0);
+                    .list(LeaseListRequest.newBuilder().setLimit(2).build(), Caller.member("n1"), 0);
             assertThat(first.getMore()).isTrue();
             assertThat(first.getLeasesCount()).isEqualTo(2);
             LeaseListResponse last = state.leases()
-                    .list(LeaseListRequest.newBuilder().setAfter(2).setLimit(1).build(), 0);
+                    .list(LeaseListRequest.newBuilder().setAfter(2).setLimit(1).build(), Caller.member("n1"), 0);
             assertThat(last.getMore()).isFalse();
             assertThat(last.getLeases(0).getId()).isEqualTo(3);
         }
@@ -290,7 +291,7 @@ class LeaseStateTest {
 
     private static long remaining(ReplicatedState state, long nowMillis) {
         return state.leases()
-                .list(LeaseListRequest.getDefaultInstance(), nowMillis)
+                .list(LeaseListRequest.getDefaultInstance(), Caller.member("n1"), nowMillis)
                 .getLeases(0)
                 .getRemainingMs();
     }

@@ -7,6 +7,7 @@ import io.ratiskv.protocol.DeleteRangeRequest;
 import io.ratiskv.protocol.DeleteRangeResponse;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.Fence;
 import io.ratiskv.protocol.KeyRange;
 import io.ratiskv.protocol.KeyValue;
 import io.ratiskv.protocol.LeaseGrantRequest;
@@ -41,6 +42,7 @@ final class PlainState {
     private final PlainFences fences = new PlainFences();
     private long logTime;
     private boolean numbersGrants;
+    private boolean checksTokens;
 
     private static final class Refused extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -54,6 +56,7 @@ final class PlainState {
     List<String> apply(CommandBatch batch) {
         logTime = Math.max(logTime, batch.getLogTimeMs());
         numbersGrants |= batch.getFormat() >= 4;
+        checksTokens |= batch.getFormat() >= 5;
         sessions.expire(logTime);
         leases.due(logTime).forEach(this::end);
         List<String> answers = new ArrayList<>();
@@ -94,6 +97,16 @@ final class PlainState {
     private String execute(Command command) {
         keys.begin();
         try {
+            for (Fence fence : command.getFencesList()) {
+                boolean changesKeys = !command.hasProtect()
+                        && !command.hasLeaseGrant()
+                        && !command.hasLeaseKeepAlive()
+                        && !command.hasLeaseRevoke();
+                if (checksTokens && changesKeys && fence.getToken() > keys.revision()) {
+                    throw new Refused(
+                            Error.newBuilder().setCode(ErrorCode.FENCE_REQUIRED).setKey(fence.getKey()));
+                }
+            }
             Response.Builder response = Response.newBuilder();
             switch (command.getBodyCase()) {
                 case PUT -> response.setPut(put(command.getPut()));

@@ -23,6 +23,7 @@ import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.protocol.TakeResponse;
 import io.ratiskv.protocol.TopicBinding;
 import io.ratiskv.protocol.TxnRequest;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.mvcc.ReadView;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ class QueueStateTest {
             run(state, commit(putOperation("copy", "Ann"), done(message.getToken())));
             assertThat(take(state).getMessagesCount()).isZero();
             assertThat(state.queues()
-                            .list(QueueListRequest.getDefaultInstance(), 0)
+                            .list(QueueListRequest.getDefaultInstance(), Caller.member("n1"), 0)
                             .getQueues(0)
                             .getOut())
                     .isZero();

@@ -26,6 +26,7 @@ import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.protocol.TopicBinding;
 import io.ratiskv.protocol.TopicListRequest;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -156,7 +157,7 @@ class QueueStoriesTest {
     void each_queue_of_a_topic_has_its_own_copy() {
         run(define(QueueSpec.newBuilder().setName("mail")), bind("news", "mail"), bind("news", QUEUE));
         assertThat(state.queues()
-                        .topics(TopicListRequest.getDefaultInstance())
+                        .topics(TopicListRequest.getDefaultInstance(), Caller.member("n1"))
                         .getTopics(0)
                         .getQueuesList())
                 .containsExactly("mail", QUEUE);

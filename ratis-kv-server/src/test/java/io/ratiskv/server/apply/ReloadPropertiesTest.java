@@ -95,8 +95,8 @@ class ReloadPropertiesTest {
         all.add(List.of(state.queuedMessages(), state.knownMessageIds()));
         all.add(List.of(state.figures().sessions(), state.figures().retainedBytes()));
         observeQueues(state.queues(), all);
-        all.add(state.leases().list(LeaseListRequest.getDefaultInstance(), 0));
-        all.add(state.leases().protectedRanges());
+        all.add(state.leases().list(LeaseListRequest.getDefaultInstance(), Caller.member("n1"), 0));
+        all.add(state.leases().protectedRanges(Caller.member("n1")));
         for (long lease = 1; lease <= RandomWorkload.LEASES; lease++) {
             all.add(state.leases()
                     .timeToLive(
@@ -119,8 +119,8 @@ class ReloadPropertiesTest {
     }
 
     private static void observeQueues(QueueAnswers queues, List<Object> all) {
-        for (QueueStatus queue :
-                queues.list(QueueListRequest.getDefaultInstance(), 0).getQueuesList()) {
+        for (QueueStatus queue : queues.list(QueueListRequest.getDefaultInstance(), Caller.member("n1"), 0)
+                .getQueuesList()) {
             String name = queue.getSpec().getName();
             // Counters begin at each start.
             all.add(queue.toBuilder().clearCounters().build());
@@ -138,7 +138,7 @@ class ReloadPropertiesTest {
         for (long consumer = 1; consumer <= RandomWorkload.CONSUMERS; consumer++) {
             all.add(queues.take(TakeRequest.newBuilder().setConsumer(consumer).build()));
         }
-        all.add(queues.topics(TopicListRequest.getDefaultInstance()));
+        all.add(queues.topics(TopicListRequest.getDefaultInstance(), Caller.member("n1")));
         RandomWorkload.ROUTING_KEYS.forEach(key -> all.add(queues.routes().queuesOf("news", key)));
     }
 

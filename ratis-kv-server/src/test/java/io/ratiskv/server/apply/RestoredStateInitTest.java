@@ -136,7 +136,7 @@ class RestoredStateInitTest {
             Response late = parse(state.apply(1, 1, entry(fenced(old + 20, put("p/a", "late"))))
                     .get(0));
             assertThat(late.getError().getCode()).isEqualTo(ErrorCode.FENCE_STALE);
-            Response anew = parse(state.apply(1, 2, entry(fenced(state.revision() + 1, put("p/a", "new"))))
+            Response anew = parse(state.apply(1, 2, entry(fenced(state.revision(), put("p/a", "new"))))
                     .get(0));
             assertThat(anew.hasPut()).isTrue();
         }

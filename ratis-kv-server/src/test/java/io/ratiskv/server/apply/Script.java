@@ -8,6 +8,7 @@ import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.ResolveRequest;
 import io.ratiskv.protocol.ResolveResponse;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandLimits;
 import io.ratiskv.server.command.CommandValidator;
@@ -106,13 +107,14 @@ final class Script implements AutoCloseable {
             return Optional.of(resolve(line.number(), line.number()));
         }
         if (line.accept("leases")) {
-            return Optional.of(Answers.leases(state.leases().list(LeaseListRequest.getDefaultInstance(), 0)));
+            return Optional.of(
+                    Answers.leases(state.leases().list(LeaseListRequest.getDefaultInstance(), Caller.member("n1"), 0)));
         }
         if (line.accept("ttl")) {
             return Optional.of(timeToLive(line.number()));
         }
         if (line.accept("ranges")) {
-            return Optional.of(Answers.ranges(state.leases().protectedRanges()));
+            return Optional.of(Answers.ranges(state.leases().protectedRanges(Caller.member("n1"))));
         }
         if (line.accept("keep")) {
             return Optional.of("compact to " + state.retention().keepingRevisions(line.number()));

@@ -8,6 +8,7 @@ import io.ratiskv.protocol.LeaseTimeToLiveRequest;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.ResolveRequest;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.CommandLimits;
@@ -175,7 +176,7 @@ class StatePropertiesTest {
                         .build()));
             }
         }
-        all.add(state.leases().list(LeaseListRequest.getDefaultInstance(), 0));
+        all.add(state.leases().list(LeaseListRequest.getDefaultInstance(), Caller.member("n1"), 0));
         for (long lease = 1; lease <= 3; lease++) {
             all.add(state.leases()
                     .timeToLive(
@@ -185,7 +186,7 @@ class StatePropertiesTest {
                                     .build(),
                             0));
         }
-        all.add(state.leases().protectedRanges());
+        all.add(state.leases().protectedRanges(Caller.member("n1")));
         all.add(state.nextLeaseDeadlineMillis());
         all.add(state.figures().sessions());
         all.add(state.figures().keysEstimate());

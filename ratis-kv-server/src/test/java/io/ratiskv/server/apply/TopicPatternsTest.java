@@ -14,6 +14,7 @@ import io.ratiskv.protocol.QueueRequest;
 import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.TopicBinding;
 import io.ratiskv.protocol.TopicListRequest;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.queue.QueueBounds;
 import java.util.List;
@@ -70,7 +71,7 @@ class TopicPatternsTest extends QueueScenario {
 
         run(unbind("events", "#"));
         assertThat(state.queues()
-                        .topics(TopicListRequest.getDefaultInstance())
+                        .topics(TopicListRequest.getDefaultInstance(), Caller.member("n1"))
                         .getTopics(0)
                         .getBindingsList())
                 .extracting(TopicBinding::getPattern)
@@ -78,7 +79,9 @@ class TopicPatternsTest extends QueueScenario {
 
         run(unbind("events", ""));
         reload();
-        assertThat(state.queues().topics(TopicListRequest.getDefaultInstance()).getTopicsList())
+        assertThat(state.queues()
+                        .topics(TopicListRequest.getDefaultInstance(), Caller.member("n1"))
+                        .getTopicsList())
                 .isEmpty();
     }
 

@@ -11,6 +11,7 @@ import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.protocol.TakeResponse;
 import io.ratiskv.protocol.TopicListRequest;
 import io.ratiskv.protocol.TopicListResponse;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.read.QueueReader;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -41,7 +42,7 @@ public final class FakeQueues implements QueueReader {
     }
 
     @Override
-    public QueueListResponse list(QueueListRequest request) {
+    public QueueListResponse list(QueueListRequest request, Caller caller) {
         return QueueListResponse.getDefaultInstance();
     }
 
@@ -56,7 +57,7 @@ public final class FakeQueues implements QueueReader {
     }
 
     @Override
-    public TopicListResponse topics(TopicListRequest request) {
+    public TopicListResponse topics(TopicListRequest request, Caller caller) {
         return TopicListResponse.getDefaultInstance();
     }
 }

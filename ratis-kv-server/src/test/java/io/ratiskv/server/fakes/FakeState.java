@@ -13,6 +13,7 @@ import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.protocol.Response;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.read.QueueReader;
@@ -95,14 +96,14 @@ public final class FakeState implements StateReader {
     }
 
     @Override
-    public LeaseListResponse leases(LeaseListRequest request) {
+    public LeaseListResponse leases(LeaseListRequest request, Caller caller) {
         return LeaseListResponse.newBuilder()
                 .addLeases(LeaseStatus.newBuilder().setId(request.getAfter() + 1))
                 .build();
     }
 
     @Override
-    public ProtectedRangesResponse protectedRanges() {
+    public ProtectedRangesResponse protectedRanges(Caller caller) {
         return ProtectedRangesResponse.getDefaultInstance();
     }
 

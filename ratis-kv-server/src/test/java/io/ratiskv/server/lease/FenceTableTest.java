@@ -35,9 +35,9 @@ class FenceTableTest {
 
     @Test
     void newest_tokens_and_what_was_lifted_survive() {
-        fences.protect(bytes("a"), bytes("b"));
-        fences.protect(bytes("a"), bytes(""));
-        fences.protect(bytes("c"), bytes("\0"));
+        fences.protect(bytes("a"), bytes("b"), ProtectedRange.NO_OWNER);
+        fences.protect(bytes("a"), bytes(""), ProtectedRange.NO_OWNER);
+        fences.protect(bytes("c"), bytes("\0"), ProtectedRange.NO_OWNER);
         save();
         fences.advance(fences.check(List.of(new FenceToken(bytes(""), 7)), List.of(bytes("aa"), bytes("z"))));
         fences.lift(bytes("a"), bytes(""));
@@ -56,7 +56,7 @@ class FenceTableTest {
 
     @Test
     void a_token_that_was_checked_counts_only_when_the_write_stands() {
-        fences.protect(bytes("a"), bytes("b"));
+        fences.protect(bytes("a"), bytes("b"), ProtectedRange.NO_OWNER);
         assertThat(fences.check(List.of(new FenceToken(bytes("a"), 9)), List.of(bytes("a"))))
                 .hasSize(1);
         assertThat(fences.check(List.of(new FenceToken(bytes("a"), 1)), List.of(bytes("a"))))
@@ -66,19 +66,23 @@ class FenceTableTest {
     @Test
     void there_are_bounds_of_ranges_and_of_their_bytes() {
         for (int i = 0; i < FenceTable.RANGES_MAX; i++) {
-            assertThat(fences.protect(bytes("k" + i), bytes(""))).isTrue();
+            assertThat(fences.protect(bytes("k" + i), bytes(""), ProtectedRange.NO_OWNER))
+                    .isTrue();
         }
-        assertThatThrownBy(() -> fences.protect(bytes("one more"), bytes("")))
+        assertThatThrownBy(() -> fences.protect(bytes("one more"), bytes(""), ProtectedRange.NO_OWNER))
                 .isInstanceOfSatisfying(DeniedException.class, e -> {
                     assertThat(e.reason()).isEqualTo(Reason.TOO_MANY_PROTECTED);
                     assertThat(e.limit()).isEqualTo(FenceTable.RANGES_MAX);
                 });
-        assertThat(fences.protect(bytes("k1"), bytes(""))).isFalse();
+        assertThat(fences.protect(bytes("k1"), bytes(""), ProtectedRange.NO_OWNER))
+                .isFalse();
         fences.lift(bytes("k1"), bytes(""));
-        assertThatThrownBy(() -> fences.protect(new byte[(int) FenceTable.RANGE_BYTES_MAX], bytes("")))
+        assertThatThrownBy(() ->
+                        fences.protect(new byte[(int) FenceTable.RANGE_BYTES_MAX], bytes(""), ProtectedRange.NO_OWNER))
                 .isInstanceOfSatisfying(
                         DeniedException.class, e -> assertThat(e.limit()).isEqualTo(FenceTable.RANGE_BYTES_MAX));
-        assertThat(fences.protect(bytes("one more"), bytes(""))).isTrue();
+        assertThat(fences.protect(bytes("one more"), bytes(""), ProtectedRange.NO_OWNER))
+                .isTrue();
     }
 
     private void save() {

@@ -201,7 +201,7 @@ class WatchEndingTest {
         for (int i = 0; i < 10; i++) {
             member.open(key("a"));
         }
-        var answer = member.watches.list();
+        var answer = member.watches.list(caller -> true);
         member.run();
 
         WatchListResponse list = answer.join();

@@ -189,7 +189,7 @@ final class WatchedState implements AutoCloseable {
     }
 
     List<WatchStatus> list() {
-        var list = watches.list();
+        var list = watches.list(caller -> true);
         run();
         return list.join().getWatchesList();
     }

@@ -74,10 +74,11 @@ class QueuePropertiesTest {
 
     private void compare(String step) {
         QueueView view = table.view();
-        assertThat(view.queues("", 10).stream().map(q -> q.settings().name()))
+        assertThat(view.queues("", 10, name -> true).stream()
+                        .map(q -> q.settings().name()))
                 .as(step)
                 .containsExactlyElementsOf(plain.queues.keySet());
-        for (QueueFigures queue : view.queues("", 10)) {
+        for (QueueFigures queue : view.queues("", 10, name -> true)) {
             String name = queue.settings().name();
             List<PlainQueues.Message> expected = plain.inQueue(name).stream()
                     .sorted(Comparator.comparingLong(m -> m.id))
@@ -271,7 +272,8 @@ class QueuePropertiesTest {
                 if (exists) {
                     boolean isNew = plain.bindings.add(
                             new PlainQueues.Binding(TOPIC, queue, pattern.isEmpty() ? "#" : pattern));
-                    assertThat(table.bind(TOPIC, queue, pattern)).isEqualTo(isNew);
+                    assertThat(table.bind(TOPIC, queue, pattern, BindingOwner.UNKNOWN))
+                            .isEqualTo(isNew);
                 }
                 return "bind " + queue;
             }

@@ -59,11 +59,10 @@ public final class WeakHolds {
     /** Every write passes every fence. */
     public static RaftParts fencesUnchecked() {
         return new RaftParts() {
-            private final Fence any =
-                    Fence.newBuilder().setToken(Long.MAX_VALUE).build();
-
             @Override
             public List<byte[]> apply(ReplicatedState state, long term, long index, CommandBatch batch) {
+                // No range has seen a greater token than the newest revision.
+                Fence any = Fence.newBuilder().setToken(state.revision()).build();
                 CommandBatch.Builder passing = batch.toBuilder();
                 for (int i = 0; i < batch.getCommandsCount(); i++) {
                     Command.Builder command = batch.getCommands(i).toBuilder();

@@ -57,19 +57,21 @@ class WeakHoldsTest {
 
     @Test
     void tokens_are_gone_after_a_restart() {
+        apply(RaftParts.STANDARD, 0, put(0));
         apply(RaftParts.STANDARD, 0, protect());
-        apply(RaftParts.STANDARD, 0, fenced(9));
+        apply(RaftParts.STANDARD, 0, fenced(2));
         state.close();
         open();
-        assertThat(apply(RaftParts.STANDARD, 0, fenced(8)).getError().getCode()).isEqualTo(ErrorCode.FENCE_STALE);
-        assertThat(apply(WeakHolds.fencesForgotten(), 0, fenced(8)).hasError()).isFalse();
+        assertThat(apply(RaftParts.STANDARD, 0, fenced(1)).getError().getCode()).isEqualTo(ErrorCode.FENCE_STALE);
+        assertThat(apply(WeakHolds.fencesForgotten(), 0, fenced(1)).hasError()).isFalse();
     }
 
     @Test
     void writers_that_were_overtaken_and_such_without_a_fence_pass() {
+        apply(RaftParts.STANDARD, 0, put(0));
         apply(RaftParts.STANDARD, 0, protect());
-        apply(RaftParts.STANDARD, 0, fenced(9));
-        assertThat(apply(WeakHolds.fencesUnchecked(), 0, fenced(8)).hasError()).isFalse();
+        apply(RaftParts.STANDARD, 0, fenced(2));
+        assertThat(apply(WeakHolds.fencesUnchecked(), 0, fenced(1)).hasError()).isFalse();
         assertThat(apply(WeakHolds.fencesUnchecked(), 0, put(0)).hasError()).isFalse();
     }
 

@@ -10,6 +10,7 @@ import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.protocol.SortOrder;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.raft.AppliedListener;
 import io.ratiskv.server.read.QueueReader;
 import io.ratiskv.server.read.StateReader;
@@ -89,13 +90,13 @@ final class WeakReads {
         }
 
         @Override
-        public LeaseListResponse leases(LeaseListRequest request) {
-            return live.leases(request);
+        public LeaseListResponse leases(LeaseListRequest request, Caller caller) {
+            return live.leases(request, caller);
         }
 
         @Override
-        public ProtectedRangesResponse protectedRanges() {
-            return live.protectedRanges();
+        public ProtectedRangesResponse protectedRanges(Caller caller) {
+            return live.protectedRanges(caller);
         }
 
         @Override

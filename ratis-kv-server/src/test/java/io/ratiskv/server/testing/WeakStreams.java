@@ -13,6 +13,7 @@ import io.ratiskv.protocol.TakeResponse;
 import io.ratiskv.protocol.TopicListRequest;
 import io.ratiskv.protocol.TopicListResponse;
 import io.ratiskv.server.ServerParts;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.consensus.LogStatus;
@@ -92,8 +93,8 @@ final class WeakStreams implements ServerParts {
         }
 
         @Override
-        public QueueListResponse list(QueueListRequest request) {
-            return live.list(request);
+        public QueueListResponse list(QueueListRequest request, Caller caller) {
+            return live.list(request, caller);
         }
 
         @Override
@@ -107,8 +108,8 @@ final class WeakStreams implements ServerParts {
         }
 
         @Override
-        public TopicListResponse topics(TopicListRequest request) {
-            return live.topics(request);
+        public TopicListResponse topics(TopicListRequest request, Caller caller) {
+            return live.topics(request, caller);
         }
     }
 }

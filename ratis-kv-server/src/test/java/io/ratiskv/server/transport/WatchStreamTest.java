@@ -193,7 +193,7 @@ class WatchStreamTest {
                                 .setConsumedBytes(response.getWatch().getSerializedSize())));
                 assertThat(healthy.receive().getWatchControl().getFound()).isTrue();
             }
-            WatchStatus status = member.watches.list().join().getWatchesList().stream()
+            WatchStatus status = member.watches.list(caller -> true).join().getWatchesList().stream()
                     .filter(WatchStatus::getBlocked)
                     .findFirst()
                     .orElseThrow();

@@ -1,0 +1,26 @@
+package io.ratiskv.server.queue;
+
+/** Whose permission a binding depends on: the id of a user, or one of two constants that are smaller than every id. */
+public final class BindingOwner {
+    /** The binding was made before owners were recorded, or without a login. */
+    public static final long UNKNOWN = 0;
+
+    /** An administrator made the binding, which therefore depends on no user's grants. */
+    public static final long ADMINISTRATOR = 1;
+
+    private BindingOwner() {}
+
+    /** Decides which bindings are removed. */
+    public interface Revoked {
+        boolean test(String topic, long user);
+    }
+
+    static boolean isUser(long owner) {
+        return owner > ADMINISTRATOR;
+    }
+
+    /** The owner after a binding is made again: the latest user, unless an administrator has ever made it. */
+    static long afterRebinding(long owner, long binder) {
+        return owner == ADMINISTRATOR || binder == UNKNOWN ? owner : binder;
+    }
+}
