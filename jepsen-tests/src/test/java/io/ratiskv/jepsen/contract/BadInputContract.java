@@ -130,7 +130,7 @@ interface BadInputContract extends Surroundings {
                         .field())
                 .contains("revision");
         refused(InvalidArgumentException.class, () -> Range.key(key("a")).limit(-1));
-        refused(InvalidArgumentException.class, () -> db().admin().compact(0));
+        refused(InvalidArgumentException.class, () -> operator().compact(0));
         refused(InvalidArgumentException.class, () -> Consistency.bounded(Duration.ZERO));
         refused(InvalidArgumentException.class, () -> db().withDeadline(Duration.ZERO));
         refused(InvalidArgumentException.class, () -> client().inFlightMax(0).build());

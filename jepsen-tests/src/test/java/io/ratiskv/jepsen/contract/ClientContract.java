@@ -86,12 +86,12 @@ interface ClientContract extends Surroundings {
             assertThat(status.clusterId()).isEqualTo(cluster().clusterId());
             assertThat(status.alarms()).isEmpty();
             leaders += status.role() == MemberRole.LEADER ? 1 : 0;
-            assertThat(db().admin().snapshot(member.endpoint())).isPositive();
+            assertThat(operator().snapshot(member.endpoint())).isPositive();
         }
         assertThat(leaders).isEqualTo(1);
         await().atMost(DEADLINE)
                 .until(() -> cluster().members().stream()
-                                .map(member -> db().admin().hash(member.endpoint()))
+                                .map(member -> operator().hash(member.endpoint()))
                                 .map(StateHash::hash)
                                 .distinct()
                                 .count()

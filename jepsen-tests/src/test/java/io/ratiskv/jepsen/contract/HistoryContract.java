@@ -47,7 +47,7 @@ interface HistoryContract extends Surroundings {
         assertThat(refused(FutureRevisionException.class, () -> db().range(tomorrow))
                         .newestRevision())
                 .isEqualTo(now);
-        assertThat(refused(FutureRevisionException.class, () -> db().admin().compact(now + 1_000))
+        assertThat(refused(FutureRevisionException.class, () -> operator().compact(now + 1_000))
                         .newestRevision())
                 .isEqualTo(now + 1);
     }
@@ -58,7 +58,7 @@ interface HistoryContract extends Surroundings {
         db().put(key("b"), "1");
         db().delete(key("b"));
         long last = db().put(key("a"), "2").revision();
-        CompactResult compacted = db().admin().compact(last);
+        CompactResult compacted = operator().compact(last);
         assertThat(compacted.compactRevision()).isEqualTo(last);
         assertThat(names(db().range(Range.prefix(prefix()).atRevision(last))))
                 .as("the compacted revision itself can be read")
@@ -67,7 +67,7 @@ interface HistoryContract extends Surroundings {
         Range old = Range.key(key("a")).atRevision(first);
         assertThat(refused(CompactedException.class, () -> db().range(old)).oldestRevision())
                 .isEqualTo(last);
-        assertThat(refused(CompactedException.class, () -> db().admin().compact(first))
+        assertThat(refused(CompactedException.class, () -> operator().compact(first))
                         .oldestRevision())
                 .isEqualTo(last);
     }
@@ -78,7 +78,7 @@ interface HistoryContract extends Surroundings {
         Iterator<RangeResult> pages = db().pages(Range.prefix(prefix()));
         RangeResult first = pages.next();
         long now = other().put(key("later"), "1").revision();
-        other().admin().compact(now);
+        operator().compact(now);
         // A member that has not received it may still answer, and rightly.
         await().atMost(DEADLINE)
                 .until(() -> cluster().members().stream()
@@ -98,7 +98,7 @@ interface HistoryContract extends Surroundings {
             db().transact(tx -> {
                 tx.get(key("a"));
                 if (attempts.incrementAndGet() == 1) {
-                    other().admin().compact(other().put(key("b"), "1").revision());
+                    operator().compact(other().put(key("b"), "1").revision());
                 }
                 if (readsOn) {
                     tx.get(key("c"));

@@ -39,7 +39,7 @@ abstract class KvContract
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.start(ClusterSpec.named("contract-" + members)
+        cluster = startCluster(ClusterSpec.named("contract-" + members)
                 .members(members)
                 .setting("raft.election-timeout-min", "700ms")
                 .setting("raft.election-timeout-max", "1400ms")
@@ -51,6 +51,10 @@ abstract class KvContract
                 .setting("limits.max-sort-bytes", "1MiB"));
         db = client().name("contract").build();
         other = client().name("somebody-else").build();
+    }
+
+    LocalCluster startCluster(ClusterSpec spec) {
+        return LocalCluster.start(spec);
     }
 
     @AfterAll

@@ -3,6 +3,7 @@ package io.ratiskv.jepsen.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.ratiskv.client.Admin;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvClientBuilder;
@@ -34,6 +35,11 @@ interface Surroundings {
 
     /** The client of somebody else. */
     KvClient other();
+
+    /** For requests that need a cluster-wide verb. */
+    default Admin operator() {
+        return other().admin();
+    }
 
     /** Begins every key of this test; ends with a slash. */
     String prefix();

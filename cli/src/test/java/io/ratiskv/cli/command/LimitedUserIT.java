@@ -1,0 +1,309 @@
+package io.ratiskv.cli.command;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ratiskv.cli.Kvctl;
+import io.ratiskv.cli.TestConsole;
+import io.ratiskv.cli.health.TransactionFindings;
+import io.ratiskv.cli.session.ClientFactory;
+import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.client.Codec;
+import io.ratiskv.client.InvalidArgumentException;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Watch;
+import io.ratiskv.client.WatchStream;
+import io.ratiskv.client.recipes.AtomicCounter;
+import io.ratiskv.client.recipes.CountDownLatch;
+import io.ratiskv.client.recipes.FencedLock;
+import io.ratiskv.client.recipes.LeaderElection;
+import io.ratiskv.client.recipes.ReadWriteLock;
+import io.ratiskv.client.recipes.Registration;
+import io.ratiskv.client.recipes.Semaphore;
+import io.ratiskv.client.recipes.ServiceRegistry;
+import io.ratiskv.server.KvServer;
+import io.ratiskv.server.ServerParts;
+import io.ratiskv.server.config.ServerConfig;
+import io.ratiskv.server.fakes.FreePorts;
+import io.ratiskv.transactions.Namespace;
+import io.ratiskv.transactions.TransactionOutcome;
+import io.ratiskv.transactions.Transactions;
+import io.ratiskv.transactions.saga.Saga;
+import io.ratiskv.transactions.saga.SagaStatus.Phase;
+import io.ratiskv.transactions.saga.Sagas;
+import io.ratiskv.transactions.saga.StepRefusedException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.util.ExitUtils;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Commands, sagas and transactions on a secured member, by users who have no cluster-wide verb. The grants for sagas are
+ * read from the manual: user shop has the default namespace, and user billing has its own.
+ */
+final class LimitedUserIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Namespace BILLING = Namespace.of("billing");
+
+    @TempDir
+    static Path directory;
+
+    private static String endpoint = "";
+    private static KvServer member;
+
+    private record Run(int exitCode, String output) {}
+
+    @BeforeAll
+    static void start_a_secured_member() throws Exception {
+        ExitUtils.disableSystemExit();
+        List<Integer> ports = FreePorts.free(4);
+        endpoint = "127.0.0.1:" + ports.get(1);
+        Map<String, String> offline = Map.of("HOME", directory.toString());
+        for (String command : List.of(
+                "init",
+                "issue member n1 --host 127.0.0.1",
+                "issue user admin",
+                "issue user shop",
+                "issue user billing")) {
+            Run run = run(offline, "cert " + command);
+            assertThat(run.exitCode()).as(run.output()).isZero();
+        }
+        String[] settings = {
+            "--member.id=n1",
+            "--cluster.id=test",
+            "--member.data-directory=" + directory.resolve("n1"),
+            "--cluster.peers=n1=127.0.0.1:" + ports.get(0) + "/" + endpoint,
+            "--http.listen=127.0.0.1:" + ports.get(2),
+            "--http.tls-listen=127.0.0.1:" + ports.get(3),
+            "--security.certificates=" + directory.resolve("certificates/members/n1"),
+        };
+        member = KvServer.start(ServerConfig.parse(settings, Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
+            throw new AssertionError(sentence, cause);
+        });
+        await().atMost(TIMEOUT).until(() -> as("admin", "user show admin").exitCode() == 0);
+        Files.readAllLines(Path.of("../docs/transactions.md")).stream()
+                .filter(line -> line.startsWith("kvctl role grant "))
+                .forEach(line ->
+                        succeed("admin", line.substring("kvctl ".length()).replaceAll(" *#.*", "")));
+        succeed("admin", "role grant shop read-write shop/ --prefix");
+        for (String verb : List.of("manage", "send", "receive")) {
+            succeed("admin", "role grant shop " + verb + " shop. --prefix");
+        }
+        succeed("admin", "user add shop --role shop");
+        succeed("admin", "user add billing --role billing");
+    }
+
+    @AfterAll
+    static void stop_it() throws Exception {
+        member.close();
+    }
+
+    @Test
+    void commands_on_a_users_own_keys_leases_and_queues_need_no_cluster_wide_verb() {
+        """
+        status
+        member list
+        security status
+        put shop/a 1
+        get shop/a
+        cas shop/b 2 --absent
+        range shop/ --prefix
+        dump shop/ --prefix
+        del shop/ --prefix
+        lease grant 1m
+        lease list
+        lock shop/lock -- true
+        protect add shop/jobs/ --prefix
+        protect list
+        protect remove shop/jobs/ --prefix
+        watch list
+        queue define shop.orders --failures-max 3
+        queue define shop.orders --messages-max 100
+        topic bind shop.events shop.orders
+        queue send --topic shop.events one
+        queue send shop.orders two
+        queue list
+        topic list
+        queue show shop.orders
+        queue peek shop.orders
+        queue take shop.orders --until-empty
+        queue pause shop.orders
+        queue resume shop.orders
+        queue redrive shop.orders.dead
+        queue purge shop.orders
+        topic unbind shop.events shop.orders
+        queue delete shop.orders
+        tx list
+        saga list
+        """.lines().forEach(command -> succeed("shop", command));
+    }
+
+    @Test
+    void recipes_need_only_their_own_prefix() throws Exception {
+        try (KvClient db = client("shop")) {
+            assertThat(FencedLock.of(db, "shop/r/lock", TIMEOUT)
+                            .<Boolean>whileHeld(token -> db.withFences(token)
+                                            .put("shop/r/fenced", "x")
+                                            .revision()
+                                    > 0))
+                    .isTrue();
+            assertThat(ReadWriteLock.of(db, "shop/r/rw", TIMEOUT).readLock().<Boolean>whileHeld(token -> true))
+                    .isTrue();
+            LeaderElection.of(db, "shop/r/election", TIMEOUT).campaign("me").close();
+            Semaphore permits = Semaphore.of(db, "shop/r/permits", TIMEOUT);
+            permits.init(1);
+            permits.acquire().close();
+            CountDownLatch latch = CountDownLatch.of(db, "shop/r/latch");
+            latch.init(1);
+            latch.countDown();
+            assertThat(latch.await(TIMEOUT)).isTrue();
+            assertThat(AtomicCounter.of(db, "shop/r/counter").incrementAndGet()).isOne();
+            ServiceRegistry services = ServiceRegistry.of(db, "shop/r/services", TIMEOUT);
+            Registration registration = services.register("web", "1", "here");
+            assertThat(services.lookup("web")).hasSize(1);
+            registration.close();
+        }
+    }
+
+    @Test
+    void a_user_lists_only_its_own_watches() throws InterruptedException {
+        try (KvClient db = client("shop");
+                WatchStream watch = db.watch(Watch.prefix("shop/watched/").fromSnapshot())) {
+            assertThat(watch.poll(TIMEOUT)).isPresent();
+
+            assertThat(succeed("shop", "watch list")).contains("shop/watched/");
+            assertThat(succeed("admin", "watch list")).contains("shop/watched/");
+            assertThat(succeed("billing", "watch list")).doesNotContain("shop/watched/");
+        }
+    }
+
+    @Test
+    void two_teams_use_the_same_saga_id_and_cannot_reach_each_others_saga() throws InterruptedException {
+        Saga<String> works = Saga.named("buy", 1, Codec.TEXT)
+                .step("note", step -> {})
+                .harmless()
+                .build();
+        Saga<String> stuck = Saga.named("buy", 1, Codec.TEXT)
+                .pivot("pay", step -> {})
+                .step("ship", step -> {
+                    throw new StepRefusedException("address unknown");
+                })
+                .build();
+        try (KvClient shopClient = client("shop");
+                KvClient billingClient = client("billing");
+                KvClient admin = client("admin");
+                Sagas shop = Sagas.of(shopClient);
+                Sagas billing = Sagas.of(billingClient, BILLING)) {
+            billing.start(stuck, "order-1", "");
+            assertThat(succeed("billing", "saga list --namespace billing")).contains("no process runs buy 1");
+            shop.run(works);
+            billing.run(stuck);
+
+            assertThat(shop.start(works, "order-1", "").await(TIMEOUT).phase()).isEqualTo(Phase.DONE);
+            assertThat(billing.await("order-1", TIMEOUT).phase()).isEqualTo(Phase.STUCK);
+            assertThat(as("shop", "saga skip order-1 --namespace billing").exitCode())
+                    .isEqualTo(ExitCode.REJECTED);
+            assertThat(as("billing", "saga show order-1").exitCode()).isEqualTo(ExitCode.REJECTED);
+            assertThat(succeed("shop", "queue list")).contains("saga.buy.1").doesNotContain("billing");
+
+            admin.put("tx-a", "a key of an application");
+            assertThat(TransactionFindings.ask(admin))
+                    .singleElement()
+                    .satisfies(finding ->
+                            assertThat(finding.advice()).contains("'kvctl saga retry order-1 --namespace billing'"));
+            assertThat(admin.admin().figures(endpoint).metrics())
+                    .containsPattern("ratiskv_transaction_stuck_saga_keys 1");
+
+            succeed("billing", "saga skip order-1 --namespace billing");
+            assertThat(billing.await("order-1", TIMEOUT).phase()).isEqualTo(Phase.DONE);
+        }
+    }
+
+    @Test
+    void a_transaction_is_decided_in_its_namespace_and_cannot_be_joined_from_another() {
+        try (KvClient db = client("billing");
+                KvClient shopClient = client("shop");
+                Transactions billing = Transactions.of(db, BILLING, "group");
+                Transactions shop = Transactions.of(shopClient, "group")) {
+            String id = billing.call(t -> {
+                String header = t.header();
+                assertThatThrownBy(() -> shop.join(header, joined -> true))
+                        .isInstanceOf(InvalidArgumentException.class);
+                t.vote(CompletableFuture.supplyAsync(
+                                () -> billing.join(header, joined -> true).vote())
+                        .join());
+                t.put(BILLING.keyPrefix() + "written", "x");
+                return t.id();
+            });
+
+            assertThat(billing.outcome(id)).isEqualTo(TransactionOutcome.COMMITTED);
+            assertThat(shop.outcome(id)).isEqualTo(TransactionOutcome.UNDECIDED);
+            assertThat(succeed("billing", "tx show " + id + " --namespace billing"))
+                    .contains("committed");
+        }
+    }
+
+    @Test
+    void a_user_changes_its_own_password() throws IOException {
+        Files.writeString(directory.resolve("old"), "the old password");
+        Files.writeString(directory.resolve("new"), "the new password");
+        succeed("admin", "user add report --role shop --password-file old");
+        String login = "--certificates certificates/users/shop/ca.crt --user report --user-password-file ";
+
+        succeed("shop", login + "old user password report --password-file new");
+
+        succeed("shop", login + "new queue list");
+    }
+
+    private static KvClient client(String user) {
+        return KvClient.builder()
+                .endpoints(endpoint)
+                .certificates(certificates(user))
+                .deadline(TIMEOUT)
+                .build();
+    }
+
+    private static Path certificates(String user) {
+        return directory.resolve("certificates/users").resolve(user);
+    }
+
+    private static String succeed(String user, String command) {
+        Run run = as(user, command);
+        assertThat(run.exitCode()).as("kvctl %s: %s", command, run.output()).isZero();
+        return run.output();
+    }
+
+    private static Run as(String user, String command) {
+        return run(
+                Map.of(
+                        "HOME",
+                        directory.toString(),
+                        "KVCTL_ENDPOINTS",
+                        endpoint,
+                        "KVCTL_TIMEOUT",
+                        TIMEOUT.toSeconds() + "s",
+                        "KVCTL_CERTIFICATES",
+                        certificates(user).toString()),
+                command);
+    }
+
+    private static Run run(Map<String, String> environment, String command) {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        int exitCode = Kvctl.run(
+                TestConsole.of(directory, environment, "", output, output),
+                ClientFactory.OVER_NETWORK,
+                command.split(" +"));
+        return new Run(exitCode, output.toString(UTF_8));
+    }
+}
