@@ -133,17 +133,24 @@ public record KvProperties(
      * @param databases beans of type {@code DataSource}, by the names under which their databases take part
      * @param join whether requests may bring a transaction along, in which their work takes part
      * @param inboxTable name of the inbox table in each of these databases
+     * @param namespace of transactions and sagas; empty: the default one
      */
     public record Transactions(
             @Nullable String group,
             @DefaultValue Map<String, String> databases,
             @DefaultValue("false") boolean join,
-            @DefaultValue(INBOX) String inboxTable) {
+            @DefaultValue(INBOX) String inboxTable,
+            @DefaultValue("") String namespace) {
         static final String INBOX = "inbox";
 
         /** Spring binds the properties with this constructor. */
         @ConstructorBinding
         public Transactions {}
+
+        /** In the default namespace. */
+        public Transactions(@Nullable String group, Map<String, String> databases, boolean join, String inboxTable) {
+            this(group, databases, join, inboxTable, "");
+        }
 
         /** With the default name of the inbox table. */
         public Transactions(@Nullable String group, Map<String, String> databases, boolean join) {

@@ -60,6 +60,7 @@ public class KvTransactionsAutoConfiguration {
             try {
                 return Transactions.of(
                         client,
+                        TransactionNamespace.of(properties),
                         Objects.requireNonNull(properties.transactions().group()),
                         metrics.getIfAvailable(() -> TransactionMetrics.NONE));
             } catch (InvalidArgumentException wrong) {
@@ -124,8 +125,8 @@ public class KvTransactionsAutoConfiguration {
         @Bean(destroyMethod = "close")
         @ConditionalOnMissingBean
         @ConditionalOnSingleCandidate(KvClient.class)
-        Sagas kvSagas(KvClient client, ObjectProvider<SagaMetrics> metrics) {
-            return Sagas.of(client, metrics.getIfAvailable(() -> SagaMetrics.NONE));
+        Sagas kvSagas(KvClient client, KvProperties properties, ObjectProvider<SagaMetrics> metrics) {
+            return Sagas.of(client, TransactionNamespace.of(properties), metrics.getIfAvailable(() -> SagaMetrics.NONE));
         }
 
         @Bean

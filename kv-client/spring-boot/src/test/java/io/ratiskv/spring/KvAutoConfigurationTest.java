@@ -1,6 +1,7 @@
 package io.ratiskv.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.KvClient;
@@ -80,6 +81,12 @@ class KvAutoConfigurationTest {
         try (ConfigurableApplicationContext job = run(WithSaga.class, "--ratis-kv.sagas.enabled=false")) {
             assertThat(job.getBeansOfType(KvSagaRunners.class)).isEmpty();
         }
+    }
+
+    @Test
+    void an_invalid_namespace_for_sagas_stops_the_start_and_names_the_property() {
+        assertThatThrownBy(() -> run(WithSaga.class, "--ratis-kv.transactions.namespace=a/b"))
+                .hasStackTraceContaining("ratis-kv.transactions.namespace cannot be used");
     }
 
     @Test

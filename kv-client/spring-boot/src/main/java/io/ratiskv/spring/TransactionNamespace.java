@@ -1,0 +1,21 @@
+package io.ratiskv.spring;
+
+import io.ratiskv.client.InvalidArgumentException;
+import io.ratiskv.transactions.Namespace;
+
+/** Reads the namespace of transactions and sagas. A class of its own, because {@code kv-transactions} is optional. */
+final class TransactionNamespace {
+    private static final String PROPERTY = "ratis-kv.transactions.namespace";
+
+    private TransactionNamespace() {}
+
+    /** @throws KvSetupException if the name is not valid */
+    static Namespace of(KvProperties properties) {
+        try {
+            return Namespace.of(properties.transactions().namespace());
+        } catch (InvalidArgumentException invalid) {
+            throw new KvSetupException(
+                    PROPERTY + " cannot be used: " + invalid.getMessage(), "Correct " + PROPERTY + ".", invalid);
+        }
+    }
+}
