@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toList;
 import io.ratiskv.cli.health.Finding.Severity;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.transactions.Namespace;
 import io.ratiskv.transactions.TransactionAdmin;
 import io.ratiskv.transactions.TransactionAdmin.State;
@@ -44,26 +45,42 @@ public final class TransactionFindings {
      * finding.
      */
     public static List<Finding> ask(KvClient db) {
-        List<Finding> all = new ArrayList<>();
         try {
-            all.addAll(ask(db, Namespace.DEFAULT));
-            Namespace.list(db).forEach(namespace -> all.addAll(ask(db, namespace)));
+            return examine(db);
         } catch (KvException e) {
+            return List.of(notExamined(e));
+        }
+    }
+
+    /** @throws KvException if the cluster does not respond, or refuses this user the default namespace */
+    public static List<Finding> examine(KvClient db) {
+        List<Finding> all = new ArrayList<>(examine(db, Namespace.DEFAULT));
+        try {
+            Namespace.list(db).forEach(namespace -> all.addAll(examine(db, namespace)));
+        } catch (PermissionDeniedException denied) {
             all.add(new Finding(
                     Severity.NOTE,
                     "",
-                    "not all transactions and sagas were examined: " + e.getMessage(),
-                    "this needs 'read' over the prefixes 'tx/' and 'tx-'; for one namespace use 'kvctl tx list' and"
-                            + " 'kvctl saga list'"));
+                    "transactions and sagas in named namespaces were not examined: " + denied.getMessage(),
+                    "this needs 'read' over the prefix 'tx-'"));
         }
         return all;
     }
 
-    private static List<Finding> ask(KvClient db, Namespace namespace) {
+    private static List<Finding> examine(KvClient db, Namespace namespace) {
         try (Sagas sagas = Sagas.of(db, namespace)) {
             List<Unfinished> transactions = TransactionAdmin.of(db, namespace).unfinished();
             return of(namespace, transactions, sagas.stuck(), sagas.withoutRunner(), Instant.now());
         }
+    }
+
+    /** The finding for a failure of {@link #examine}. */
+    public static Finding notExamined(KvException failure) {
+        return new Finding(
+                Severity.NOTE,
+                "",
+                "transactions and sagas were not looked at: " + failure.getMessage(),
+                "if this user may not, ask as one who may read 'tx/' and see queues 'saga.'");
     }
 
     /** @param withoutRunner definitions that no process runs */

@@ -39,9 +39,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import reactor.core.publisher.Mono;
@@ -105,6 +109,65 @@ class ListenersIT {
                 assertThat(reasons(db, queue)).as(queue).containsExactly("java.lang.AssertionError: no invoice");
             }
         });
+    }
+
+    @Test
+    void only_the_async_listener_causes_a_warning_at_startup() {
+        ApplicationContextRunner application = new ApplicationContextRunner()
+                .withUserConfiguration(Application.class, Asynchronous.class)
+                .withPropertyValues(
+                        "ratis-kv.listeners.enabled=false",
+                        "ratis-kv.endpoints=" + String.join(",", cluster.endpoints()));
+
+        assertThat(Warnings.of(
+                        KvListener.class,
+                        () -> application.run(context -> assertThat(context).hasNotFailed())))
+                .singleElement()
+                .asString()
+                .contains("Asynchronous.async is @Async", "counts as handler time", "set workers");
+    }
+
+    static class LazyBean {
+        @Bean
+        @Lazy
+        Slow slow() {
+            return new Slow();
+        }
+    }
+
+    @Test
+    void a_listener_in_a_lazy_bean_runs_although_nothing_asks_for_the_bean(KvClient db) {
+        db.queues().declare(QueueSpec.of("slow"));
+
+        run(
+                LazyBean.class,
+                application -> assertThat(application.getBean(KvClient.class).queues().consumers())
+                        .hasSize(1));
+    }
+
+    static class PrototypeBean {
+        @Bean
+        @Scope("prototype")
+        Slow slow() {
+            return new Slow();
+        }
+    }
+
+    static class ScopedProxy {
+        @Bean
+        @Scope(scopeName = "request", proxyMode = ScopedProxyMode.TARGET_CLASS)
+        Slow slow() {
+            return new Slow();
+        }
+    }
+
+    @Test
+    void an_application_with_a_listener_in_a_bean_that_is_no_singleton_does_not_start() {
+        for (Class<?> configuration : List.of(PrototypeBean.class, ScopedProxy.class)) {
+            assertThatThrownBy(() -> run(configuration, application -> {}))
+                    .isInstanceOf(KvSetupException.class)
+                    .hasMessageContainingAll("Slow.handle", "not a singleton");
+        }
     }
 
     static class OneClientThread {

@@ -124,6 +124,7 @@ class StarterIT {
                 "--spring.main.banner-mode=off",
                 Arguments.NO_DATABASE,
                 "--shop.orders=orders",
+                "--ratis-kv.cache.timeout=60s",
                 "--ratis-kv.cache.prefix=cache/"));
         arguments.addAll(List.of(more));
         return new SpringApplicationBuilder(sources).run(arguments.toArray(String[]::new));
@@ -175,7 +176,7 @@ class StarterIT {
             assertThat(meters.get("ratis.kv.client.watch.lag").timeGauge().value())
                     .isNotNegative();
             assertThat(meters.get("ratis.kv.client.calls")
-                            .tag("db.operation.name", "put")
+                            .tag("db.operation.name", "txn")
                             .tag("ratis_kv.outcome", "success")
                             .timers())
                     .isNotEmpty();

@@ -26,14 +26,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.system.JavaVersion;
-import org.springframework.cache.CacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
@@ -47,7 +45,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
             "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
         })
 @EnableConfigurationProperties(KvProperties.class)
-@Import(KvMessagingConfiguration.class)
+@Import({KvMessagingConfiguration.class, KvCacheConfiguration.class})
 public class KvAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(KvAutoConfiguration.class);
 
@@ -104,12 +102,6 @@ public class KvAutoConfiguration {
         SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("kv-callback-");
         threads.setVirtualThreads(true);
         return builder -> builder.executor(threads);
-    }
-
-    @Bean
-    KvConfigRefresher kvConfigRefresher(
-            ConfigurableEnvironment environment, ApplicationContext context, ObjectProvider<KvClient> client) {
-        return new KvConfigRefresher(environment, context, client);
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -173,20 +165,6 @@ public class KvAutoConfiguration {
         @ConditionalOnMissingBean(name = "ratisKvHealthIndicator")
         KvHealthOfBoot4 ratisKvHealthIndicator(ListableBeanFactory beans, KvListeners listeners) {
             return new KvHealthOfBoot4(beans, listeners);
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnProperty("ratis-kv.cache.prefix")
-    static class Caching {
-        @Bean
-        @ConditionalOnMissingBean(CacheManager.class)
-        KvCacheManager kvCacheManager(KvClient client, KvProperties properties) {
-            return new KvCacheManager(
-                    client,
-                    java.util.Objects.requireNonNull(properties.cache().prefix()),
-                    properties.cache().timeToLive(),
-                    new JavaObjects());
         }
     }
 }
