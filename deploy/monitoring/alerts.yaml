@@ -302,6 +302,14 @@ spec:
           annotations:
             summary: "{{ $labels.file }} of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}: then nobody trusts it any more."
             runbook_url: docs/alerts.md#ratiskvcertificateendssoon
+        - alert: RatisKvRevocationListStale
+          expr: ratiskv_certificate_revocation_list_remaining_seconds < 0
+          for: 1h
+          labels:
+            severity: warning
+          annotations:
+            summary: "A certificate revocation list of {{ $labels.instance }} is past its next update."
+            runbook_url: docs/alerts.md#ratiskvrevocationliststale
         - alert: RatisKvAuditIncomplete
           expr: increase(ratiskv_audit_lost_events_total[15m]) > 0
           for: 1m
@@ -310,6 +318,22 @@ spec:
           annotations:
             summary: "{{ $value | humanize }} events are missing in the audit log of {{ $labels.instance }}."
             runbook_url: docs/alerts.md#ratiskvauditincomplete
+        - alert: RatisKvQuotaNearlyFull
+          expr: max by (job, holder, resource) (ratiskv_quota_used_ratio) > 0.8
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "On {{ $labels.job }}, {{ $labels.holder }} uses {{ $value | humanizePercentage }} of its quota of {{ $labels.resource }}."
+            runbook_url: docs/alerts.md#ratiskvquotanearlyfull
+        - alert: RatisKvQuotaExceeded
+          expr: sum by (job, holder, resource) (rate(ratiskv_quota_refused_requests_total[5m])) > 0
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: "On {{ $labels.job }}, the {{ $labels.resource }} quota of {{ $labels.holder }} refuses {{ $value | humanize }} requests per second."
+            runbook_url: docs/alerts.md#ratiskvquotaexceeded
         - alert: RatisKvClockSkew
           expr: max by (job) (ratiskv_member_wall_clock_seconds - timestamp(ratiskv_member_wall_clock_seconds)) - min by (job) (ratiskv_member_wall_clock_seconds - timestamp(ratiskv_member_wall_clock_seconds)) > 5
           for: 10m

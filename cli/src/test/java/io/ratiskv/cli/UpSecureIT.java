@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,7 +51,16 @@ final class UpSecureIT {
             throws Exception {
         String port = Integer.toString(kvctl.basePort());
         String note = kvctl.run(
-                        "up", "--secure", "--base-port", port, "--set", "http.console=read-only", "--wait", "120s")
+                        "up",
+                        "--secure",
+                        "--base-port",
+                        port,
+                        "--set",
+                        "http.console=read-only",
+                        "--set",
+                        "http.trusted-proxies=127.0.0.1",
+                        "--wait",
+                        "120s")
                 .expect(0)
                 .err();
         Path administrator = kvctl.cluster().resolve("certificates/users/admin");
@@ -59,8 +69,11 @@ final class UpSecureIT {
         assertDataIsPrivate("n1");
 
         kvctl.run("put", "greeting", "hello").expect(0);
-        if (OS.LINUX.isCurrentOs() && System.getProperty("os.arch").equals("amd64")) {
-            assertThat(kvctl.cluster().resolve("n1/server.log")).content().contains("TLS uses ECDSA and AES-GCM of");
+        if (OS.LINUX.isCurrentOs()) {
+            assertThat(nativeCryptography("n1"))
+                    .as("BoringSSL of Netty and of Ratis")
+                    .hasSize(2)
+                    .allMatch(library -> library.contains("tcnative"));
         }
         await("figures of all members")
                 .atMost(Duration.ofMinutes(2))
@@ -106,9 +119,58 @@ final class UpSecureIT {
         kvctl.run("kill", "n2").expect(0);
         // As a cluster leaves it that was not secured at first.
         Files.setPosixFilePermissions(data("n2"), PosixFilePermissions.fromString("rwxr-xr-x"));
-        kvctl.run("up", "--wait", "120s").expect(0);
+        kvctl.run("up", "--set", "security.tls-provider=jdk", "--wait", "120s").expect(0);
         assertDataIsPrivate("n2");
         assertThat(kvctl.here("get", "greeting").expect(0).out()).isEqualTo("hello\n");
+        assertLeadsWithoutNativeCryptography("n2");
+
+        assertTrialRestoreWorks(secret);
+    }
+
+    /** The commands of the manual, with a backup in which the user admin has no rights. */
+    private void assertTrialRestoreWorks(String passwordFile) throws IOException, InterruptedException {
+        kvctl.here("role", "grant", "operators", "admin").expect(0);
+        kvctl.here("user", "add", "operator", "--role", "operators").expect(0);
+        kvctl.here("user", "disable", "admin").expect(0);
+        String member = kvctl.cluster().resolve("certificates/members/n1").toString();
+        String backup = directory.resolve("secured.backup").toString();
+        kvctl.here("--certificates", member, "snapshot", "save", backup).expect(0);
+        kvctl.run("down", "--wipe").expect(0);
+
+        String port = Integer.toString(kvctl.basePort());
+        assertThat(kvctl.here("snapshot", "restore", backup, "--nodes", "1", "--base-port", port)
+                        .expect(0)
+                        .err())
+                .contains("secured cluster");
+        kvctl.run("up", "--wait", "120s").expect(0);
+
+        assertThat(kvctl.here("get", "greeting").expect(0).out()).isEqualTo("hello\n");
+        assertRefused(client());
+        assertThat(kvctl.here(HASHING, "--user", "report", "--user-password-file", passwordFile, "get", "greeting")
+                        .expect(0)
+                        .out())
+                .isEqualTo("hello\n");
+    }
+
+    private void assertLeadsWithoutNativeCryptography(String member) throws IOException {
+        await().atMost(Duration.ofMinutes(2))
+                .untilAsserted(() -> kvctl.here("member", "move-leader", member).expect(0));
+        kvctl.here("put", "written-by", member).expect(0);
+        if (OS.LINUX.isCurrentOs()) {
+            assertThat(nativeCryptography(member)).isEmpty();
+        }
+    }
+
+    /** The native cryptographic libraries that a member's process has mapped. */
+    private List<String> nativeCryptography(String member) throws IOException {
+        String pid = Files.readString(kvctl.cluster().resolve(member).resolve("pid"))
+                .strip()
+                .split("\\s", 2)[0];
+        return Files.readAllLines(Path.of("/proc", pid, "maps")).stream()
+                .filter(line -> line.matches("(?i).*/lib[^/]*(tcnative|crypto|ssl)[^/]*\\.so.*"))
+                .map(line -> line.substring(line.lastIndexOf('/') + 1))
+                .distinct()
+                .toList();
     }
 
     private void assertDataIsPrivate(String member) throws IOException {
@@ -143,10 +205,13 @@ final class UpSecureIT {
                         .get("session")
                         .statusCode())
                 .isEqualTo(403);
-        Browser browser = Browser.of("https://127.0.0.1:" + (kvctl.basePort() + 300), authorities);
+        Browser browser = Browser.of("https://127.0.0.1:" + (kvctl.basePort() + 300), authorities)
+                .behindProxy("192.0.2.1");
         assertThat(browser.get("keys").statusCode()).isEqualTo(401);
         String login = "{'user':'" + user + "','password':'" + password + "'}";
-        assertThat(browser.post("login", login.replace(password, "guessed")).statusCode())
+        assertThat(browser.behindProxy("192.0.2.2")
+                        .post("login", login.replace(password, "guessed"))
+                        .statusCode())
                 .isEqualTo(401);
         await().atMost(Duration.ofMinutes(3))
                 .untilAsserted(() ->
@@ -157,6 +222,18 @@ final class UpSecureIT {
         assertThat(browser.post("key/delete", "{'key':{'text':'greeting'},'revision':1}")
                         .body())
                 .contains("read-only");
+        awaitAudited("\"user\":\"report\",\"via\":\"n1\",\"address\":\"192.0.2.1\",\"request\":\"login\"");
+        awaitAudited("\"address\":\"192.0.2.2\",\"request\":\"login\",\"outcome\":\"unauthenticated\"");
+    }
+
+    /** In the audit log of any member: the console's clients connect to all of them. */
+    private void awaitAudited(String text) {
+        await(text + " in an audit log")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> Stream.of("n1", "n2", "n3")
+                        .map(member -> data(member).resolve("audit"))
+                        .flatMap(audit -> Stream.of(audit.resolve("audit.jsonl"), audit.resolve("refused.jsonl")))
+                        .anyMatch(file -> contains(file, text)));
     }
 
     private void assertConsoleTakesCertificates(Path administrator) throws Exception {

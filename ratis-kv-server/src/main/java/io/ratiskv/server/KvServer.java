@@ -10,6 +10,7 @@ import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.ReplicatedLog;
 import io.ratiskv.server.live.AppliedRelay;
 import io.ratiskv.server.live.LiveKeys;
+import io.ratiskv.server.live.LiveQuotaFacts;
 import io.ratiskv.server.live.LogTimeRelay;
 import io.ratiskv.server.live.MemberBackups;
 import io.ratiskv.server.live.MemberFacts;
@@ -20,6 +21,7 @@ import io.ratiskv.server.membership.RejoinRequester;
 import io.ratiskv.server.monitoring.MemberHealth;
 import io.ratiskv.server.monitoring.MemberMonitoring;
 import io.ratiskv.server.monitoring.QueueGauges;
+import io.ratiskv.server.monitoring.QuotaGauges;
 import io.ratiskv.server.monitoring.TransactionGauges;
 import io.ratiskv.server.raft.RatisMember;
 import io.ratiskv.server.raft.disk.DataDirectory;
@@ -103,6 +105,7 @@ public final class KvServer implements AutoCloseable {
         applied.openWith(now -> requireCertificates(preGroup, now));
         applied.events.relayTo(now -> protect(preGroup, now));
         CoreServices on = CoreServices.lay(config, preGroup, parts, faults, stops, applied);
+        trackMemberHosts(on);
         ownLogTime.relayTo(() -> ownLogTime(on.log(), on.clock()));
         preGroup.console().isOf(on.member().group()::configuration);
         ReadServices reading = ReadServices.open(on, applied);
@@ -116,6 +119,20 @@ public final class KvServer implements AutoCloseable {
         preGroup.monitoring().gauges().of(preGroup.frontEnd());
         preGroup.monitoring().health().started();
         admit(preGroup, on.member(), timer);
+    }
+
+    private void trackMemberHosts(CoreServices on) {
+        Security security = on.preGroup().security();
+        if (security != null) {
+            MemberHostTracker tracker = new MemberHostTracker(
+                    security.hosts(),
+                    config.cluster(),
+                    on.member().group(),
+                    on.preGroup().peers());
+            tracker.update();
+            PeriodicTask.every(
+                    on.timer(), MemberHostTracker.UPDATE_MILLIS, "track the members' hosts", tracker::update);
+        }
     }
 
     /** There is no silent way back: without certificates this member could find out about nobody who they are. */
@@ -133,7 +150,7 @@ public final class KvServer implements AutoCloseable {
             security.channels().accessChanged(now); // Also who is revoked.
             security.tls().require(now.areRequired());
             preGroup.monitoring().pages().hide(now.areRequired());
-            preGroup.console().allowPlaintext(!now.areRequired());
+            preGroup.console().accessChanged(now);
         }
     }
 
@@ -154,8 +171,15 @@ public final class KvServer implements AutoCloseable {
         monitoring.gauges().of(reading.watches());
         QueueGauges.connect(
                 monitoring.metrics(), on.member().state(), on.preGroup().logTime(), writing.space()::queueMessagesMax);
+        QuotaGauges.connect(
+                monitoring.metrics(),
+                new LiveQuotaFacts(on.member().state()),
+                writing.quotas(),
+                reading.access().rates());
         TransactionGauges.connect(
                 monitoring.metrics(),
+                () -> LiveKeys.directories(
+                        on.member().state(), TransactionGauges.NAMESPACE_PREFIX, TransactionGauges.NAMESPACES_MAX),
                 directory -> LiveKeys.revisionsBelow(on.member().state(), directory, TransactionGauges.KEYS_MAX),
                 System::nanoTime);
     }

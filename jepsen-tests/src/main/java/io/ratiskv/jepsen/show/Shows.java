@@ -63,9 +63,13 @@ public final class Shows {
                           --rounds=5 --members=3 --threads=4 --closed-rate=400 --rate=400 --rest-ms=3000 --deadline-ms=2000
           show-upgrade    members of an older build become members of this one, back, and forth, under load
                           --old=DIRECTORY (of its jars, or its source tree after bin/jepsen help) --rate=200 --rest-ms=3000 --deadline-ms=2000
+                          --secure (with certificates; one newer member has security.tls-provider=jdk)
           show-secure     a running cluster is given certificates, users and roles, requires them, and goes back to none, while
                           clients write, at first and in the end those of an older build: failed requests, stalls
                           --old=DIRECTORY (as above; default: this build's clients) --rest-ms=3000 --deadline-ms=10000
+          show-quotas     one team floods a secured cluster at a multiple of its rate quota: errors and latency of another team,
+                          alone and beside the flood
+                          --rate=500 --quota=500 --factor=10 --seconds=20 --members=3
 
           show-members    three members become five and three again under load: added, leadership moved, a dead one
                           replaced, the leader removed; failed requests, longest stall, linearizability
@@ -148,6 +152,7 @@ public final class Shows {
                 case "show-disconnects" -> new ShowDisconnects(options, figures).run();
                 case "show-rolling" -> new ShowRolling(options, figures).run();
                 case "show-upgrade" -> new ShowUpgrade(options, figures).run();
+                case "show-quotas" -> new ShowQuotas(options, figures).run();
                 case "show-secure" -> new ShowSecure(options, figures).run();
                 default ->
                     throw new IllegalArgumentException(

@@ -31,6 +31,7 @@ final class OutcomePoller implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final KvClient store;
+    private final Keys keys;
     private final Semaphore capacity = new Semaphore(WAITING_MAX);
     private final Set<Waiting> waiting = ConcurrentHashMap.newKeySet();
     private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(THREADS, task -> {
@@ -52,8 +53,9 @@ final class OutcomePoller implements AutoCloseable {
         }
     }
 
-    OutcomePoller(KvClient store) {
+    OutcomePoller(KvClient store, Keys keys) {
         this.store = store;
+        this.keys = keys;
         threads.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
@@ -99,7 +101,7 @@ final class OutcomePoller implements AutoCloseable {
     /** A commit is finished when the databases have applied it, so that the callbacks can read what it wrote. */
     private CompletableFuture<Boolean> isFinished(Waiting transaction) {
         TransactionId id = transaction.context.id();
-        return store.async().get(Keys.decision(id)).thenCompose(found -> {
+        return store.async().get(keys.decision(id)).thenCompose(found -> {
             found.ifPresent(entry -> transaction.outcome = outcome(Decisions.decision(entry), transaction.branches));
             CompletableFuture<Boolean> finished =
                     CompletableFuture.completedFuture(transaction.outcome != TransactionOutcome.UNDECIDED);
@@ -107,7 +109,7 @@ final class OutcomePoller implements AutoCloseable {
                 for (BranchName branch : transaction.branches) {
                     finished = finished.thenCombine(
                             store.async()
-                                    .get(Keys.branches(branch.database(), id))
+                                    .get(keys.branches(branch.database(), id))
                                     .thenApply(Optional::isEmpty),
                             Boolean::logicalAnd);
                 }

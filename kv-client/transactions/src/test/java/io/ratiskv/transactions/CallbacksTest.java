@@ -110,7 +110,7 @@ final class CallbacksTest {
         });
 
         await().during(Duration.ofMillis(200)).until(told::isEmpty);
-        db.delete(Keys.branches("stock", TransactionId.parse(id)));
+        db.delete(new Keys(Namespace.DEFAULT).branches("stock", TransactionId.parse(id)));
 
         await().untilAsserted(() -> assertThat(told).containsExactly("committed", COMMITTED));
     }
@@ -154,7 +154,7 @@ final class CallbacksTest {
         TransactionId id = new TransactionId(7, 1);
         Callbacks callbacks = new Callbacks(id);
         callbacks.add(told::add);
-        try (OutcomePoller poller = new OutcomePoller(db)) {
+        try (OutcomePoller poller = new OutcomePoller(db, new Keys(Namespace.DEFAULT))) {
             poller.await(new Context("shop/test", id, 0, "1"), callbacks, List.of());
 
             await().untilAsserted(() -> assertThat(told).containsExactly(UNDECIDED));

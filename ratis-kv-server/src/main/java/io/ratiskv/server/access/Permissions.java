@@ -6,9 +6,11 @@ import io.ratiskv.protocol.AccessMode;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Grant.Verb;
+import io.ratiskv.protocol.NewPassword;
 import io.ratiskv.protocol.PutRequest;
 import io.ratiskv.protocol.RevokedCertificate;
 import io.ratiskv.server.command.Command;
+import io.ratiskv.server.mvcc.KeyInterval;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,6 +53,8 @@ public final class Permissions {
     /** Each request of a user asks it. */
     private final Map<String, User> byName = new LinkedHashMap<>();
 
+    private final Quotas quotas;
+
     /** The maps are its own from now on. */
     Permissions(
             AccessRow row,
@@ -63,6 +67,22 @@ public final class Permissions {
         this.certificates = Collections.unmodifiableNavigableMap(certificates);
         users.values().forEach(user -> byId.put(user.id(), user));
         byName.putAll(users);
+        this.quotas = new Quotas(row.getQuotasList(), users, roles);
+    }
+
+    public Quotas quotas() {
+        return quotas;
+    }
+
+    /** Whether the {@link Reserve} applies to this user: permissions are required, and the user is no administrator. */
+    public boolean isSubjectToReserve(long id) {
+        return areRequired() && id > MEMBER && !administers(id);
+    }
+
+    /** Whether a role of this user grants the verb over all of these keys or names. */
+    public boolean grants(long id, Verb verb, KeyInterval range) {
+        User user = byId.get(id);
+        return user != null && user.firstNotCovered(new Need(verb, range)) == null;
     }
 
     /** Whether only what roles allow may be done; else everybody may do everything but administer access. */
@@ -183,7 +203,26 @@ public final class Permissions {
         return refusal(caller, OBSERVE) == null;
     }
 
-    /** Whether somebody may see them by a role, not only because permissions are not required yet. */
+    /** What lists show to this caller. */
+    public Visibility visibility(Caller caller) {
+        return new Visibility(mayObserve(caller), enabledUser(caller));
+    }
+
+    /**
+     * Whether the command replaces its own user's password. A user who has no password cannot set one, because it would
+     * outlive the revocation of the user's certificate.
+     */
+    public boolean replacesOwnPassword(Command command) {
+        User user = byId.get(command.getUser());
+        NewPassword change = command.getAccess().getSetPassword();
+        return change.hasPassword()
+                && user != null
+                && !user.isDisabled()
+                && user.password() != null
+                && user.name().equals(change.getUser());
+    }
+
+    /** Whether the caller has {@code observe} by a role, not only because permissions are not required yet. */
     public boolean isObserver(Caller caller) {
         return caller.isMember() || refusalIfRequired(idOf(caller), OBSERVE) == null;
     }

@@ -33,7 +33,9 @@ public final class RequestNeeds {
                 yield queue == null ? LOGIN : new Needs(From.USERS, List.of(Need.receiveFrom(queue)));
             }
             case QUEUE_STATUS -> queueStatus(request.getQueueStatus().getQueue());
-            case HASH, WATCH_LIST, LEASE_LIST, PROTECTED_RANGES, QUEUE_LIST, TOPIC_LIST -> cluster(Verb.OBSERVE);
+            // Visibility selects the entries.
+            case WATCH_LIST, LEASE_LIST, PROTECTED_RANGES, QUEUE_LIST, TOPIC_LIST -> LOGIN;
+            case HASH -> cluster(Verb.OBSERVE);
             case SNAPSHOT -> cluster(Verb.OPERATE);
             case MEMBERSHIP -> membership(request.getMembership());
             case BACKUP -> cluster(Verb.BACKUP);
@@ -99,7 +101,7 @@ public final class RequestNeeds {
 
     private static Needs query(AccessQueryRequest query) {
         return switch (query.getQuestionCase()) {
-            case STATUS, QUESTION_NOT_SET -> LOGIN;
+            case STATUS, QUOTAS, QUESTION_NOT_SET -> LOGIN;
             case USERS_AFTER, ROLES_AFTER, CERTIFICATES_AFTER, TEST -> cluster(Verb.ADMIN);
         };
     }

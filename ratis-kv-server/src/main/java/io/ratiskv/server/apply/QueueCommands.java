@@ -9,6 +9,8 @@ import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.SendResponse;
 import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.SettleResponse;
+import io.ratiskv.protocol.TopicBinding;
+import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.queue.NewMessage;
 import io.ratiskv.server.queue.QueueChanges;
@@ -18,6 +20,7 @@ import io.ratiskv.server.queue.SentMessage;
 import io.ratiskv.server.queue.Settlement;
 import java.util.function.IntSupplier;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +31,13 @@ final class QueueCommands {
     private final QueueTable queues;
     private final LongPredicate leaseExists;
     private final IntSupplier storeFormat;
+    private final LongSupplier user;
     private long nowMillis;
     private @Nullable QueueChanges running;
 
-    QueueCommands(QueueTable queues, LongPredicate leaseExists, IntSupplier storeFormat) {
+    /** @param user of the running command */
+    QueueCommands(QueueTable queues, LongPredicate leaseExists, IntSupplier storeFormat, LongSupplier user) {
+        this.user = user;
         this.storeFormat = storeFormat;
         this.queues = queues;
         this.leaseExists = leaseExists;
@@ -68,11 +74,18 @@ final class QueueCommands {
                         request.getDelayMs(),
                         request.getTimeToLiveMs(),
                         request.getMessageId(),
-                        request.toByteArray()));
+                        request.toByteArray(),
+                        sender()));
         return SendResponse.newBuilder()
                 .setId(sent.id())
                 .setQueues(sent.queues())
                 .build();
+    }
+
+    /** Senders are recorded from log format 5 on. */
+    private long sender() {
+        long id = user.getAsLong();
+        return id > Permissions.MEMBER && storeFormat.getAsInt() >= LogFormat.BOUNDED_APPLY ? id : Permissions.NOBODY;
     }
 
     SettleResponse settle(SettleRequest request) {
@@ -136,7 +149,8 @@ final class QueueCommands {
         return ConsumerResponse.getDefaultInstance();
     }
 
-    QueueResponse queue(QueueRequest request) {
+    /** @param owner of a new binding; see {@link AccessCommands#owner} */
+    QueueResponse queue(QueueRequest request, long owner, RollingHash hash) {
         QueueResponse.Builder response = QueueResponse.newBuilder();
         switch (request.getChangeCase()) {
             case DEFINE -> response.setCreated(define(request.getDefine(), request.getIfAbsent()));
@@ -148,11 +162,7 @@ final class QueueCommands {
                         queues.redrive(request.getRedrive(), request.getFirstId(), request.getLastId(), nowMillis),
                         response);
             case DELETE -> moved(queues.delete(request.getDelete(), request.getForce()), response);
-            case BIND ->
-                response.setCreated(queues.bind(
-                        request.getBind().getTopic(),
-                        request.getBind().getQueue(),
-                        request.getBind().getPattern()));
+            case BIND -> response.setCreated(bind(request.getBind(), owner, hash));
             case UNBIND ->
                 queues.unbind(
                         request.getUnbind().getTopic(),
@@ -161,6 +171,13 @@ final class QueueCommands {
             case CHANGE_NOT_SET -> throw new IllegalStateException("an empty change is not valid");
         }
         return response.build();
+    }
+
+    private boolean bind(TopicBinding binding, long owner, RollingHash hash) {
+        if (owner != Permissions.NOBODY) {
+            hash.add(owner);
+        }
+        return queues.bind(binding.getTopic(), binding.getQueue(), binding.getPattern(), owner);
     }
 
     private static void moved(QueueTable.Moved moved, QueueResponse.Builder response) {

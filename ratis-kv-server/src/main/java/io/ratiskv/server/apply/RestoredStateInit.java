@@ -71,6 +71,7 @@ public final class RestoredStateInit {
             queues.save(batch, opened);
             if (resetAccess) {
                 AccessTable.load(opened).reset(batch);
+                ByteCounters.reset(batch);
             }
             batch.deleteRange(Family.SESSIONS, FIRST_ROW, BEYOND_ROWS);
             RollingHash hash = new RollingHash(old.hash());
@@ -111,6 +112,18 @@ public final class RestoredStateInit {
                         StoreException.Kind.FORMAT, "the store does not hold how far its log was applied");
             }
             return new StateCopy(summaryOf(opened, Applied.decode(row), limits), keys);
+        }
+    }
+
+    /**
+     * Whether members need certificates to start on this store.
+     *
+     * @throws StoreException if it cannot be read
+     */
+    public static boolean requiresPermissions(Path store, StateLimits limits) {
+        try (RocksStore opened =
+                RocksStore.open(store, limits.store(), limits.formats().newest())) {
+            return AccessTable.load(opened).permissions().areRequired();
         }
     }
 

@@ -7,6 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What can be seen of queues. Nothing that is returned changes later. Thread: the writer, or whoever holds its lock. */
@@ -53,6 +56,56 @@ public final class QueueView {
         return routes;
     }
 
+    /** What each user has sent that is still queued. Any thread. */
+    public SenderTotals senders() {
+        return messages.senders();
+    }
+
+    public int queueCount() {
+        return queues.size();
+    }
+
+    public int consumerCount() {
+        return consumers.size();
+    }
+
+    public int topicCount() {
+        return topics.size();
+    }
+
+    /** Patterns that count against {@link QueueBounds#PATTERNS_MAX}. */
+    public long patternCount() {
+        return topics.filters();
+    }
+
+    /** How many queues have a name that matches. */
+    public long countQueues(Predicate<String> queue) {
+        return queues.after("").stream()
+                .filter(one -> queue.test(one.id.name()))
+                .count();
+    }
+
+    /** How many consumers have a lease that matches. */
+    public long countConsumers(LongPredicate lease) {
+        return consumers.all().stream().filter(one -> lease.test(one.lease)).count();
+    }
+
+    /** How many topics are bound to a queue whose name matches. */
+    public long countTopics(Predicate<String> queue) {
+        return topics.after("").stream()
+                .filter(topic -> topics.bindingsOf(topic).queues().stream().anyMatch(queue))
+                .count();
+    }
+
+    /** As {@link #patternCount}, of the queues whose names match. */
+    public long countPatterns(Predicate<String> queue) {
+        return topics.filtersOf(queue);
+    }
+
+    public boolean isTopic(String name) {
+        return topics.bindingsOf(name).size() > 0;
+    }
+
     /** Bodies that need not be read from the store. Any thread. */
     public RecentBodies bodies() {
         return messages.bodies();
@@ -67,8 +120,12 @@ public final class QueueView {
     }
 
     /** Queues after a name, in the order of their names. */
-    public List<QueueFigures> queues(String after, int limit) {
-        return queues.after(after).stream().limit(limit).map(this::figures).toList();
+    public List<QueueFigures> queues(String after, int limit, Predicate<String> shown) {
+        return queues.after(after).stream()
+                .filter(queue -> shown.test(queue.id.name()))
+                .limit(limit)
+                .map(this::figures)
+                .toList();
     }
 
     /** Those with dead letters first, and then those with the most messages. */
@@ -115,14 +172,24 @@ public final class QueueView {
         return topics.bindingsOf(topic).patternsOf(queue);
     }
 
-    /** Topics after a name, in the order of their names. */
-    public List<Topic> topics(String after, int limit) {
-        return topics.after(after).stream().limit(limit).map(this::topic).toList();
+    /**
+     * Topics after a name, in the order of their names.
+     *
+     * @param shown selects bindings by topic and queue; a topic without a selected binding is left out
+     */
+    public List<Topic> topics(String after, int limit, BiPredicate<String, String> shown) {
+        return topics.after(after).stream()
+                .map(name -> topic(name, shown))
+                .filter(topic -> !topic.patterns().isEmpty())
+                .limit(limit)
+                .toList();
     }
 
-    private Topic topic(String name) {
+    private Topic topic(String name, BiPredicate<String, String> shown) {
         Map<String, List<String>> patterns = new LinkedHashMap<>();
-        topics.bindingsOf(name).queues().forEach(queue -> patterns.put(queue, patternsOf(name, queue)));
+        topics.bindingsOf(name).queues().stream()
+                .filter(queue -> shown.test(name, queue))
+                .forEach(queue -> patterns.put(queue, patternsOf(name, queue)));
         return new Topic(name, patterns);
     }
 

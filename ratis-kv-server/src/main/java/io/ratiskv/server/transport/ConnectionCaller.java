@@ -2,6 +2,7 @@ package io.ratiskv.server.transport;
 
 import io.netty.handler.ssl.SslHandler;
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.LoginRequest;
 import io.ratiskv.protocol.LoginResponse;
 import io.ratiskv.protocol.Protocol;
 import io.ratiskv.protocol.Request;
@@ -34,8 +35,8 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
 
     static final Refusal UNKNOWN = refusal(
             "login",
-            "this member does not know who asks: log in, or give the client a certificate with exactly one common name,"
-                    + " signed by an authority in the members' clients-ca.crt");
+            "this member does not know who asks: log in, or give the client a certificate that names a user (security.user-name;"
+                    + " by default exactly one common name), signed by an authority in the members' clients-ca.crt");
 
     /** Why strangers are refused who have not said anything yet. */
     private static final String PLACE = "place";
@@ -47,6 +48,9 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     private final FrontEnd frontEnd;
     private volatile Caller now = Caller.NOBODY;
     private volatile String via = "";
+    /** Of the browser that a console has logged in for; empty for all other connections. */
+    private volatile String forwardedAddress = "";
+
     private volatile boolean encrypted;
     private boolean stranger;
     private String address = "";
@@ -72,7 +76,11 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
 
     /** As the audit log names them. */
     Actor actor() {
-        return new Actor(now.isMember(), now.name(), connection.address(), via);
+        return new Actor(now.isMember(), now.name(), clientAddress(), via);
+    }
+
+    private String clientAddress() {
+        return forwardedAddress.isEmpty() ? connection.address() : forwardedAddress;
     }
 
     @Override
@@ -91,7 +99,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     private void logRefusal(String reason, String why) {
         ChannelTls tls = frontEnd.tls();
         if (tls != null) {
-            tls.refusalLog().refused(reason, connection.remote(), why);
+            tls.refusalLog().refused(reason, forwardedAddress.isEmpty() ? connection.remote() : forwardedAddress, why);
         }
     }
 
@@ -147,7 +155,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
             frontEnd.audit().notLoggedIn(connection.address(), shown.name(), true, ErrorCode.PERMISSION_DENIED);
             return;
         }
-        opened(shown);
+        opened(shown, 0);
     }
 
     private boolean isShutOut() {
@@ -158,7 +166,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     /** Permissions have changed: who has shown a certificate may have become a user. */
     void lookAgain() {
         if (stranger && now.isUser() && !isShutOut()) {
-            opened(now);
+            opened(now, 0);
         }
     }
 
@@ -167,7 +175,10 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         String user = request.getLogin().getOnBehalfOf();
         if (now.isMember() && !user.isEmpty()) {
             via = now.name();
-            opened(Caller.certificate(user));
+            forwardedAddress = request.getLogin().getClientAddress();
+            if (!opened(Caller.certificate(user), request.getRequestId())) {
+                return;
+            }
             answer(
                     request.getRequestId(),
                     Response.newBuilder()
@@ -183,13 +194,26 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
             return;
         }
         if (login == null) {
-            login = new PasswordLogin(this, connection.address(), frontEnd.refusedLogins());
+            acceptProvenAddress(request.getLogin());
+            login = new PasswordLogin(this, clientAddress(), frontEnd.refusedLogins());
         }
         login.next(
                 request,
                 tls == null ? null : binding(tls),
                 frontEnd.dispatcher().passwords(),
                 frontEnd.nowNanos() + FRESH_MAX.toNanos());
+    }
+
+    /** An address without a valid proof is ignored, not refused: this member may not have applied the login secret yet. */
+    private void acceptProvenAddress(LoginRequest first) {
+        ChannelTls tls = frontEnd.tls();
+        if (tls != null) {
+            tls.issuerOf(first.getClientAddressProof(), first.getClientAddress())
+                    .ifPresent(member -> {
+                        via = member;
+                        forwardedAddress = first.getClientAddress();
+                    });
+        }
     }
 
     private static ChannelBinding binding(SslHandler tls) {
@@ -202,11 +226,15 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     }
 
     @Override
-    public void opened(Caller caller) {
+    public boolean opened(Caller caller, long requestId) {
+        if (!connection.takeSlot(caller, requestId)) {
+            return false;
+        }
         now = caller;
         leave();
         connection.limitFrames(Protocol.FRAME_BYTES_MAX);
         frontEnd.audit().loggedIn(actor());
+        return true;
     }
 
     @Override
@@ -221,7 +249,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         refused(refusal);
         frontEnd.audit()
                 .notLoggedIn(
-                        connection.address(),
+                        clientAddress(),
                         tried == null ? "" : tried.user(),
                         tried != null && tried.isUser(),
                         refusal.code());

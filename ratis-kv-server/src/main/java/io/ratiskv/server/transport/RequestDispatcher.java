@@ -9,6 +9,7 @@ import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.protocol.WatchControlResponse;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.Refusal;
@@ -89,6 +90,9 @@ final class RequestDispatcher implements Dispatcher {
             return;
         }
         answering(request, reply, () -> {
+            if (refusedForRate(request, reply)) {
+                return;
+            }
             switch (request.getBodyCase()) {
                 case PUT,
                         DELETE_RANGE,
@@ -116,21 +120,21 @@ final class RequestDispatcher implements Dispatcher {
                 case LEASE_LIST ->
                     ask(
                             services.validator().check(request.getLeaseList()),
-                            state -> state.leases(request.getLeaseList()),
+                            state -> state.leases(request.getLeaseList(), reply.caller()),
                             request,
                             reply,
                             Response.Builder::setLeaseList);
                 case PROTECTED_RANGES ->
                     ask(
                             Optional.empty(),
-                            StateReader::protectedRanges,
+                            state -> state.protectedRanges(reply.caller()),
                             request,
                             reply,
                             Response.Builder::setProtectedRanges);
                 case QUEUE_LIST ->
                     ask(
                             services.validator().check(request.getQueueList()),
-                            state -> state.queues().list(request.getQueueList()),
+                            state -> state.queues().list(request.getQueueList(), reply.caller()),
                             request,
                             reply,
                             Response.Builder::setQueueList);
@@ -151,7 +155,7 @@ final class RequestDispatcher implements Dispatcher {
                 case TOPIC_LIST ->
                     ask(
                             services.validator().check(request.getTopicList()),
-                            state -> state.queues().topics(request.getTopicList()),
+                            state -> state.queues().topics(request.getTopicList(), reply.caller()),
                             request,
                             reply,
                             Response.Builder::setTopicList);
@@ -175,6 +179,20 @@ final class RequestDispatcher implements Dispatcher {
                             Refusal.of(ErrorCode.INVALID_ARGUMENT, "the request has no body that this member knows"));
             }
         });
+    }
+
+    /** A write that is only redirected to the leader does not count here. */
+    private boolean refusedForRate(Request request, PendingReply reply) {
+        Caller caller = reply.caller();
+        if (!caller.isUser()
+                || (Commands.isWrite(request) && !services.status().get().isLeader())) {
+            return false;
+        }
+        Refusal refusal = services.admin().access().rateRefusal(caller, request);
+        if (refusal != null) {
+            reply.refused(refusal);
+        }
+        return refusal != null;
     }
 
     /** Whatever fails, the request gets an answer. */
@@ -216,6 +234,15 @@ final class RequestDispatcher implements Dispatcher {
             reply.refused(closed.get());
             return;
         }
+        if (access.needsFreshRevision(command)) {
+            Runnable admit = () -> answering(request, reply, () -> admit(command, request, reply));
+            services.reads().whenFresh(0, deadlineNanos(request, reply), admit, reply::refused);
+        } else {
+            admit(command, request, reply);
+        }
+    }
+
+    private void admit(Command command, Request request, PendingReply reply) {
         Command admitted = access.admit(command, reply);
         if (admitted != null) {
             long deadline = deadlineNanos(request, reply);

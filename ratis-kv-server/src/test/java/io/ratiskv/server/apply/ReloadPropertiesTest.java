@@ -13,6 +13,7 @@ import io.ratiskv.protocol.QueueStatusRequest;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.protocol.TopicListRequest;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.LogFormat;
@@ -94,8 +95,8 @@ class ReloadPropertiesTest {
         all.add(List.of(state.queuedMessages(), state.knownMessageIds()));
         all.add(List.of(state.figures().sessions(), state.figures().retainedBytes()));
         observeQueues(state.queues(), all);
-        all.add(state.leases().list(LeaseListRequest.getDefaultInstance(), 0));
-        all.add(state.leases().protectedRanges());
+        all.add(state.leases().list(LeaseListRequest.getDefaultInstance(), Caller.member("n1"), 0));
+        all.add(state.leases().protectedRanges(Caller.member("n1")));
         for (long lease = 1; lease <= RandomWorkload.LEASES; lease++) {
             all.add(state.leases()
                     .timeToLive(
@@ -107,7 +108,9 @@ class ReloadPropertiesTest {
             all.add(state.tables().leases().ownerOf(lease));
         }
         Permissions permissions = state.access().permissions();
+        all.add(state.quotas().visibleTo(Caller.member("n1")));
         for (long user = 2; user < 5; user++) {
+            all.add(state.tables().queues().view().senders().of(List.of(user)));
             for (int verb = 1; verb <= 5; verb++) {
                 all.add(permissions.allow(user, Grant.Verb.forNumber(verb), "c"));
             }
@@ -116,8 +119,8 @@ class ReloadPropertiesTest {
     }
 
     private static void observeQueues(QueueAnswers queues, List<Object> all) {
-        for (QueueStatus queue :
-                queues.list(QueueListRequest.getDefaultInstance(), 0).getQueuesList()) {
+        for (QueueStatus queue : queues.list(QueueListRequest.getDefaultInstance(), Caller.member("n1"), 0)
+                .getQueuesList()) {
             String name = queue.getSpec().getName();
             // Counters begin at each start.
             all.add(queue.toBuilder().clearCounters().build());
@@ -135,7 +138,7 @@ class ReloadPropertiesTest {
         for (long consumer = 1; consumer <= RandomWorkload.CONSUMERS; consumer++) {
             all.add(queues.take(TakeRequest.newBuilder().setConsumer(consumer).build()));
         }
-        all.add(queues.topics(TopicListRequest.getDefaultInstance()));
+        all.add(queues.topics(TopicListRequest.getDefaultInstance(), Caller.member("n1")));
         RandomWorkload.ROUTING_KEYS.forEach(key -> all.add(queues.routes().queuesOf("news", key)));
     }
 

@@ -37,6 +37,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.ratis.util.ExitUtils;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A secured member, a user with a password, and strangers. */
 class LoginServerIT {
     private static final String PASSWORD = "canary-password";
+    private static final String UNPROVEN_ADDRESS = "192.0.2.9";
 
     @TempDir
     Path root;
@@ -71,6 +73,7 @@ class LoginServerIT {
             "--cluster.peers=n0=localhost:" + ports.get(0) + "/localhost:" + ports.get(1),
             "--security.certificates=" + member,
             "--security.audit=writes",
+            "--limits.max-connections=10",
         };
         server = KvServer.start(ServerConfig.parse(flags, Map.of()), ServerParts.STANDARD, (sentence, cause) -> {
             throw new AssertionError(sentence, cause);
@@ -134,14 +137,14 @@ class LoginServerIT {
                         && line.contains("\"outcome\":\"unauthenticated\""))
                 .anyMatch(line ->
                         line.contains("\"user\":\"admin\"") && line.contains("\"outcome\":\"unauthenticated\""));
-        assertThat(audit).doesNotContain(PASSWORD);
+        assertThat(audit).doesNotContain(PASSWORD, UNPROVEN_ADDRESS);
     }
 
     @Test
     void a_member_may_speak_for_a_user_and_then_do_no_more_than_they_may() throws Exception {
         Request.Builder forAnn = Request.newBuilder()
                 .setRequestId(1)
-                .setLogin(LoginRequest.newBuilder().setOnBehalfOf("ann"));
+                .setLogin(LoginRequest.newBuilder().setOnBehalfOf("ann").setClientAddress("192.0.2.1"));
         try (RawClient console = connect(LiveCertificates.ofClient(member))) {
             assertThat(console.ask(forAnn).hasLogin()).isTrue();
             assertThat(console.ask(RawClient.put(4, "a", 1)).hasPut()).isTrue();
@@ -156,7 +159,38 @@ class LoginServerIT {
         }
         server.close();
         assertThat(Files.readAllLines(root.resolve("n0/audit/audit.jsonl")))
-                .anyMatch(line -> line.contains("\"user\":\"ann\",\"via\":\"n0\"") && line.contains("\"key\":\"a\""));
+                .anyMatch(line -> line.contains("\"user\":\"ann\",\"via\":\"n0\",\"address\":\"192.0.2.1\"")
+                        && line.contains("\"key\":\"a\""));
+    }
+
+    @Test
+    void a_user_cannot_take_the_last_connection_and_an_administrator_connects_to_a_full_member() throws Exception {
+        List<RawClient> open = new ArrayList<>();
+        try {
+            // The member may not have seen the end of the administrator's first connection yet.
+            await("nine connections").atMost(Duration.ofSeconds(60)).until(() -> {
+                RawClient ann = stranger();
+                if (login(ann, "ann", PASSWORD).hasLogin()) {
+                    open.add(ann);
+                } else {
+                    ann.close();
+                }
+                return open.size() == 9;
+            });
+            try (RawClient ann = stranger()) {
+                Error refused = login(ann, "ann", PASSWORD).getError();
+                assertThat(refused.getCode()).isEqualTo(ErrorCode.OVERLOADED);
+                assertThat(refused.getMessage()).contains("reserved for other users");
+            }
+            for (int i = 0; i < 2; i++) {
+                open.add(connect(files.client(CertificateDirectory.USERS.user("admin"))));
+            }
+            change(open.get(10), AccessRequest.newBuilder().setDisableUser("ann"));
+        } finally {
+            for (RawClient client : open) {
+                client.close();
+            }
+        }
     }
 
     @Test
@@ -219,7 +253,10 @@ class LoginServerIT {
     private Response login(RawClient client, String user, String password)
             throws IOException, ScramException, CertificateException {
         ScramClient scram = new ScramClient(user, ChannelBinding.of(certificate()));
-        Response asked = client.ask(step(scram.first()));
+        // No audit line may have this address: it comes without a valid proof.
+        Request.Builder first = step(scram.first());
+        first.getLoginBuilder().setClientAddress(UNPROVEN_ADDRESS).setClientAddressProof("n0 AAAA");
+        Response asked = client.ask(first);
         ScramClient.Challenge challenge = scram.challenge(asked.getLogin().getScram());
         // Not the salt of the challenge: for users without a password its many rounds may take longer than a login may.
         ScramClient.Proof proof = scram.prove(challenge, PasswordKeys.of(password, salt()));
