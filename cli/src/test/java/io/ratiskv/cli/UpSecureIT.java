@@ -131,8 +131,8 @@ final class UpSecureIT {
     private void assertTrialRestoreWorks(String passwordFile) throws IOException, InterruptedException {
         kvctl.here("role", "grant", "operators", "admin").expect(0);
         kvctl.here("user", "add", "operator", "--role", "operators").expect(0);
-        kvctl.here("user", "disable", "admin").expect(0);
         String member = kvctl.cluster().resolve("certificates/members/n1").toString();
+        kvctl.here("--certificates", member, "user", "disable", "admin").expect(0);
         String backup = directory.resolve("secured.backup").toString();
         kvctl.here("--certificates", member, "snapshot", "save", backup).expect(0);
         kvctl.run("down", "--wipe").expect(0);
@@ -145,7 +145,7 @@ final class UpSecureIT {
         kvctl.run("up", "--wait", "120s").expect(0);
 
         assertThat(kvctl.here("get", "greeting").expect(0).out()).isEqualTo("hello\n");
-        assertRefused(client());
+        assertRefused(client().endpoints("127.0.0.1:" + port));
         assertThat(kvctl.here(HASHING, "--user", "report", "--user-password-file", passwordFile, "get", "greeting")
                         .expect(0)
                         .out())
