@@ -25,6 +25,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnJava;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.system.JavaVersion;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -57,9 +58,12 @@ public class KvAutoConfiguration {
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     KvClient kvClient(
-            KvProperties properties, Environment environment, ObjectProvider<KvClientCustomizer> customizers) {
-        KvClientBuilder builder =
-                properties.builder(environment.getProperty("spring.application.name", "spring-application"));
+            KvProperties properties,
+            Environment environment,
+            ObjectProvider<KvClientCustomizer> customizers,
+            ObjectProvider<SslBundles> bundles) {
+        KvClientBuilder builder = properties.builder(
+                environment.getProperty("spring.application.name", "spring-application"), bundles.getIfAvailable());
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         KvClient client = KvProperties.build(builder);
         if (properties.ifUnreachable() != KvProperties.Unreachable.IGNORE) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.ssl.SslBundles;
 
 /**
  * What {@code ratis-kv.*} says. Each is described for editors in {@code spring-configuration-metadata.json}.
@@ -21,6 +22,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param identity null: a random one
  * @param certificates directory of the application's own certificate; null: none
  * @param authorities file with those that sign members, for an application without a certificate; null: none
+ * @param sslBundle name of a Spring SSL bundle, in place of these two; null: none
  * @param user that logs in by password; null: none
  */
 @ConfigurationProperties(prefix = "ratis-kv", ignoreUnknownFields = false)
@@ -32,6 +34,7 @@ public record KvProperties(
         @DefaultValue("10s") Duration deadline,
         @Nullable Path certificates,
         @Nullable Path authorities,
+        @Nullable String sslBundle,
         @Nullable String user,
         @Nullable String password,
         @DefaultValue("WARN") Unreachable ifUnreachable,
@@ -71,6 +74,7 @@ public record KvProperties(
                 deadline,
                 certificates,
                 authorities,
+                null,
                 user,
                 password,
                 ifUnreachable,
@@ -199,6 +203,11 @@ public record KvProperties(
      * @throws KvSetupException naming the property that is missing or wrong
      */
     KvClientBuilder builder(String applicationName) {
+        return builder(applicationName, null);
+    }
+
+    /** @param bundles null where Spring has none, as while it imports configuration */
+    KvClientBuilder builder(String applicationName, @Nullable SslBundles bundles) {
         if (endpoints.isEmpty()) {
             throw new KvSetupException(
                     "The property ratis-kv.endpoints is missing.",
@@ -237,6 +246,9 @@ public record KvProperties(
         if (authorities != null) {
             builder.trust(authorities);
         }
+        if (sslBundle != null) {
+            builder.keyStores(keyStores(sslBundle, bundles));
+        }
         if (user != null) {
             if (password == null) {
                 throw new KvSetupException(
@@ -247,6 +259,23 @@ public record KvProperties(
             builder.login(user, () -> password);
         }
         return builder;
+    }
+
+    private SslBundleKeyStores keyStores(String bundle, @Nullable SslBundles bundles) {
+        if (certificates != null || authorities != null) {
+            throw new KvSetupException(
+                    "ratis-kv.ssl-bundle is set together with ratis-kv.certificates or ratis-kv.authorities.",
+                    "Keep one of these properties.",
+                    null);
+        }
+        if (bundles == null) {
+            throw new KvSetupException(
+                    "ratis-kv.ssl-bundle is set, but Spring's SSL bundles are not available: they need"
+                            + " SslAutoConfiguration, and do not exist yet while spring.config.import=ratis-kv: is read.",
+                    "Use ratis-kv.certificates or ratis-kv.authorities instead.",
+                    null);
+        }
+        return new SslBundleKeyStores(bundles, bundle);
     }
 
     /**
@@ -267,6 +296,7 @@ public record KvProperties(
 
     private static String propertyOf(String field) {
         return switch (field) {
+            case "keyStores" -> "the SSL bundle that ratis-kv.ssl-bundle names";
             case "trust" -> "ratis-kv.authorities";
             case "login" -> "ratis-kv.user; it needs ratis-kv.authorities, too";
             default -> "ratis-kv." + field.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
