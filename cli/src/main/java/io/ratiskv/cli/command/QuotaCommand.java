@@ -114,7 +114,8 @@ final class QuotaCommand extends CommandGroup {
         /** @param limits gets an empty limit for "none" */
         private static void parse(Resource resource, @Nullable String text, Map<Resource, OptionalLong> limits) {
             if (text != null) {
-                limits.put(resource, text.equals("none") ? OptionalLong.empty() : OptionalLong.of(number(resource, text)));
+                limits.put(
+                        resource, text.equals("none") ? OptionalLong.empty() : OptionalLong.of(number(resource, text)));
             }
         }
 

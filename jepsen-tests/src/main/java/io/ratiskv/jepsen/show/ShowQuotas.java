@@ -102,7 +102,8 @@ final class ShowQuotas {
     }
 
     private static void runTogether(Load one, Load other) {
-        CompletableFuture<Void> second = CompletableFuture.runAsync(other::run, task -> new Thread(task, FLOOD).start());
+        CompletableFuture<Void> second =
+                CompletableFuture.runAsync(other::run, task -> new Thread(task, FLOOD).start());
         try {
             one.run();
         } finally {

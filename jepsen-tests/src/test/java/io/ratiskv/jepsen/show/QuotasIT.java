@@ -120,7 +120,8 @@ class QuotasIT {
                         .allSatisfy(failure -> assertThat(failure.getCause())
                                 .isInstanceOfSatisfying(
                                         RateLimitedException.class,
-                                        refused -> assertThat(refused.retryAfter()).isPositive()));
+                                        refused ->
+                                                assertThat(refused.retryAfter()).isPositive()));
             }
             db.queues().send(Message.to("flood.q").body("second"));
             assertThat(metrics()).doesNotContain("code=\"OVERLOADED\"");

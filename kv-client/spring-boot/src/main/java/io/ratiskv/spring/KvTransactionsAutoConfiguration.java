@@ -186,7 +186,8 @@ public class KvTransactionsAutoConfiguration {
         @ConditionalOnMissingBean
         @ConditionalOnSingleCandidate(KvClient.class)
         Sagas kvSagas(KvClient client, KvProperties properties, ObjectProvider<SagaMetrics> metrics) {
-            return Sagas.of(client, TransactionNamespace.of(properties), metrics.getIfAvailable(() -> SagaMetrics.NONE));
+            return Sagas.of(
+                    client, TransactionNamespace.of(properties), metrics.getIfAvailable(() -> SagaMetrics.NONE));
         }
 
         @Bean

@@ -102,7 +102,8 @@ final class ReserveCheck {
             return;
         }
         QueueSettings settings = QueueDefinitions.settings(spec, known, true);
-        boolean addsLetters = !settings.holdsDeadLetters() && queues.routes().settingsOf(settings.deadLetterQueue()) == null;
+        boolean addsLetters =
+                !settings.holdsDeadLetters() && queues.routes().settingsOf(settings.deadLetterQueue()) == null;
         new Limit(ErrorCode.TOO_MANY_IN_QUEUES, "queues", QueueBounds.QUEUES_MAX)
                 .require(
                         (known == null ? 1 : 0) + (addsLetters ? 1 : 0),

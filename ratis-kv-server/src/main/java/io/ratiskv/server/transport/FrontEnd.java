@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.audit.AuditLog;
 import io.ratiskv.server.consensus.Refusal;
