@@ -60,7 +60,7 @@ spec:
               app.kubernetes.io/name: ratis-kv
       containers:
         - name: kv
-          image: ratis-kv:0.1.0-SNAPSHOT
+          image: ratis-kv:0.3.0-SNAPSHOT
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME

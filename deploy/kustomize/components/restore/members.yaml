@@ -7,7 +7,7 @@ spec:
     spec:
       initContainers:
         - name: restore
-          image: ratis-kv:0.1.0-SNAPSHOT
+          image: ratis-kv:0.3.0-SNAPSHOT
           imagePullPolicy: IfNotPresent
           # A member that has its data already is left as it is, so that it can be restarted.
           command:
