@@ -77,7 +77,7 @@ final class LeasesGuide {
     long others() throws Exception {
         // guide:begin
         Semaphore imports = Semaphore.of(db, "limits/imports", Duration.ofSeconds(10));
-        imports.init(3); // how many permits there are, unless that was set before; without it acquire waits
+        imports.init(3); // sets the number of permits unless it is already set; acquire waits until then
         try (Permit permit = imports.acquire()) {
             work();
         }

@@ -54,7 +54,7 @@ final class ChoosingGuide {
         // guide:begin
         transactions.run(t -> {
             insertOrder(orders); // a DataSource of this service, wrapped once
-            t.vote(customers.useCredit("ann", 20, t.header())); // a call of another service
+            t.vote(customers.useCredit("ann", 20, t.header())); // a call to another service
         });
         // guide:end
     }

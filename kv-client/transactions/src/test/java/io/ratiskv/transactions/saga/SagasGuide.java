@@ -49,7 +49,7 @@ final class SagasGuide {
                 .build();
 
         Sagas sagas = Sagas.of(db);
-        sagas.run(buy); // in every process that shall run sagas of this kind
+        sagas.run(buy); // in every process that should run this saga
 
         SagaStatus end = sagas.start(buy, order.id(), order).await(Duration.ofSeconds(5));
         if (end.phase() == SagaStatus.Phase.UNDONE) {
