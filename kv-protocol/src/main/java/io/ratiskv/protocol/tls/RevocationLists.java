@@ -16,8 +16,8 @@ import java.util.Optional;
 /**
  * The certificate revocation lists (CRLs) of a certificate directory. Immutable.
  *
- * <p>An entry counts only if the list is signed with the key that signed the certificate. A list that is past its next
- * update stays in force, so that a late list neither readmits a revoked certificate nor stops the cluster.
+ * <p>An entry does not count if the certificate's issuer is known and has not signed the list. A list that is past its
+ * next update stays in force, so that a late list neither readmits a revoked certificate nor stops the cluster.
  */
 public final class RevocationLists {
     /** @param signers the authorities in the files whose key verifies the list */
@@ -83,10 +83,14 @@ public final class RevocationLists {
         if (entry == null || entry.getRevocationReason() == CRLReason.REMOVE_FROM_CRL) {
             return false;
         }
-        return source.signers.isEmpty()
-                ? presented.stream()
-                        .anyMatch(issuer -> Chains.issued(issuer, certificate) && signed(issuer, source.list))
-                : source.signers.stream().anyMatch(signer -> Chains.issued(signer, certificate));
+        if (!source.signers.isEmpty()) {
+            return source.signers.stream().anyMatch(signer -> Chains.issued(signer, certificate));
+        }
+        // The issuer of a trust anchor is usually in no file. The list then counts without a check of its signature:
+        // the operator has installed it, and it can only remove trust.
+        return presented.stream()
+                .filter(issuer -> Chains.issued(issuer, certificate))
+                .allMatch(issuer -> signed(issuer, source.list));
     }
 
     /** When the first of the lists is due for replacement; empty if none has such a time. */
@@ -112,8 +116,8 @@ public final class RevocationLists {
                     .ifPresent(due -> warnings.add(name + " is stale since " + due
                             + ": it stays in force, but later revocations are unknown; replace it"));
             if (source.signers.isEmpty()) {
-                warnings.add(name + " has an issuer that is in none of the certificate files: it applies only to"
-                        + " peers that present this issuer, and its signature is checked then");
+                warnings.add(name + " has an issuer that is in none of the certificate files: it is applied, but its"
+                        + " signature is checked only when a peer presents this issuer");
             }
         }
         return warnings;

@@ -111,6 +111,16 @@ class CompanyChainTest {
     }
 
     @Test
+    void a_list_revokes_a_trusted_authority_whose_issuer_is_in_no_file() throws Exception {
+        MEMBERS.localMember("n1").writeChain(directory, MEMBERS);
+        TestCertificates.writeMembersCa(directory, MEMBERS);
+        Files.writeString(directory.resolve("crl.pem"), POLICY.revocationList(DAY, USERS));
+
+        assertRefused(read(), ANN.chain(), Reason.REVOKED, "crl.pem");
+        assertRefused(read(), ANN_CHAIN, Reason.REVOKED, "crl.pem");
+    }
+
+    @Test
     void a_list_with_the_signature_of_another_key_revokes_nothing() throws Exception {
         Files.writeString(
                 directory.resolve("crl.pem"),
