@@ -13,6 +13,7 @@ import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.QuotaExceededException;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchStream;
 import io.ratiskv.client.recipes.AtomicCounter;
@@ -28,20 +29,28 @@ import io.ratiskv.server.ServerParts;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.fakes.FreePorts;
 import io.ratiskv.transactions.Namespace;
+import io.ratiskv.transactions.RolledBackException;
 import io.ratiskv.transactions.TransactionOutcome;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.saga.Saga;
 import io.ratiskv.transactions.saga.SagaStatus.Phase;
 import io.ratiskv.transactions.saga.Sagas;
 import io.ratiskv.transactions.saga.StepRefusedException;
+import io.ratiskv.transactions.testing.PostgresServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.sql.DataSource;
 import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -119,7 +128,7 @@ final class LimitedUserIT {
         get shop/a
         cas shop/b 2 --absent
         range shop/ --prefix
-        dump shop/ --prefix
+        dump shop/
         del shop/ --prefix
         lease grant 1m
         lease list
@@ -251,6 +260,90 @@ final class LimitedUserIT {
             assertThat(shop.outcome(id)).isEqualTo(TransactionOutcome.UNDECIDED);
             assertThat(succeed("billing", "tx show " + id + " --namespace billing"))
                     .contains("committed");
+        }
+    }
+
+    @Test
+    void steps_of_sagas_with_the_same_id_have_different_idempotency_keys_in_different_namespaces()
+            throws InterruptedException {
+        List<String> keys = new CopyOnWriteArrayList<>();
+        Saga<String> saga = Saga.named("keys", 1, Codec.TEXT)
+                .pivot("pay", step -> keys.add(step.key()))
+                .build();
+        try (KvClient db = client("admin")) {
+            for (Namespace namespace : List.of(Namespace.DEFAULT, BILLING)) {
+                try (Sagas sagas = Sagas.of(db, namespace)) {
+                    sagas.run(saga);
+                    sagas.start(saga, "order-7", "").await(TIMEOUT);
+                }
+            }
+        }
+        assertThat(keys).containsExactly("order-7/pay", "/billing/order-7/pay");
+    }
+
+    @Test
+    void a_full_quota_leaves_no_branch_prepared_and_recovery_spares_another_namespace() throws Exception {
+        try (PostgresServer server = PostgresServer.start(10);
+                KvClient db = client("billing");
+                KvClient shopClient = client("shop");
+                Transactions billing = Transactions.of(db, BILLING, "group");
+                Transactions shop = Transactions.of(shopClient, "group")) {
+            DataSource shared = server.dataSource();
+            server.execute("CREATE TABLE item (id int)");
+            DataSource bills = billing.database("shared", shared);
+            shop.database("shared", shared);
+
+            shop.run(TIMEOUT, ofShop -> {
+                ofShop.vote(prepareElsewhere(shopClient, Namespace.DEFAULT, ofShop.header(), shared, 1));
+                assertThatThrownBy(() -> billing.run(TIMEOUT, t -> {
+                            insert(bills, 2);
+                            t.put(BILLING.keyPrefix() + "bill", "2");
+                            succeed("admin", "quota set user billing --bytes 1");
+                        }))
+                        .isInstanceOf(RolledBackException.class)
+                        .hasCauseInstanceOf(QuotaExceededException.class);
+                assertThat(count(shared, "pg_prepared_xacts")).isOne();
+
+                // Only recovery can finish the branch of a service that has stopped.
+                succeed("admin", "quota set user billing --bytes none");
+                assertThatThrownBy(() -> billing.run(Duration.ofSeconds(10), t -> {
+                            t.vote(prepareElsewhere(db, BILLING, t.header(), shared, 3));
+                            succeed("admin", "quota set user billing --bytes 1");
+                        }))
+                        .isInstanceOf(RolledBackException.class);
+                await().atMost(TIMEOUT).until(() -> count(shared, "pg_prepared_xacts") < 2);
+            });
+
+            await().atMost(TIMEOUT).until(() -> count(shared, "pg_prepared_xacts") == 0);
+            assertThat(count(shared, "item WHERE id = 1")).isOne();
+            assertThat(count(shared, "item")).isOne();
+        } finally {
+            as("admin", "quota set user billing --bytes none");
+        }
+    }
+
+    /** Returns the vote of a service that inserts a row and then stops. */
+    private static String prepareElsewhere(KvClient db, Namespace namespace, String header, DataSource pool, int id)
+            throws SQLException {
+        try (Transactions service = Transactions.of(db, namespace, "group")) {
+            DataSource source = service.database("shared", pool);
+            return service.join(header, joined -> insert(source, id)).vote();
+        }
+    }
+
+    private static int insert(DataSource source, int id) throws SQLException {
+        try (Connection connection = source.getConnection();
+                Statement statement = connection.createStatement()) {
+            return statement.executeUpdate("INSERT INTO item VALUES (" + id + ")");
+        }
+    }
+
+    private static int count(DataSource source, String rows) throws SQLException {
+        try (Connection connection = source.getConnection();
+                Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery("SELECT count(*) FROM " + rows)) {
+            result.next();
+            return result.getInt(1);
         }
     }
 

@@ -2,6 +2,7 @@ package io.ratiskv.transactions;
 
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
@@ -263,8 +264,7 @@ final class BranchRecovery {
         }
         String name = branch.toString();
         TransactionId id = branch.transaction();
-        TxnResult known =
-                store.txn(decisions.presumeAbort(id, database.name(), reason.get(), System.currentTimeMillis()));
+        TxnResult known = presumeAbort(id, reason.get());
         boolean commits = commits(known, branch);
         try {
             database.finish(session, name, commits);
@@ -282,6 +282,14 @@ final class BranchRecovery {
         report(name, id, commits, State.FINISHED, reason.get());
         if (!known.succeeded()) {
             known.get(2).ifPresent(damage -> store.txn(Decisions.repaired(damage, name)));
+        }
+    }
+
+    private TxnResult presumeAbort(TransactionId id, String reason) {
+        try {
+            return store.txn(decisions.presumeAbort(id, database.name(), reason, System.currentTimeMillis()));
+        } catch (OutOfSpaceException noRoomForTheDecision) {
+            return store.txn(decisions.fenceRoot(id, database.name()));
         }
     }
 

@@ -3,6 +3,7 @@ package io.ratiskv.transactions;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
+import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.TxnResult;
 import io.ratiskv.transactions.BranchFinisher.Ended;
@@ -256,10 +257,7 @@ final class Coordinator implements AutoCloseable {
             return;
         }
         try {
-            TxnResult answer = store.txn(
-                    decisions.abort(t.context().id(), t.calls().branches(), reason, System.currentTimeMillis()));
-            t.decided();
-            if (answer.succeeded() || !isCommit(answer.get(0).orElseThrow())) {
+            if (recordAbort(t, reason)) {
                 finish(prepared, false);
             }
         } catch (KvException e) {
@@ -267,6 +265,19 @@ final class Coordinator implements AutoCloseable {
                     Level.WARNING,
                     "transaction " + t.id() + " is rolled back, but its databases hold locks until the store answers: "
                             + e.getMessage());
+        }
+    }
+
+    /** Returns whether this process's branches may be rolled back. */
+    private boolean recordAbort(OpenTransaction t, String reason) {
+        TransactionId id = t.context().id();
+        try {
+            TxnResult result = store.txn(decisions.abort(id, t.calls().branches(), reason, System.currentTimeMillis()));
+            t.decided();
+            return result.succeeded() || !isCommit(result.get(0).orElseThrow());
+        } catch (OutOfSpaceException noRoomForTheDecision) {
+            // A commit must name its branches. This process has not made one and will not pass their names on.
+            return true;
         }
     }
 

@@ -100,6 +100,15 @@ final class Decisions {
         return new Txn(lookUp.compares(), List.of(aborted(id, reason, now)), lookUp.failure());
     }
 
+    /**
+     * Replaces {@link #presumeAbort} when the store or a quota is full. It deletes the key of the root's process, as the
+     * expiry of its lease would, so that none of that process's open transactions can commit.
+     */
+    Txn fenceRoot(TransactionId id, String database) {
+        Txn lookUp = lookUp(id, database);
+        return new Txn(lookUp.compares(), List.of(Delete.key(keys.process(id.process()))), lookUp.failure());
+    }
+
     /** Reads what {@link #presumeAbort} reads, and writes nothing. Succeeds if the transaction is undecided. */
     Txn lookUp(TransactionId id, String database) {
         List<String> records = List.of(keys.decision(id), keys.branches(database, id), keys.damage(database, id));

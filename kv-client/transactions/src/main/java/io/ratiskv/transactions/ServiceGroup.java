@@ -1,7 +1,10 @@
 package io.ratiskv.transactions;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +57,23 @@ final class ServiceGroup {
      */
     static String decider(KvClient store, Namespace namespace) {
         String cluster = store.admin().clusterId();
-        return namespace.isDefault() ? cluster : cluster + ".tx-" + namespace.name();
+        return decider(cluster, namespace);
+    }
+
+    static String decider(String cluster, Namespace namespace) {
+        if (namespace.isDefault()) {
+            return cluster;
+        }
+        String full = cluster + ".tx-" + namespace.name();
+        if (full.length() <= CLUSTER_MAX) {
+            return full;
+        }
+        // name(...) would shorten it with String.hashCode, which similar names share.
+        String digest = UUID.nameUUIDFromBytes(full.getBytes(UTF_8))
+                .toString()
+                .replace("-", "")
+                .substring(0, 24);
+        return full.substring(0, CLUSTER_MAX - digest.length() - 1) + "." + digest;
     }
 
     /** Names of clusters may be longer than there is space for in the name of a branch. */

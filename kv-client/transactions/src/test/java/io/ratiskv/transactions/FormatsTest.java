@@ -40,6 +40,14 @@ final class FormatsTest {
     }
 
     @Test
+    void namespaces_with_equal_hash_codes_have_different_groups_in_a_cluster_with_a_long_name() {
+        String cluster = "x".repeat(64);
+
+        assertThat(ServiceGroup.name("group", ServiceGroup.decider(cluster, Namespace.of("team-c0"))))
+                .isNotEqualTo(ServiceGroup.name("group", ServiceGroup.decider(cluster, Namespace.of("team-an"))));
+    }
+
+    @Test
     void a_branch_is_named_by_all_that_a_stranger_needs() {
         assertThat(BRANCH).hasToString(BRANCH_TEXT);
         assertThat(BranchName.parse(BRANCH_TEXT)).contains(BRANCH);

@@ -11,14 +11,21 @@ import java.util.regex.Pattern;
 
 /** The keys and queues that hold the sagas of one namespace. */
 final class SagaKeys {
+    private final Namespace namespace;
     private final String root;
     private final String queuePrefix;
     private final Pattern queueName;
 
     SagaKeys(Namespace namespace) {
+        this.namespace = namespace;
         this.root = namespace.keyPrefix();
         this.queuePrefix = namespace.queuePrefix();
         this.queueName = Pattern.compile(Pattern.quote(queuePrefix) + "(" + Names.NAME_PATTERN + ")\\.([0-9]+)");
+    }
+
+    /** The prefix of the idempotency keys of a saga's steps. Saga IDs are unique only within a namespace. */
+    String stepKeyPrefix(String id) {
+        return (namespace.isDefault() ? "" : "/" + namespace.name() + "/") + id + "/";
     }
 
     String recordPrefix() {

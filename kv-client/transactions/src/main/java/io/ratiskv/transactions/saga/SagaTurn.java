@@ -198,7 +198,7 @@ final class SagaTurn<T> {
         if (Transitions.awaitedSignal(record).isPresent()) {
             return commit(record, PendingInputs.NONE, inputs -> inputs.waited(record, now()), tx -> {});
         }
-        StageRun<T> stage = new StageRun<>(id, saga, record, metrics, threads);
+        StageRun<T> stage = new StageRun<>(keys, id, saga, record, metrics, threads);
         stage.run();
         if (Transitions.recorded(record, stage.results()).getSerializedSize() > Names.RECORD_BYTES_MAX) {
             stage.tooLarge("input and answers have more than " + Names.RECORD_BYTES_MAX + " bytes together");

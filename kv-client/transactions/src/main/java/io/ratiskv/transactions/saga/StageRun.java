@@ -36,7 +36,7 @@ final class StageRun<T> {
     private final List<StepRun<T>> runs = new ArrayList<>();
     private final Map<String, StepResult> results = new LinkedHashMap<>();
 
-    StageRun(String id, Saga<T> saga, SagaRecord record, SagaMetrics metrics, ExecutorService threads) {
+    StageRun(SagaKeys keys, String id, Saga<T> saga, SagaRecord record, SagaMetrics metrics, ExecutorService threads) {
         this.id = id;
         this.threads = threads;
         this.metrics = metrics;
@@ -45,6 +45,7 @@ final class StageRun<T> {
         for (int i = 0; i < steps.size(); i++) {
             if (Transitions.isOpen(record, steps.get(i))) {
                 runs.add(new StepRun<>(
+                        keys,
                         id,
                         saga,
                         record,

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 
 /** One run of one step, or of its undo. Written by one thread, then read by another. */
 final class StepRun<T> implements SagaStep<T> {
+    private final SagaKeys keys;
     private final String id;
     private final Saga<T> saga;
     private final SagaRecord record;
@@ -24,7 +25,8 @@ final class StepRun<T> implements SagaStep<T> {
     private final List<Consumer<Transaction>> writes = new ArrayList<>();
     private Bytes answer = Bytes.EMPTY;
 
-    StepRun(String id, Saga<T> saga, SagaRecord record, Stage.Step<T> step) {
+    StepRun(SagaKeys keys, String id, Saga<T> saga, SagaRecord record, Stage.Step<T> step) {
+        this.keys = keys;
         this.id = id;
         this.saga = saga;
         this.record = record;
@@ -61,7 +63,7 @@ final class StepRun<T> implements SagaStep<T> {
 
     @Override
     public String key() {
-        return id + "/" + step.keyName();
+        return keys.stepKeyPrefix(id) + step.keyName();
     }
 
     @Override

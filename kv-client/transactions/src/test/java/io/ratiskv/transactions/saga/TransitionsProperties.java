@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.ratiskv.client.Codec;
+import io.ratiskv.transactions.Namespace;
 import io.ratiskv.transactions.saga.StepResult.Kind;
 import io.ratiskv.transactions.saga.records.Command;
 import io.ratiskv.transactions.saga.records.Phase;
@@ -143,7 +144,7 @@ final class TransitionsProperties {
                         .findFirst()
                         .orElseThrow();
                 try {
-                    result = new StepRun<>("id", saga, process.seen, step).run();
+                    result = new StepRun<>(new SagaKeys(Namespace.DEFAULT), "id", saga, process.seen, step).run();
                 } catch (Exception thrown) {
                     result = StepResult.of(thrown);
                 }
