@@ -14,6 +14,7 @@ import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.RateLimitedException;
 import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
@@ -137,6 +138,12 @@ final class CacheStore {
                     Throwable cause = CacheFailure.causeOf(failure);
                     if (cause instanceof OutOfSpaceException) {
                         return client.async().txn(Txn.of(deletes(key)));
+                    }
+                    if (cause instanceof RateLimitedException) {
+                        // Deletes are not limited. The eviction still fails, so that its marker is retried.
+                        return client.async()
+                                .txn(Txn.of(deletes(key)))
+                                .thenCompose(deleted -> CompletableFuture.failedFuture(failure));
                     }
                     if (cause instanceof TooLargeException) {
                         // The members accept shorter keys than the legacy key, which therefore does not exist.
