@@ -112,13 +112,10 @@ final class AccessCommands implements StateFacts {
     /** Removes the bindings whose owner may no longer receive from the topic. */
     private void endForbiddenBindings(Permissions before, RollingHash hash) {
         Permissions now = access.permissions();
-        if (!now.areRequired()) {
-            return;
-        }
-        // A restore that resets all users leaves owners that no longer exist. It must not cost the cluster its
-        // bindings.
-        int removed =
-                queues.unbindOwned((topic, owner) -> !before.isGone(owner) && !now.allow(owner, Verb.RECEIVE, topic));
+        // A restore that resets all users leaves owners that no longer exist, and their bindings must stay. A removed
+        // user's bindings therefore end with the removal, even while permissions are not required.
+        int removed = queues.unbindOwned((topic, owner) -> !before.isGone(owner)
+                && (now.isGone(owner) || (now.areRequired() && !now.allow(owner, Verb.RECEIVE, topic))));
         if (removed > 0) {
             hash.add(removed);
         }

@@ -71,15 +71,18 @@ public final class LeaseAnswers {
 
     /** A page of the leases that the caller may see; see {@link #timeToLive}. */
     public LeaseListResponse list(LeaseListRequest request, Caller caller, long nowMillis) {
-        return look(() -> page(request, access.permissions().visibility(caller), now(nowMillis)));
-    }
-
-    private LeaseListResponse page(LeaseListRequest request, Visibility visible, long nowMillis) {
+        Visibility visible = access.permissions().visibility(caller);
+        long now = now(nowMillis);
         int limit = request.getLimit() == 0 ? PAGE_MAX : Math.min(PAGE_MAX, request.getLimit());
         // One more than is returned, to know whether there is more.
-        List<LeaseFacts> found = leases.list(request.getAfter(), limit + 1, visible::showsLease);
+        List<LeaseFacts> found = SlicedScan.page(
+                writer,
+                request.getAfter(),
+                limit + 1,
+                leases::idsAfter,
+                id -> visible.showsLease(leases.ownerOf(id)) ? leases.find(id) : Optional.empty());
         LeaseListResponse.Builder response = LeaseListResponse.newBuilder().setMore(found.size() > limit);
-        found.stream().limit(limit).forEach(lease -> response.addLeases(status(lease, nowMillis)));
+        found.stream().limit(limit).forEach(lease -> response.addLeases(status(lease, now)));
         return response.build();
     }
 

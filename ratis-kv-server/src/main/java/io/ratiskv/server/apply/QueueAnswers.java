@@ -19,6 +19,7 @@ import io.ratiskv.protocol.TopicListResponse;
 import io.ratiskv.protocol.TopicStatus;
 import io.ratiskv.server.access.AccessTable;
 import io.ratiskv.server.access.Caller;
+import io.ratiskv.server.access.Visibility;
 import io.ratiskv.server.queue.MessageFigures;
 import io.ratiskv.server.queue.QueueFigures;
 import io.ratiskv.server.queue.QueueRoutes;
@@ -197,8 +198,13 @@ public final class QueueAnswers {
     /** A page of topics, with the bindings that the caller may see. */
     public TopicListResponse topics(TopicListRequest request, Caller caller) {
         int limit = limit(request.getLimit(), PAGE_MAX);
-        List<QueueView.Topic> found = look(() -> queues.topics(
-                request.getAfter(), limit + 1, access.permissions().visibility(caller)::showsBinding));
+        Visibility visible = access.permissions().visibility(caller);
+        List<QueueView.Topic> found = SlicedScan.page(
+                writer,
+                request.getAfter(),
+                limit + 1,
+                queues::topicsAfter,
+                name -> queues.topic(name, visible::showsBinding));
         TopicListResponse.Builder response = TopicListResponse.newBuilder();
         int bytes = 0;
         for (QueueView.Topic topic : found) {

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 
 /**
  * Every lease, when it ends and what goes with it. Replicated; every bound in it is the same on all members.
@@ -305,13 +304,9 @@ public final class LeaseTable {
         return lease == null ? Optional.empty() : Optional.of(lease.facts());
     }
 
-    /** Leases after an id, ascending. */
-    public List<LeaseFacts> list(long after, int limit, LongPredicate ofOwner) {
-        return leases.tailMap(after, false).values().stream()
-                .filter(lease -> ofOwner.test(lease.owner))
-                .limit(limit)
-                .map(Lease::facts)
-                .toList();
+    /** Returns the IDs of leases after an ID, in ascending order. */
+    public List<Long> idsAfter(long after, int limit) {
+        return leases.tailMap(after, false).keySet().stream().limit(limit).toList();
     }
 
     public int size() {

@@ -1,6 +1,9 @@
 package io.ratiskv.server.live;
 
+import io.ratiskv.protocol.ResolveRequest;
+import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.protocol.SendRequest;
+import io.ratiskv.protocol.WriteId;
 import io.ratiskv.server.access.ActiveQuota;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.Quotas;
@@ -39,6 +42,19 @@ public final class LiveQuotaFacts implements QuotaFacts {
                         .queuesOf(send.getTopic(), send.getRoutingKey())
                         .size(),
                 0);
+    }
+
+    @Override
+    public boolean isApplied(WriteId id) {
+        ResolveRequest request = ResolveRequest.newBuilder()
+                .setSessionId(id.getSessionId())
+                .setSequence(id.getSequence())
+                .build();
+        return ask(
+                state -> state.resolve(request)
+                        .filter(found -> found.getState() == ResolveResponse.State.ANSWERED)
+                        .isPresent(),
+                false);
     }
 
     private <T> T ask(Function<ReplicatedState, T> question, T whileInstalling) {

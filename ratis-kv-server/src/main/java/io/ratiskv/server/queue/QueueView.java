@@ -172,25 +172,22 @@ public final class QueueView {
         return topics.bindingsOf(topic).patternsOf(queue);
     }
 
-    /**
-     * Topics after a name, in the order of their names.
-     *
-     * @param shown selects bindings by topic and queue; a topic without a selected binding is left out
-     */
-    public List<Topic> topics(String after, int limit, BiPredicate<String, String> shown) {
-        return topics.after(after).stream()
-                .map(name -> topic(name, shown))
-                .filter(topic -> !topic.patterns().isEmpty())
-                .limit(limit)
-                .toList();
+    /** Returns the names of topics after a name, in ascending order. */
+    public List<String> topicsAfter(String after, int limit) {
+        return topics.after(after).stream().limit(limit).toList();
     }
 
-    private Topic topic(String name, BiPredicate<String, String> shown) {
+    /**
+     * Returns a topic with some of its bindings, or nothing if none is selected.
+     *
+     * @param shown selects bindings by topic and queue
+     */
+    public Optional<Topic> topic(String name, BiPredicate<String, String> shown) {
         Map<String, List<String>> patterns = new LinkedHashMap<>();
         topics.bindingsOf(name).queues().stream()
                 .filter(queue -> shown.test(name, queue))
                 .forEach(queue -> patterns.put(queue, patternsOf(name, queue)));
-        return new Topic(name, patterns);
+        return patterns.isEmpty() ? Optional.empty() : Optional.of(new Topic(name, patterns));
     }
 
     /** From which queue a message was handed out that somebody has with this token; null if nobody has. */

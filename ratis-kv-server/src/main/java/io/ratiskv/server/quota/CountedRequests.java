@@ -81,7 +81,12 @@ final class CountedRequests {
 
     private static boolean onlyFrees(List<Operation> operations) {
         return operations.stream().anyMatch(one -> one.hasDeleteRange() || one.hasSettle())
-                && operations.stream().noneMatch(one -> one.hasPut() || one.hasSend());
+                && operations.stream().noneMatch(one -> one.hasPut() || one.hasSend() || scans(one));
+    }
+
+    /** A conditional delete reads its key when it fails, so reads of single keys are free. */
+    private static boolean scans(Operation operation) {
+        return !operation.getRange().getRangeEnd().isEmpty();
     }
 
     private static Stream<Operation> flattened(TxnRequest txn) {

@@ -1,10 +1,11 @@
 package io.ratiskv.server.quota;
 
 import io.ratiskv.protocol.SendRequest;
+import io.ratiskv.protocol.WriteId;
 import io.ratiskv.server.access.ActiveQuota;
 import io.ratiskv.server.access.Quotas;
 
-/** What {@link StorageAdmission} needs to know of the applied state. Thread: any; no method waits for an entry. */
+/** What {@link StorageAdmission} needs to know of the applied state. Thread: any. */
 public interface QuotaFacts {
     Quotas quotas();
 
@@ -13,4 +14,7 @@ public interface QuotaFacts {
 
     /** How many queues get this message. */
     int copies(SendRequest send);
+
+    /** Whether a write with this ID has been applied. The only method that waits while an entry is being applied. */
+    boolean isApplied(WriteId id);
 }

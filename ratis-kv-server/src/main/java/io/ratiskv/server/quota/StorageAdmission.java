@@ -26,6 +26,9 @@ import java.util.List;
 public final class StorageAdmission {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
+    /** The least overdraft; see {@link #overdraft}. */
+    private static final long OVERDRAFT_BYTES_MIN = 4 * 1024 * 1024;
+
     private final QuotaFacts facts;
     private final PerQuota<Account> accounts = new PerQuota<>(Account::new);
 
@@ -44,7 +47,12 @@ public final class StorageAdmission {
     public Admission admit(Command command) {
         Quotas quotas = facts.quotas();
         List<ActiveQuota> own = quotas.of(command.getUser());
-        return own.isEmpty() ? Admission.Granted.FREE : reserve(command, own, quotas);
+        Admission decision = own.isEmpty() ? Admission.Granted.FREE : reserve(command, own, quotas);
+        // The first attempt of a write may have filled the quota. Its retry adds nothing and must get the first
+        // response.
+        return decision instanceof Admission.Refused && facts.isApplied(command.getWriteId())
+                ? Admission.Granted.FREE
+                : decision;
     }
 
     private synchronized Admission reserve(Command command, List<ActiveQuota> own, Quotas quotas) {
@@ -54,7 +62,7 @@ public final class StorageAdmission {
             if (growth > 0) {
                 Account account = accounts.of(quota, quotas);
                 long used = facts.used(quota) + account.reserved;
-                if (growth > quota.limit() - used) {
+                if (growth - overdraft(command, quota) > quota.limit() - used) {
                     account.refused++;
                     return new Admission.Refused(refusal(quota, used, growth));
                 }
@@ -65,11 +73,27 @@ public final class StorageAdmission {
         return new Admission.Granted(() -> release(reservations));
     }
 
+    /**
+     * How far a command may exceed a quota of bytes. A commit that settles a message usually frees that message, or
+     * replaces values that count in full here. Refusing it would stop the consumers and sagas that make room.
+     */
+    private static long overdraft(Command command, ActiveQuota quota) {
+        boolean settles = settles(command.getTxn().getSuccessList())
+                || settles(command.getCommit().getWritesList());
+        return settles && quota.resource() == Quota.Resource.BYTES
+                ? Math.max(quota.limit() / 10, OVERDRAFT_BYTES_MIN)
+                : 0;
+    }
+
+    private static boolean settles(List<Operation> operations) {
+        return operations.stream().anyMatch(Operation::hasSettle);
+    }
+
     private synchronized void release(List<Reservation> reservations) {
         reservations.forEach(one -> one.account().reserved -= one.amount());
     }
 
-    /** Writes that this quota has refused while this member was the leader. */
+    /** Writes that did not fit this quota while this member was the leader. */
     public synchronized long refused(ActiveQuota quota) {
         Account account = accounts.find(quota);
         return account == null ? 0 : account.refused;

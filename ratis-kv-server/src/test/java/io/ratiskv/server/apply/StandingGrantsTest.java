@@ -93,6 +93,18 @@ class StandingGrantsTest {
     }
 
     @Test
+    void a_binding_ends_when_its_user_is_removed_while_permissions_are_not_required() {
+        start(LogFormat.VERSION);
+        succeed("ann", BIND);
+        administer("mode: PERMISSIVE");
+
+        administer("remove_user: 'ann'");
+        administer("mode: REQUIRED");
+
+        assertThat(receivers("x")).isEmpty();
+    }
+
+    @Test
     void a_binding_passes_to_the_user_who_made_it_last() {
         start(LogFormat.VERSION);
         succeed("ann", BIND);

@@ -227,10 +227,16 @@ class LeaseTableTest {
         leases.moved(move("a", 1, 2, 7));
         leases.moved(move("c", 2, 0, 0));
         end(5);
-        List<LeaseFacts> before = leases.list(0, 10, owner -> true);
+        List<LeaseFacts> before = leases.idsAfter(0, 10).stream()
+                .flatMap(id -> leases.find(id).stream())
+                .toList();
         reload();
-        assertThat(leases.list(0, 10, owner -> true)).isEqualTo(before).hasSize(2);
-        assertThat(leases.list(1, 10, owner -> true)).extracting(LeaseFacts::id).containsExactly(2L);
+        assertThat(leases.idsAfter(0, 10).stream()
+                        .flatMap(id -> leases.find(id).stream())
+                        .toList())
+                .isEqualTo(before)
+                .hasSize(2);
+        assertThat(leases.idsAfter(1, 10)).containsExactly(2L);
         assertThat(leases.keysOf(1)).containsExactly("b\0c".getBytes(UTF_8));
         assertThat(leases.keysOf(2)).containsExactly("a".getBytes(UTF_8));
         assertThat(leases.nextDeadlineMillis()).isEqualTo(600);

@@ -64,6 +64,17 @@ class RateLimiterTest {
     }
 
     @Test
+    void a_delete_does_not_exempt_a_scan_in_the_same_transaction() throws Exception {
+        String deleteAndRead = "txn { failure { delete_range { key: 'a' } } success { range { key: 'a' %s } } }";
+        assertThat(accepted("ann", 20)).isEqualTo(10);
+
+        assertThat(admit("ann", TextFormat.parse(deleteAndRead.formatted(""), Request.class)))
+                .isNull();
+        assertThat(admit("ann", TextFormat.parse(deleteAndRead.formatted("range_end: 'b'"), Request.class)))
+                .isNotNull();
+    }
+
+    @Test
     void other_users_and_administrators_are_not_limited() {
         assertThat(accepted("ann", 20)).isEqualTo(10);
         assertThat(accepted("bob", 20)).isEqualTo(20);

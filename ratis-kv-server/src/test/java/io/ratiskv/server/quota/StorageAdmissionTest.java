@@ -7,6 +7,7 @@ import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Quota;
 import io.ratiskv.protocol.QuotaErrors;
 import io.ratiskv.protocol.SendRequest;
+import io.ratiskv.protocol.WriteId;
 import io.ratiskv.server.access.ActiveQuota;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class StorageAdmissionTest {
     private static final String TEN_BYTES = "put { key: 'a' value: '123456789' }";
+    private static final long APPLIED = 7;
     private static final String SEND = "writes { send { queue: 'q' } }";
 
     private final Permissions permissions = SomePermissions.after(
@@ -78,6 +80,22 @@ class StorageAdmissionTest {
         assertThat(admit("commit { " + SEND + " }")).isInstanceOf(Admission.Granted.class);
     }
 
+    @Test
+    void the_retry_of_an_applied_write_is_admitted_although_that_write_has_filled_the_quota() throws Exception {
+        bytes = 100;
+        assertThat(admit("write_id { sequence: " + APPLIED + " } " + TEN_BYTES)).isSameAs(Admission.Granted.FREE);
+        assertThat(admit("write_id { sequence: 8 } " + TEN_BYTES)).isInstanceOf(Admission.Refused.class);
+    }
+
+    @Test
+    void a_consumer_continues_in_a_full_quota_of_bytes_up_to_a_bounded_overdraft() throws Exception {
+        String storeAndAcknowledge = "commit { writes { " + TEN_BYTES + " } writes { settle {} } }";
+        bytes = 100;
+        assertThat(admit(storeAndAcknowledge)).isInstanceOf(Admission.Granted.class);
+        bytes = 100 + 4 * 1024 * 1024;
+        assertThat(admit(storeAndAcknowledge)).isInstanceOf(Admission.Refused.class);
+    }
+
     private Admission admit(String command) throws TextFormat.ParseException {
         long ann = permissions.idOf(Caller.certificate("ann"));
         return admission.admit(TextFormat.parse(command + " user: " + ann, Command.class));
@@ -97,6 +115,11 @@ class StorageAdmissionTest {
         @Override
         public int copies(SendRequest send) {
             return send.getTopic().isEmpty() ? 1 : 3;
+        }
+
+        @Override
+        public boolean isApplied(WriteId id) {
+            return id.getSequence() == APPLIED;
         }
     }
 }
