@@ -149,7 +149,10 @@ final class LimitedUserIT {
         queue take shop.orders --until-empty
         queue pause shop.orders
         queue resume shop.orders
-        queue redrive shop.orders.dead
+        """.lines().forEach(command -> succeed("shop", command));
+        assertThat(as("shop", "queue redrive shop.orders.dead").output()).contains("0 messages");
+        """
+        queue send shop.orders three
         queue purge shop.orders
         topic unbind shop.events shop.orders
         queue delete shop.orders
