@@ -31,7 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** The periodic tasks of a running member. Thread: {@code timer}. */
+/** Schedules the periodic tasks of a running member on the {@code timer} thread. */
 final class BackgroundTasks {
     /** A tenth of the longest step that the log clock counts. */
     private static final long PULSE_MILLIS = LeaseExpirer.LOOK_EVERY.toMillis();
@@ -51,7 +51,7 @@ final class BackgroundTasks {
         this.writing = writing;
     }
 
-    /** Returns the timer, for what else is to be done on it. */
+    /** Starts the tasks and returns the timer, so that the caller can schedule others on it. */
     ScheduledExecutorService start() {
         LeaderlessWatches leaderless = new LeaderlessWatches(
                 on.log()::status, on.config().watch().leaderless(), reading::endAll, System::nanoTime);
@@ -64,44 +64,44 @@ final class BackgroundTasks {
         SilentMembers silent = new SilentMembers(on.member()::silences, election, System::nanoTime);
         LeaseExpirer expirer = expirer();
         AlarmClock questionsDue = on.alarm(System::nanoTime);
-        questionsDue.runs("end questions to members", peers()::tick);
+        questionsDue.runs("time out requests to other members", peers()::tick);
         peers().tickedBy(questionsDue);
         ScheduledExecutorService timer = on.timer();
-        on.stops().push(timer::shutdownNow); // Before the services that it looks at.
-        PeriodicTask.every(timer, PULSE_MILLIS, "look at log time and for the leader", () -> {
+        on.stops().push(timer::shutdownNow); // Stop it before the services that it uses.
+        PeriodicTask.every(timer, PULSE_MILLIS, "advance log time and check the leader", () -> {
             on.clock().observe(on.log().status());
             expirer.tick();
             fastFailover.look();
         });
-        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "look for members that lag", lagging::look);
-        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "look for connections that hang", hanging::look);
-        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "look for a disk that others wait for", slowLeader::look);
-        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "look for members that are silent", silent::look);
-        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "look who leads", leaderLog::look);
+        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "check for lagging members", lagging::look);
+        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "check for stalled Raft connections", hanging::look);
+        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "check for a slow leader disk", slowLeader::look);
+        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "check for unresponsive members", silent::look);
+        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "log leader changes", leaderLog::look);
         MemberFormats others = new MemberFormats(
                 on.member().leadership(),
                 peers()::logFormatOf,
                 this::logFormatAtFormation,
                 writing.formats(),
                 on.parts().formats());
-        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "look which formats members read", others::look);
-        PeriodicTask.every(timer, LEADER_LOOK_MILLIS, "look for a leader", leaderless::look);
+        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "check which log formats members support", others::look);
+        PeriodicTask.every(timer, LEADER_LOOK_MILLIS, "check whether a leader is known", leaderless::look);
         Security security = on.preGroup().security();
         if (security != null) {
             RaftLinks links = raftLinks(security);
-            PeriodicTask.every(timer, LINKS_LOOK_MILLIS, "look at Raft's connections", links::look);
+            PeriodicTask.every(timer, LINKS_LOOK_MILLIS, "check the TLS state of Raft connections", links::look);
         }
         FirstUser firstUser = new FirstUser(
                 reading.access()::isBeginning, reading.access()::isOpen, on.log()::status, writing.writes());
-        PeriodicTask.every(timer, LEADER_LOOK_MILLIS, "make the first user", firstUser::look);
+        PeriodicTask.every(timer, LEADER_LOOK_MILLIS, "create the first user", firstUser::look);
         SpaceMonitor space = writing.space();
         space.start();
-        PeriodicTask.every(timer, SPACE_LOOK_MILLIS, "look at space", space::look);
-        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "share out space", space::refill);
+        PeriodicTask.every(timer, SPACE_LOOK_MILLIS, "check free space", space::look);
+        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "refill the space budget", space::refill);
         return timer;
     }
 
-    /** A new cluster need not wait for a member that was there when it was formed, and has gone since. */
+    /** A new cluster need not wait for a member that took part in forming it and has stopped since. */
     private int logFormatAtFormation(Peer peer) {
         return reading.access().isBeginning()
                 ? on.preGroup()
@@ -115,7 +115,7 @@ final class BackgroundTasks {
         AlarmClock leasesDue = on.alarm(System::nanoTime);
         LeaseExpirer expirer = new LeaseExpirer(
                 writing.writes(), on.clock(), on.log()::status, () -> schedule(state), System::nanoTime, leasesDue);
-        leasesDue.runs("end leases", expirer::tick);
+        leasesDue.runs("expire leases", expirer::tick);
         return expirer;
     }
 
@@ -128,7 +128,7 @@ final class BackgroundTasks {
 
     private HangingConnections hanging() {
         RatisMember member = on.member();
-        // At most one task for each other member: what one of them waits for is not to hold up the rest.
+        // At most one task per member, so that a blocked reconnection does not delay the others.
         ExecutorService reconnects = Executors.newCachedThreadPool(Threads.named("reconnect"));
         on.stops().push(reconnects::shutdown);
         return new HangingConnections(
@@ -228,7 +228,7 @@ final class BackgroundTasks {
             return new LeaseExpirer.Schedule(
                     state.logTimeMillis(), state.nextLeaseDeadlineMillis(), state.nextCleanupMillis());
         } catch (NotAppendedException e) {
-            return LeaseExpirer.Schedule.NONE; // A snapshot is being installed: this member does not lead.
+            return LeaseExpirer.Schedule.NONE; // A snapshot is being installed, so this member is not the leader.
         }
     }
 }

@@ -20,18 +20,21 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the settings into what each package takes; bounds that are no settings come from the package. */
+/**
+ * Converts the settings into the limits and options of each package. Limits that are not configurable keep the
+ * package's defaults.
+ */
 final class Conversions {
-    /** A laptop that slept must not cost a restart; safety never depends on it. */
+    /** A member on a laptop that was suspended should not need a restart. Safety does not depend on this. */
     private static final Duration PAUSE_MAX = Duration.ofHours(12);
 
     private Conversions() {}
 
     /**
-     * How it takes part in its group.
+     * Returns the member's Raft configuration.
      *
-     * @param group who forms the group; empty: it is joined, or known from the log
-     * @param tls null: without
+     * @param group the initial members; empty if this member joins a group or knows it from its log
+     * @param tls null if TLS is disabled
      */
     static RaftMemberConfig raft(
             ServerConfig config, MemberId self, List<MemberAddresses> group, @Nullable MemberTls tls) {
@@ -133,14 +136,14 @@ final class Conversions {
                 defaults.listBytesMax());
     }
 
-    /** None without certificates: nobody is known then, and nothing refused. */
+    /** Without certificates there are no users and no denials, so auditing is off. */
     static AuditLevel audit(ServerConfig config) {
         return config.security().certificates().isEmpty()
                 ? AuditLevel.OFF
                 : AuditLevel.valueOf(config.security().audit().name());
     }
 
-    /** @param heapBytes most that Java gives to objects in this process */
+    /** @param heapBytes the maximum heap size of this process */
     static FrontEndLimits frontEnd(ServerConfig config, long heapBytes) {
         FrontEndLimits defaults = FrontEndLimits.defaults();
         LimitsConfig limits = config.limits();

@@ -18,9 +18,9 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.LongSupplier;
 
 /**
- * The services that all others of a member need: its part in the group, the log, and the clock that stamps entries.
+ * Holds the services on which all others depend: the Raft member, the log, and the clock that stamps entries.
  *
- * @param stops takes what is to be stopped, in the order of starting
+ * @param stops collects the shutdown steps, in startup order
  */
 record CoreServices(
         ServerConfig config,
@@ -57,7 +57,7 @@ record CoreServices(
         stops.push(member::close);
         ScheduledExecutorService timer = timer(stops);
         AlarmClock entriesDue = alarm(timer, System::nanoTime);
-        entriesDue.runs("note which entries are on disk", member::tick);
+        entriesDue.runs("record which entries are on disk", member::tick);
         member.tickedBy(entriesDue);
         ReplicatedLog log = parts.log(member);
         LogClock clock = parts.logClock(() -> member.state().get().logTimeMillis());
@@ -68,7 +68,7 @@ record CoreServices(
         return preGroup.monitoring().observers();
     }
 
-    /** An alarm on the timer, at times of this clock; still to be given its task. */
+    /** Returns an alarm on the timer that uses the given clock. The caller must still set its task. */
     AlarmClock alarm(LongSupplier nanoTime) {
         return alarm(timer, nanoTime);
     }
@@ -79,12 +79,12 @@ record CoreServices(
 
     private static ScheduledExecutorService timer(Stops stops) {
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Threads.named("timer"));
-        timer.setRemoveOnCancelPolicy(true); // Alarms are set anew again and again.
+        timer.setRemoveOnCancelPolicy(true); // Alarms are rescheduled constantly.
         stops.push(timer::shutdownNow);
         return timer;
     }
 
-    /** One thread of this name, which ends with the member. */
+    /** Returns an executor with a single named thread, which is shut down with the member. */
     ExecutorService executor(String name) {
         ExecutorService executor = Executors.newSingleThreadExecutor(Threads.named(name));
         stops.push(executor::shutdown);

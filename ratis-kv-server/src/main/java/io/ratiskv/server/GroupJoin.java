@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How this member comes to its group: back into the one that its disk knows, into a new one together with the others that
- * are named, or into a running one, which has to take it in.
+ * Determines how this member enters its Raft group. It resumes in the group recorded on its disk, forms a new group
+ * with the other configured members, or waits to be added to a running group.
  *
- * <p>Thread: {@link #await} on {@code form}; the rest on any.
+ * <p>Thread: {@link #await} runs on {@code form}; the other methods on any thread.
  */
 final class GroupJoin {
     private static final Logger LOG = LoggerFactory.getLogger(GroupJoin.class);
@@ -34,10 +34,10 @@ final class GroupJoin {
     private final MembershipParts parts;
     private final int logFormatMax;
     private final StaleDiskCheck staleDiskCheck;
-    // Replaced before anybody forms anything, if the disk turns out to be older than this member.
+    // Replaced before formation starts if the disk turns out to be stale.
     private volatile Formation formation;
 
-    /** @param logFormatMax newest log format that this member reads */
+    /** @param logFormatMax the newest log format that this member supports */
     GroupJoin(
             ServerConfig config,
             DataDirectory directory,
@@ -57,7 +57,7 @@ final class GroupJoin {
         return new Formation(self(), peers(), directory.origin(), others, LOG::info);
     }
 
-    /** This member, with the addresses at which it is found, as far as they are configured. */
+    /** Returns this member with its advertised addresses, if they are configured. */
     GroupMember self() {
         MemberId id = directory.memberId();
         return config.cluster().member(id.name()).map(m -> member(m, id)).orElseGet(() -> new GroupMember(id, "", ""));
@@ -72,8 +72,8 @@ final class GroupJoin {
     }
 
     /**
-     * Asks the others whether they remember more of this member than its disk does; if so it begins a new incarnation.
-     * Blocks for as long as they are waited for.
+     * Asks the other members whether this member has acknowledged more than its disk contains, and if so starts a new
+     * incarnation. Blocks until they respond or time out.
      */
     void recollect() throws IOException {
         if (!directory.begun()) {
@@ -82,8 +82,9 @@ final class GroupJoin {
         Optional<String> contradiction = staleDiskCheck.contradiction(directory.memberId(), directory.logEnd());
         if (contradiction.isPresent()) {
             LOG.warn(
-                    "The disk of {} in {} is older than what this member has promised: {}. It is not used; this member"
-                            + " begins anew, as if it had lost its disk, and is filled by the others.",
+                    "The disk of {} in {} is older than what this member has promised: {}. The data is not"
+                            + " used. This member starts over as if it had lost its disk, and receives the data from"
+                            + " the other members.",
                     directory.memberId(),
                     directory.root(),
                     contradiction.get());
@@ -92,19 +93,19 @@ final class GroupJoin {
         }
     }
 
-    /** Whether the others have to be asked first. */
+    /** Returns whether the other members must be consulted before Raft can start. */
     boolean mustWait() {
         return !directory.begun() && mayForm() && config.cluster().members().size() > 1;
     }
 
-    /** Asks the others until it is known whom this member forms the group with, or that it forms none. */
+    /** Polls the other members until it is decided with whom this member forms the group, or that it forms none. */
     void await() throws InterruptedException, IOException {
         while (!round()) {
             Thread.sleep(ROUND_PAUSE_MILLIS);
         }
     }
 
-    /** Asks the others once. Returns whether that is known now; it is durable then. */
+    /** Polls the other members once, and returns whether a decision was reached and stored durably. */
     boolean round() throws IOException {
         Optional<Decision> decision = parts.round(formation);
         if (decision.isEmpty()) {
@@ -115,28 +116,31 @@ final class GroupJoin {
         return true;
     }
 
-    /** For a member that need not ask. */
+    /** Decides without polling, for a member that does not have to wait. */
     void decideAlone() throws IOException {
         if (!directory.begun()) {
             directory.begin(mayForm() ? List.of(raftMember(self())) : List.of());
         }
     }
 
-    /** Newest log format that another member has said to read while this process formed the group; 0: it has not. */
+    /**
+     * Returns the newest log format that another member reported while this process formed the group, or 0 if it
+     * reported none.
+     */
     int logFormatOf(String name) {
         return formation.logFormatOf(name);
     }
 
-    /** Who forms the group, for Raft; empty: this member joins one, or knows it from its log. */
+    /** Returns the initial members for Raft; empty if this member joins a group or knows it from its log. */
     List<MemberAddresses> group() {
-        // A disk from before incarnations has no list: then the one that was configured was meant, by names.
+        // A disk that predates incarnations has no member list. It used the configured members, identified by name.
         boolean old = directory.memberId().incarnation().isEmpty();
         return old && config.cluster().bootstrap()
                 ? peers().stream().map(GroupJoin::raftMember).toList()
                 : directory.group();
     }
 
-    /** What this member answers about itself before it is in a group. */
+    /** Returns the identity that this member reports before it is in a group. */
     IdentifyResponse identity() {
         IdentifyResponse.Builder identity = IdentifyResponse.newBuilder()
                 .setClusterId(config.cluster().id())

@@ -45,8 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One running member: makes the services from the bottom up and stops them from the top down. Nothing else calls
- * constructors across packages.
+ * A running member. It creates the services from the bottom up and stops them from the top down. Only this package
+ * calls constructors across packages.
  */
 public final class KvServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KvServer.class);
@@ -67,7 +67,7 @@ public final class KvServer implements AutoCloseable {
     }
 
     /**
-     * Starts a member and returns once it takes connections; the group may still be electing.
+     * Starts a member and returns once it accepts connections. The group may not have a leader yet.
      *
      * @throws io.ratiskv.protocol.tls.BadCertificatesException if the certificate files cannot be used
      * @throws io.ratiskv.server.raft.disk.DataDirectoryException if the data directory cannot be used
@@ -135,19 +135,20 @@ public final class KvServer implements AutoCloseable {
         }
     }
 
-    /** There is no silent way back: without certificates this member could find out about nobody who they are. */
+    /** Prevents a silent downgrade: without certificates, this member could not authenticate any client. */
     private static void requireCertificates(PreGroupServices preGroup, Permissions now) {
         if (preGroup.security() == null && now.areRequired()) {
-            throw new DataDirectoryException("This cluster requires permissions, and this member has no certificates:"
-                    + " set security.certificates. To go back, permit everything first: kvctl security permit");
+            throw new DataDirectoryException(
+                    "This cluster requires permissions, and this member has no certificates: set"
+                            + " security.certificates. To disable security, first run: kvctl security permit");
         }
     }
 
-    /** From here on the ports for members and for metrics are as open as these permissions let them be. */
+    /** Applies the permissions to the Raft and HTTP ports. */
     private static void protect(PreGroupServices preGroup, Permissions now) {
         Security security = preGroup.security();
         if (security != null) {
-            security.channels().accessChanged(now); // Also who is revoked.
+            security.channels().accessChanged(now); // Includes revoked certificates.
             security.tls().require(now.areRequired());
             preGroup.monitoring().pages().hide(now.areRequired());
             preGroup.console().accessChanged(now);
@@ -160,7 +161,7 @@ public final class KvServer implements AutoCloseable {
         MemberHealth looks = new MemberHealth(
                 MemberHealth.of(on.member(), logWrites, writing.space()::alarms),
                 config.http().readyLagMax());
-        PeriodicTask.every(timer, HEALTH_LOOK_MILLIS, "look whether entries are applied", looks::look);
+        PeriodicTask.every(timer, HEALTH_LOOK_MILLIS, "check that entries are being applied", looks::look);
         MemberMonitoring monitoring = on.preGroup().monitoring();
         monitoring.health().lookAt(looks);
         monitoring.gauges().of(on.member(), config.raft().electionTimeoutMax().multipliedBy(2));
@@ -197,7 +198,7 @@ public final class KvServer implements AutoCloseable {
                 reading.pool(),
                 BackupLimits.of(config.backup().bytesPerSecond()),
                 timer);
-        PeriodicTask.every(timer, BACKUP_LOOK_MILLIS, "look at backups", backups::tick);
+        PeriodicTask.every(timer, BACKUP_LOOK_MILLIS, "check backups", backups::tick);
         on.preGroup().monitoring().gauges().of(backups);
         return backups;
     }
@@ -244,7 +245,7 @@ public final class KvServer implements AutoCloseable {
             protect(preGroup, now);
             frontEnd.accessChanged(now);
         });
-        // First of all when stopping: hand leadership over while others still reach us, then answer what is open.
+        // The first shutdown step: transfer leadership while this member is still reachable, then drain requests.
         stops.push(() -> {
             preGroup.monitoring().health().draining();
             member.handOver().toAnother(HAND_OVER);
@@ -274,7 +275,7 @@ public final class KvServer implements AutoCloseable {
         try {
             directory.forgetEarlierIncarnation();
         } catch (IOException e) {
-            LOG.warn("What an earlier incarnation of this member left in {} could not be deleted", directory.root(), e);
+            LOG.warn("Could not delete the data of an earlier incarnation of this member in {}", directory.root(), e);
         }
     }
 
@@ -291,7 +292,7 @@ public final class KvServer implements AutoCloseable {
         stops.push(housekeeping::close);
     }
 
-    /** Ends in the middle of what it does: a copy that is being made is of no use without the member. */
+    /** Shutdown interrupts this thread, because a copy is useless without the member. */
     private ExecutorService copier() {
         ExecutorService copier = Executors.newSingleThreadExecutor(Threads.named("backup"));
         stops.push(copier::shutdownNow);
@@ -303,7 +304,7 @@ public final class KvServer implements AutoCloseable {
         return status.leaderReady() ? OptionalLong.of(clock.stamp(status)) : OptionalLong.empty();
     }
 
-    /** Stops in reverse order of starting; every step is tried, and failures are thrown at the end. */
+    /** Stops the services in reverse startup order. Every step is attempted, and failures are thrown at the end. */
     @Override
     public void close() throws IOException, InterruptedException {
         closed = true;

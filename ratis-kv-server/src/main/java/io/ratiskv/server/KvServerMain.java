@@ -31,14 +31,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process: parse, print settings, start, wait. Exit codes: 0 stopped as asked, or removed from the cluster, 1 a
- * fault (in the log), or not stopped in time, 2 bad configuration, 3 a port cannot be used, 4 the data directory
- * cannot be used.
+ * The entry point of the member process. It parses and prints the settings, starts the member and waits.
+ *
+ * <p>Exit codes: 0 if it was stopped on request or removed from the cluster; 1 after a fatal fault (see the log) or a
+ * shutdown timeout; 2 for an invalid configuration; 3 if a port cannot be bound; 4 if the data directory cannot be
+ * used.
  */
 public final class KvServerMain {
     private static final Logger LOG = LoggerFactory.getLogger(KvServerMain.class);
 
-    /** System property: the directory where native code is unpacked once, for all starts. */
+    /** System property: the directory into which native libraries are extracted once and reused by later starts. */
     private static final String NATIVE_CODE = "ratiskv.native-code";
 
     /** System property: the {@link ClassArchive}'s name. */
@@ -57,8 +59,8 @@ public final class KvServerMain {
     }
 
     /**
-     * Runs the process with the given parts (tests use weaker ones). Returns only if there was nothing to run; what
-     * ends the process is {@link OrderlyStop}, or a fault.
+     * Runs the process with the given parts, for which tests substitute faulty ones. Returns only if there is no member
+     * to run; otherwise {@link OrderlyStop} or a fatal fault terminates the process.
      */
     public static void run(String[] args, ServerParts parts) throws InterruptedException {
         ReceivedObjects.letInExceptionsOnly();
@@ -79,10 +81,10 @@ public final class KvServerMain {
         Optional<ServerConfig> asJson =
                 startup.config().filter(config -> config.log().format() == LogConfig.Format.JSON);
         if (asJson.isPresent()) {
-            // Nothing but documents from here on.
+            // From here on, all output is JSON.
             ServerConfig config = asJson.get();
             JsonLogging.json(config.cluster().id(), config.member().id());
-            LOG.info("Settings that were chosen: {}", config.settings().changed());
+            LOG.info("Non-default settings: {}", config.settings().changed());
         } else {
             System.out.print(startup.text());
             System.out.flush();
@@ -127,10 +129,10 @@ public final class KvServerMain {
                 OrderlyStop.WITHIN,
                 Runtime.getRuntime()::halt);
         Runtime.getRuntime().addShutdownHook(new Thread(stop, "shutdown"));
-        new CountDownLatch(1).await(); // The hook ends the process.
+        new CountDownLatch(1).await(); // The shutdown hook terminates the process.
     }
 
-    /** Without what Java prints about it. */
+    /** Creates the archive and suppresses the JVM's output about it. */
     private static Optional<String> make(ClassArchive classes) {
         PrintStream out = System.out;
         System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
@@ -143,11 +145,11 @@ public final class KvServerMain {
 
     private static void fail(int exitCode, @Nullable String sentence, @Nullable Throwable cause) {
         LOG.error("{}", sentence, cause);
-        // Halt: Ratis leaves threads behind when it fails to start, and they would keep the process.
+        // When Ratis fails to start, it leaves threads behind that would keep the process alive.
         Runtime.getRuntime().halt(exitCode);
     }
 
-    /** Logs once what happened and ends the process at once: nothing may be written or answered after a fault. */
+    /** Logs the first fatal fault and halts immediately, because nothing may be written or sent after it. */
     private static final class HaltOnFault implements FatalFaultHandler {
         private final AtomicBoolean logged = new AtomicBoolean();
 

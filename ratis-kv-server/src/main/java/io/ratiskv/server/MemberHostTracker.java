@@ -15,13 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps {@link ClusterHosts} in step with the Raft configuration.
+ * Keeps {@link ClusterHosts} up to date with the Raft configuration.
  *
- * <p>A member that was down while the present leader was added would refuse that leader, and so never receive the
- * configuration that names it. After a caller was refused for its name, this class therefore asks the known members for their
- * configuration. Their answers are authenticated: TLS has verified the host that was asked.
+ * <p>A member that was down while the current leader was added would reject that leader, and so never receive the
+ * configuration that contains it. Therefore, after a peer was rejected because of its name, this class asks the known
+ * members for their configuration. Their responses are authenticated, because TLS has verified the host that was asked.
  *
- * <p>Thread: {@link #update} on one at a time; never blocks.
+ * <p>Thread: {@link #update} must not be called concurrently. It never blocks.
  */
 final class MemberHostTracker {
     static final long UPDATE_MILLIS = 250;
@@ -73,7 +73,7 @@ final class MemberHostTracker {
     }
 
     private void ask(String address) {
-        // Begun by a stage, so that an immediate failure also ends the request.
+        // Started from a stage, so that a synchronous exception also completes the request.
         CompletableFuture.completedFuture(address).thenCompose(others::identify).whenComplete((answer, failure) -> {
             beingAsked.remove(address);
             if (failure == null) {

@@ -9,22 +9,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of the process when it is asked to stop: the member hands leadership over, answers what is open and closes
- * its services, and the process ends with exit code 0, all of it {@link #WITHIN} a bound. At the bound the process ends
- * as it stands, with exit code 1: as after a power cut nothing that was acknowledged is lost, and the log names what
- * held it up.
+ * Shuts the process down gracefully. The member transfers leadership, drains the requests in flight and closes its
+ * services, and the process exits with code 0. If this takes longer than {@link #WITHIN}, the process halts with exit
+ * code 1 and logs where it was blocked. As after a power failure, no acknowledged write is lost.
  *
- * <p>Thread: {@link #run} once, on a shutdown hook: without {@link Runtime#halt} there the exit code would be the signal's.
+ * <p>Thread: {@link #run} runs once, in a shutdown hook. It calls {@link Runtime#halt}, because the exit code would
+ * otherwise be that of the signal.
  */
 final class OrderlyStop implements Runnable {
     /**
-     * Longest time from the request to the end of the process. The steps that may take long have bounds of their own: 3 s
-     * to hand leadership over, 5 s to answer what is open, 5 s for a last snapshot, 10 s until the store lets go of what still
-     * reads it.
+     * The shutdown timeout. The slow steps have their own timeouts: 3 s to transfer leadership, 5 s to drain requests,
+     * 5 s for a final snapshot, and 10 s for readers to release the store.
      */
     static final Duration WITHIN = Duration.ofSeconds(30);
 
-    /** After a slower stop there is no time for what may follow. */
+    /** After a slower shutdown, there is no time left for the optional final step. */
     private static final Duration QUICK = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(OrderlyStop.class);
@@ -37,15 +36,15 @@ final class OrderlyStop implements Runnable {
     private final IntConsumer halt;
     private volatile boolean closed;
 
-    /** What is to be closed. */
+    /** The member to close. */
     @FunctionalInterface
     interface Member {
         void close() throws IOException, InterruptedException;
     }
 
     /**
-     * @param afterwards what may follow a quick stop; the exit code does not depend on it
-     * @param halt ends the process with the given exit code
+     * @param afterwards an optional step that runs after a quick shutdown and does not affect the exit code
+     * @param halt terminates the process with the given exit code
      */
     OrderlyStop(Member member, Runnable afterwards, Duration within, IntConsumer halt) {
         this.member = member;
@@ -56,7 +55,7 @@ final class OrderlyStop implements Runnable {
 
     @Override
     public void run() {
-        LOG.info("Stopping: handing leadership over and answering what is open, within {} s.", within.toSeconds());
+        LOG.info("Stopping: transferring leadership and draining requests, within {} s.", within.toSeconds());
         Thread stop = new Thread(this::stop, "stop");
         stop.setDaemon(true);
         stop.start();
@@ -68,7 +67,8 @@ final class OrderlyStop implements Runnable {
         boolean late = stop.isAlive() && !closed;
         if (late) {
             LOG.error(
-                    "Not stopped within {} s: the process ends as it stands. Nothing that was acknowledged is lost. It was at {}",
+                    "Not stopped within {} s: halting the process. No acknowledged write is lost. Shutdown"
+                            + " was blocked at {}",
                     within.toSeconds(),
                     Arrays.stream(stop.getStackTrace())
                             .map(StackTraceElement::toString)

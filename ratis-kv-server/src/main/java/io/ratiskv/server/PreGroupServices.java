@@ -25,8 +25,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What there is of a member before there is a group: its disk, its connections to the others, and a front end that answers
- * who it is. The other services are started once the member knows which group it belongs to.
+ * Holds the parts of a member that exist before it has a Raft group: its data directory, its connections to other
+ * members, and a front end that reports its identity. The other services start once the member knows its group.
  */
 record PreGroupServices(
         DataDirectory directory,
@@ -47,7 +47,7 @@ record PreGroupServices(
     }
 
     /**
-     * Reads the certificates, takes the disk and the ports.
+     * Reads the certificates, locks the data directory and binds the ports.
      *
      * @throws io.ratiskv.protocol.tls.BadCertificatesException if the certificate files cannot be used
      * @throws io.ratiskv.server.raft.disk.DataDirectoryException if the data directory cannot be used
@@ -72,7 +72,7 @@ record PreGroupServices(
                 config.network().raftListen().host(),
                 config.network().raftListen().port());
         WebConsole console = WebConsole.open(config, stops);
-        // Before what may take long: probes show that this member is recovering.
+        // Opened before the slow steps, so that probes show that this member is recovering.
         monitoring.openEndpoints(
                 config.http(), tls, security == null || security.tls().acceptsPlaintext(), console.running(), stops);
         NetLoops loops = new NetLoops(NET_THREADS);
@@ -94,7 +94,7 @@ record PreGroupServices(
 
     private static MemberConnections connections(
             ServerConfig config, NetLoops loops, LogTimeBound logTime, @Nullable ChannelTls tls, Stops stops) {
-        // At most one look-up for each member at a time: one that hangs holds up nobody else.
+        // At most one DNS lookup per member at a time, so that a blocked lookup does not delay the others.
         ExecutorService lookups = Executors.newCachedThreadPool(Threads.named("lookup"));
         stops.push(lookups::shutdownNow);
         MemberConnections peers = new MemberConnections(
@@ -135,10 +135,14 @@ record PreGroupServices(
                 tls);
     }
 
-    /** Starts the services: at once where this member need not ask others, else on {@code form} when they have answered. */
+    /**
+     * Starts the services immediately if this member need not consult the others, and otherwise on the {@code form}
+     * thread once they have responded.
+     */
     void whenArrived(ServicesStart services, FatalFaultHandler faults, Stops stops) throws IOException {
         frontEnd.whenThreadEnds(() -> faults.halt(
-                "A network thread has ended; the log above has the reason. Start this member again.", null));
+                "A network thread has ended unexpectedly; see the log above for the cause. Restart this" + " member.",
+                null));
         if (join.mustWait()) {
             awaitOthers(services, faults, stops);
         } else {

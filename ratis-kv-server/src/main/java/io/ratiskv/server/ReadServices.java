@@ -19,7 +19,7 @@ import io.ratiskv.server.transport.MemberConnections;
 import io.ratiskv.server.watch.WatchService;
 import java.util.List;
 
-/** The services that answer from the applied state: reads, watches, deliveries to consumers. */
+/** Holds the services that serve the applied state: reads, watches and deliveries to consumers. */
 record ReadServices(
         ReadPool pool,
         ReadBarrier barrier,
@@ -27,7 +27,7 @@ record ReadServices(
         WatchService watches,
         DeliveryService deliveries,
         LiveAccess access) {
-    /** Ends all that waits for news: watches, and consumers of queues. */
+    /** Terminates all watches and all waiting queue consumers. */
     void endAll(Refusal why) {
         if (watches.watches() > 0) {
             watches.endAll(why);
@@ -55,7 +55,7 @@ record ReadServices(
                 .toList();
     }
 
-    /** @param applied gets applied entries, and passes them on to these services from now on */
+    /** @param applied receives applied entries, and forwards them to these services from now on */
     static ReadServices open(CoreServices on, AppliedRelay applied) {
         ReadLimits limits = Conversions.reads(on.config());
         ReadPool pool = new ReadPool(limits);
@@ -68,7 +68,7 @@ record ReadServices(
                 System::nanoTime,
                 on.observers().reads(),
                 roundsDue);
-        roundsDue.runs("end a round of reads", barrier::tick);
+        roundsDue.runs("time out a read confirmation round", barrier::tick);
         LiveState state = on.member().state();
         AlarmClock readsDue = on.alarm(on.parts().readClock());
         StateReader reader = on.parts()
@@ -81,7 +81,7 @@ record ReadServices(
                 limits,
                 on.parts().readClock(),
                 readsDue);
-        readsDue.runs("end reads at their deadlines", reads::tick);
+        readsDue.runs("time out reads", reads::tick);
         AlarmClock watchesDue = on.alarm(System::nanoTime);
         WatchService watches = new WatchService(
                 Conversions.watches(on.config()),
@@ -92,7 +92,7 @@ record ReadServices(
                 pool,
                 System::nanoTime,
                 watchesDue);
-        watchesDue.runs("look after watches", watches::tick);
+        watchesDue.runs("maintain watches", watches::tick);
         AlarmClock deliveriesDue = on.alarm(System::nanoTime);
         DeliveryService deliveries = new DeliveryService(
                 reader.queues(),
@@ -100,7 +100,7 @@ record ReadServices(
                 pool,
                 System::nanoTime,
                 deliveriesDue);
-        deliveriesDue.runs("answer consumers at their deadlines", deliveries::tick);
+        deliveriesDue.runs("time out waiting consumers", deliveries::tick);
         applied.relayTo(on.parts().applied(reads::applied));
         applied.events.relayTo(watches);
         applied.events.relayTo(deliveries);

@@ -19,32 +19,34 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A member's certificates, for all its ports; there is none of these without {@code security.certificates}. */
+/** Holds the TLS state that all ports of a member share. It exists only if {@code security.certificates} is set. */
 record Security(MemberTls tls, ChannelTls channels, ClusterHosts hosts) {
     private static final Logger LOG = LoggerFactory.getLogger(Security.class);
 
     /**
-     * Reads the files, and looks at them from now on, on a thread of its own: a disk may take its time.
+     * Reads the certificate files and starts polling them for changes, on a separate thread because disk access may
+     * block.
      *
-     * @return null: this member is insecure
-     * @throws BadCertificatesException if they cannot be used
+     * @return null if this member runs without certificates
+     * @throws BadCertificatesException if the files cannot be used
      */
     static @Nullable Security open(ServerConfig server, Stops stops) throws BadCertificatesException {
         SecurityConfig config = server.security();
         if (config.certificates().isEmpty()) {
-            LOG.warn("This member is insecure: nothing is encrypted, and whoever reaches its ports may do everything."
-                    + " Give it certificates with security.certificates.");
+            LOG.warn("This member is insecure: traffic is not encrypted, and any client that can reach its"
+                    + " ports has full access. To secure it, set security.certificates.");
             return null;
         }
         ClusterHosts hosts = configuredHosts(server);
         MemberTls tls =
                 MemberTls.open(config.certificates().get(), hosts, config.userNames(), config.acceptPlaintext());
         if (config.acceptPlaintext()) {
-            LOG.warn("Connections without TLS are served as well, and may do everything: security.accept-plaintext.");
+            LOG.warn("Connections without TLS are accepted and have full access, because"
+                    + " security.accept-plaintext is set.");
         }
         ScheduledExecutorService files = Executors.newSingleThreadScheduledExecutor(Threads.named("certificates"));
         stops.push(files::shutdownNow);
-        PeriodicTask.every(files, LiveCertificates.LOOK_EVERY.toMillis(), "look at the certificate files", tls::look);
+        PeriodicTask.every(files, LiveCertificates.LOOK_EVERY.toMillis(), "check the certificate files", tls::look);
         if (config.tlsProvider() == SecurityConfig.TlsProvider.JDK) {
             tls.disableNativeTls();
         }

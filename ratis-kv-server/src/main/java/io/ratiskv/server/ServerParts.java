@@ -14,59 +14,59 @@ import io.ratiskv.server.watch.WatchParts;
 import java.util.function.LongSupplier;
 
 /**
- * The mechanisms that a member's promises rest on, as seams: tests replace one by a weaker one and must see the promise
- * broken. No configuration reaches this; the product only ever uses {@link #STANDARD}.
+ * The seams for the mechanisms on which a member's guarantees depend. A test replaces one mechanism with a faulty one
+ * and must then observe a violation. No setting affects this; production always uses {@link #STANDARD}.
  */
 public interface ServerParts {
-    /** What the product runs with. */
+    /** The production implementation. */
     ServerParts STANDARD = new ServerParts() {};
 
-    /** How entries and snapshots become state. */
+    /** Returns how entries and snapshots are applied to the state. */
     default RaftParts raft() {
         return RaftParts.STANDARD;
     }
 
-    /** How members are known, come together and change. */
+    /** Returns how members are identified, form a group and change it. */
     default MembershipParts membership() {
         return MembershipParts.STANDARD;
     }
 
-    /** Formats of entries that this build knows: tests are the next build. */
+    /** Returns the log formats that this build supports. Tests use it to simulate a later build. */
     default LogFormats formats() {
         return LogFormats.OURS;
     }
 
-    /** Where writes go. */
+    /** Returns the log to which writes are proposed. */
     default ReplicatedLog log(RatisMember member) {
         return member.log();
     }
 
-    /** Where linearizable reads get their index. */
+    /** Returns the source of read indexes for linearizable reads. */
     default ReadIndexSource readIndex(RatisMember member, ReadIndexSource barrier) {
         return barrier;
     }
 
-    /** What reads are served from. */
+    /** Returns the state from which reads are served. */
     default StateReader state(StateReader live) {
         return live;
     }
 
-    /** Notifies the reads of how far this member has applied. */
+    /** Returns the listener that notifies reads of the applied index. */
     default AppliedListener applied(AppliedListener reads) {
         return reads;
     }
 
-    /** What stamps entries with log time. */
+    /** Returns the clock that stamps entries with log time. */
     default LogClock logClock(LongSupplier appliedLogTimeMs) {
         return new LogClock(appliedLogTimeMs, System::nanoTime);
     }
 
-    /** How events reach watches. */
+    /** Returns how events are delivered to watches. */
     default WatchParts watch() {
         return WatchParts.STANDARD;
     }
 
-    /** The clock of read deadlines and of the age of this member's state, in nanoseconds. */
+    /** Returns the nanosecond clock for read deadlines and for the staleness of this member's state. */
     default LongSupplier readClock() {
         return ElapsedTime::nanoTime;
     }

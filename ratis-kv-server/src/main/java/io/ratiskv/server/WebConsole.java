@@ -20,9 +20,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The web console of this member, if the settings want one: it is a client, and a member is built without any.
+ * Runs the web console in this member, if it is enabled. The console is a client, and the server has no compile-time
+ * dependency on client code, so it is loaded from the class path.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class WebConsole {
     private final Set<String> configuredHosts;
@@ -30,7 +31,7 @@ final class WebConsole {
     private volatile Supplier<Group.Configuration> group = () -> new Group.Configuration(List.of(), false);
     private volatile Permissions permissions = Permissions.UNUSED;
 
-    /** @param console empty: it is off */
+    /** @param console empty if the console is disabled */
     WebConsole(ServerConfig config, Optional<MemberConsole> console) {
         configuredHosts = Stream.concat(clients(config).stream(), config.http().plain().listen().stream())
                 .map(Address::host)
@@ -40,7 +41,7 @@ final class WebConsole {
         running = console.map(found -> found.start(member(config, this::hosts, addressProof)));
     }
 
-    /** @throws IOException if there is none on the class path */
+    /** @throws IOException if the console is enabled but not on the class path */
     static WebConsole open(ServerConfig config, Stops stops) throws IOException {
         if (config.http().console() == HttpConfig.Console.OFF) {
             return new WebConsole(config, Optional.empty());
@@ -54,12 +55,12 @@ final class WebConsole {
         return console;
     }
 
-    /** Empty if it is off. */
+    /** Returns the console, or empty if it is disabled. */
     Optional<MemberConsole.Running> running() {
         return running;
     }
 
-    /** From now on it is known who is in the group. */
+    /** Sets the source of the group's configuration. */
     void isOf(Supplier<Group.Configuration> newGroup) {
         group = newGroup;
     }
@@ -70,7 +71,7 @@ final class WebConsole {
         running.ifPresent(console -> console.allowPlaintext(!now.areRequired()));
     }
 
-    /** By which members are called, as operators have named them. */
+    /** Returns the host names that operators have configured for the members. */
     private Set<String> hosts() {
         return Stream.concat(
                         configuredHosts.stream(),
@@ -104,7 +105,7 @@ final class WebConsole {
                     .map(ClusterMember::client)
                     .toList();
         }
-        // Added to a running cluster: those that formed it may be gone, and it knows the others itself.
+        // This member was added to a running cluster. The initial members may be gone, and it knows the current ones.
         Address own = config.network().clientListen();
         return List.of(own.isWildcard() ? new Address("localhost", own.port()) : own);
     }

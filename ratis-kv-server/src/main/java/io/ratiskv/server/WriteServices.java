@@ -13,7 +13,7 @@ import io.ratiskv.server.upkeep.MemberFormats;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** What writes go through: the formats that members can read, batches, and the space that is left. */
+/** Holds the services on the write path: the log format gate, the batcher, and the space and quota checks. */
 record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space, StorageAdmission quotas) {
     static WriteServices open(CoreServices on) {
         FormatGate formats = MemberFormats.gate(
@@ -28,7 +28,7 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
                 on.observers().writes(),
                 formats,
                 writesDue);
-        writesDue.runs("end writes at their deadlines", writes::tick);
+        writesDue.runs("time out writes", writes::tick);
         on.stops().push(writes::close);
         SpaceMonitor space = new SpaceMonitor(
                 on.config().storage(),

@@ -1,28 +1,30 @@
 /**
- * Where a member is put together and started. Read {@link KvServer} first: it makes every service and is the only place
- * that knows all of them.
+ * The composition root, which assembles and starts a member. Start with {@link KvServer}: it creates every service and
+ * is the only place that knows all of them.
  *
- * <p>Invariant: services start in the order in which they need each other and stop in reverse.
- * <p>Never here: doing the work of another package.
+ * <p>Invariant: services start in dependency order and stop in reverse order.
  *
- * <h2>What an error costs</h2> An {@code Error} is caught wherever an exception is: a failed allocation outside of the
- * heap, a class that cannot be loaded from a failing disk or a stack that is too deep are no reason to hold up what
- * comes next. No flag, place or future stays taken by what has failed.
- *
+ * <p>Not here: the work of any other package.
+ * <h2>Error containment</h2> An {@code Error} is caught wherever an exception is. A failed off-heap allocation, a class
+ * that cannot be loaded from a failing disk, or a stack overflow must not block later work. A failed operation always
+ * releases its flags and slots and completes its futures.
  * <table>
- * <caption>By where it happens</caption>
- * <tr><th>where</th><th>what fails</th><th>what goes on</th></tr>
- * <tr><td>a request, a round of reads, an entry that is proposed</td><td>that one: its clients get the error</td>
- *     <td>the next begins anew</td></tr>
- * <tr><td>a connection: reading, writing or connecting</td><td>the connection</td><td>the others; it is made anew</td></tr>
- * <tr><td>a periodic task or an alarm ({@link PeriodicTask}, {@code AlarmClock})</td><td>this turn, which is logged</td>
- *     <td>the next turn</td></tr>
- * <tr><td>applying, the log, the store</td><td>the process, with a sentence</td><td>the other members</td></tr>
- * <tr><td>Ratis' own threads</td><td>what {@code RaftThreads} lists</td><td>{@code DivisionWatchdog} brings it back</td></tr>
- * <tr><td>a net loop</td><td>the process: it would take connections and answer none</td><td>the other members</td></tr>
- * <tr><td>any other thread ({@link UncaughtFaults})</td><td>what it did, which is logged</td><td>its pool makes another</td></tr>
- * <tr><td>no memory for objects or threads, anywhere</td><td>the process ({@code -XX:+ExitOnOutOfMemoryError})</td>
- *     <td>the other members</td></tr>
+ * <caption>The effect of an error, by location</caption>
+ * <tr><th>location</th><th>what fails</th><th>what continues</th></tr>
+ * <tr><td>a request, a read round or a proposed entry</td><td>that operation; its clients receive the error</td>
+ * <td>the next operation</td></tr>
+ * <tr><td>reading, writing or opening a connection</td><td>the connection, which is then reopened</td> <td>the other
+ * connections</td></tr>
+ * <tr><td>a periodic task or an alarm ({@link PeriodicTask}, {@code AlarmClock})</td><td>this run, which is logged</td>
+ * <td>the next run</td></tr>
+ * <tr><td>applying, the log or the store</td><td>the process, which logs the cause</td><td>the other members</td></tr>
+ * <tr><td>a Ratis thread</td><td>see {@code RaftThreads}</td><td>{@code DivisionWatchdog} restores it</td></tr>
+ * <tr><td>a network thread</td><td>the process, which would otherwise accept connections and never respond</td> <td>the
+ * other members</td></tr>
+ * <tr><td>any other thread ({@link UncaughtFaults})</td><td>its current task, which is logged</td> <td>its pool, with a
+ * new thread</td></tr>
+ * <tr><td>anywhere, if memory for objects or threads runs out</td> <td>the process
+ * ({@code -XX:+ExitOnOutOfMemoryError})</td><td>the other members</td></tr>
  * </table>
  */
 @NullMarked

@@ -13,13 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code /livez}, {@code /readyz}, {@code /startupz} and {@code /metrics}, nothing else, only GET and HEAD. Probes answer
- * 200 or 503, one line for each check, or JSON with {@code ?format=json}.
+ * Serves {@code /livez}, {@code /readyz}, {@code /startupz} and {@code /metrics}, for GET and HEAD only. A probe
+ * responds with 200 or 503 and one line per check, or with JSON if the query is {@code ?format=json}.
  *
- * <p>Probes and metrics have a thread each, since a scrape asks the store, which may wait for its disk, and probes must
- * not wait with it. What does not fit a thread's short queue is refused.
+ * <p>Probes and metrics have separate threads, because a scrape queries the store, which may block on the disk, and
+ * that must not delay probes. Each thread has a short queue, and requests that do not fit are rejected.
  *
- * <p>Thread: any; the pages are made on {@code http-probes} and {@code http-metrics}.
+ * <p>Thread-safe. The pages are rendered on {@code http-probes} and {@code http-metrics}.
  */
 public final class AdminPages implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminPages.class);
@@ -33,13 +33,13 @@ public final class AdminPages implements AutoCloseable {
     private final ExecutorService scraping = thread("http-metrics");
     private volatile boolean hidden;
 
-    /** @param metrics what is scraped, in Prometheus' text format 0.0.4 */
+    /** @param metrics supplies the metrics in the Prometheus text format 0.0.4 */
     public AdminPages(Health health, Supplier<String> metrics) {
         this.health = health;
         this.metrics = metrics;
     }
 
-    /** For those who may see everything. */
+    /** Responds to a caller that may see everything. */
     public CompletableFuture<HttpAnswer> answer(HttpRequest request) {
         return switch (request.path()) {
             case "/livez" -> probe(request, Question.LIVENESS);
@@ -48,11 +48,11 @@ public final class AdminPages implements AutoCloseable {
             case "/metrics" -> page(request, scraping, () -> new HttpAnswer(200, EXPOSITION, metrics.get()));
             default ->
                 CompletableFuture.completedFuture(
-                        HttpAnswer.plain(404, "ask for /livez, /readyz, /startupz or /metrics\n"));
+                        HttpAnswer.plain(404, "not found; the paths are /livez, /readyz, /startupz and /metrics\n"));
         };
     }
 
-    /** From now on strangers see no more than they need, or everything. */
+    /** Sets whether metrics and the details of probes are hidden from unauthenticated callers. */
     public void hide(boolean fromStrangers) {
         hidden = fromStrangers;
     }
@@ -61,11 +61,11 @@ public final class AdminPages implements AutoCloseable {
         return hidden;
     }
 
-    /** For anybody: whether a probe is positive, and nothing else. */
+    /** Responds to an unauthenticated caller, which sees only whether a probe succeeds. */
     public CompletableFuture<HttpAnswer> answerStranger(HttpRequest request) {
         if (request.path().equals("/metrics")) {
             return CompletableFuture.completedFuture(HttpAnswer.plain(
-                    403, "metrics are served over HTTPS to whoever has a certificate: http.tls-listen\n"));
+                    403, "metrics are served over HTTPS and require a client certificate: see http.tls-listen\n"));
         }
         return answer(request).thenApply(answer -> switch (answer.status()) {
             case 200 -> HttpAnswer.plain(200, "ok\n");
@@ -87,13 +87,13 @@ public final class AdminPages implements AutoCloseable {
     private static CompletableFuture<HttpAnswer> page(
             HttpRequest request, ExecutorService thread, Supplier<HttpAnswer> page) {
         if (!request.method().equals("GET") && !request.headOnly()) {
-            return CompletableFuture.completedFuture(HttpAnswer.plain(405, "only GET\n"));
+            return CompletableFuture.completedFuture(HttpAnswer.plain(405, "only GET and HEAD are allowed\n"));
         }
         try {
             return CompletableFuture.supplyAsync(() -> guarded(request, page), thread);
         } catch (RejectedExecutionException busy) {
             return CompletableFuture.completedFuture(
-                    HttpAnswer.plain(503, "more than " + QUEUE_MAX + " requests wait for this page\n"));
+                    HttpAnswer.plain(503, "more than " + QUEUE_MAX + " requests are waiting for this page\n"));
         }
     }
 
@@ -101,7 +101,7 @@ public final class AdminPages implements AutoCloseable {
         try {
             return page.get();
         } catch (RuntimeException e) {
-            LOG.error("{} could not be answered", request.path(), e);
+            LOG.error("Could not serve {}", request.path(), e);
             return HttpAnswer.plain(500, "failed on this member: " + e + "\n");
         }
     }

@@ -1,10 +1,10 @@
 package io.ratiskv.server.admin;
 
 /**
- * One thing that was looked at.
+ * The result of one health check.
  *
- * @param name in kebab case
- * @param detail what was found, in short; for those who read why a probe failed
+ * @param name the name of the check, in kebab case
+ * @param detail a short description of the finding, for an operator who investigates a failed probe
  */
 public record Check(String name, boolean passed, String detail) {
     public static Check of(String name, boolean passed, String detail) {

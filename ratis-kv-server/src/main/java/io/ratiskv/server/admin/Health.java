@@ -6,25 +6,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers to the three questions of an orchestrator. Before there is a member to be looked at, the process is live, has
- * not started and is not ready.
+ * Evaluates the startup, liveness and readiness probes. Until the member's services exist, the process is live, not
+ * started and not ready.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class Health {
-    /** A question: has it started, does it live, is it ready? */
+    /** The kind of probe. */
     public enum Question {
         STARTUP,
         LIVENESS,
         READINESS
     }
 
-    /** Looks at the member; must not block. */
+    /** Runs the member's health checks. Must not block. */
     public interface Source {
-        /** Only what this process is to blame for, and only what a restart mends. */
+        /** Checks only for faults that are local to this process and that a restart repairs. */
         List<Check> liveness();
 
-        /** Whether clients are well served here. */
+        /** Checks whether this member can serve clients. */
         List<Check> readiness();
     }
 
@@ -39,23 +39,23 @@ public final class Health {
     private volatile boolean draining;
     private volatile @Nullable String fault;
 
-    /** There is something to look at. */
+    /** Sets the source of the checks, once the member's services exist. */
     public void lookAt(Source source) {
         liveness = source::liveness;
         readiness = source::readiness;
     }
 
-    /** Clients are served from now on. */
+    /** Records that the member serves clients. */
     public void started() {
         started = true;
     }
 
-    /** This process cannot go on; it may not even get to end by itself. */
+    /** Records a fatal fault, in case the process does not manage to terminate itself. */
     public void fault(String sentence) {
         fault = sentence;
     }
 
-    /** Clients are to go elsewhere from now on. */
+    /** Records that the member is stopping, so that clients should use another one. */
     public void draining() {
         draining = true;
     }

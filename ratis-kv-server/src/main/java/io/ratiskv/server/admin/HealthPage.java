@@ -3,7 +3,7 @@ package io.ratiskv.server.admin;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Checks as a page: one line each, or JSON. */
+/** Renders health checks as text, one per line, or as JSON. */
 final class HealthPage {
     private HealthPage() {}
 

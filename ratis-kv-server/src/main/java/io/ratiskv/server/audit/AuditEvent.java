@@ -3,18 +3,21 @@ package io.ratiskv.server.audit;
 import com.google.protobuf.ByteString;
 
 /**
- * Something that somebody did or was refused. Events are equal if they differ in revision and time alone.
+ * An action that was performed or denied. Revision and time are not part of an event, so that repetitions are equal.
  *
- * @param outcome {@link #OK}, or the error's name in small letters
+ * @param outcome {@link #OK}, or the name of the error in lower case
  */
 public record AuditEvent(Actor actor, Action action, String outcome) {
-    /** Most bytes of a key that are kept; the rest is cut off. */
+    /** Keys are truncated to this length. */
     static final int KEY_BYTES_MAX = 512;
 
-    /** How an event ended that was neither refused nor failed. */
+    /** The outcome of a successful action. */
     public static final String OK = "ok";
 
-    /** Most characters of a name: what is refused may have names of any length, and waits to be written. */
+    /**
+     * Names are truncated to this length, because denied requests may contain names of any length, and events are
+     * queued in memory.
+     */
     static final int NAME_CHARACTERS_MAX = 512;
 
     boolean succeeded() {
@@ -26,12 +29,12 @@ public record AuditEvent(Actor actor, Action action, String outcome) {
     }
 
     /**
-     * Who.
+     * The originator of an event.
      *
-     * @param isMember whether it is another member, or somebody who has a member's certificate
-     * @param name empty if nobody has logged in
-     * @param address of the client's machine
-     * @param via the member that speaks for this user; empty for those who speak for themselves
+     * @param isMember whether it is another member, or a client with a member's certificate
+     * @param name the authenticated name; empty if the connection is anonymous
+     * @param address the client's IP address
+     * @param via the member that acts on behalf of this user; empty if the user connected directly
      */
     public record Actor(boolean isMember, String name, String address, String via) {
         public Actor {
@@ -45,13 +48,13 @@ public record AuditEvent(Actor actor, Action action, String outcome) {
     }
 
     /**
-     * What.
+     * The request that an event describes.
      *
-     * @param request as the protocol names it
-     * @param target user, role, member or queue that it is about; empty if none
-     * @param detail what else it is about, such as roles; empty if none
-     * @param key the first one concerned; empty if none
-     * @param rangeEnd as in the request; empty for a single key
+     * @param request the name of the request in the protocol
+     * @param target the affected user, role, member or queue; empty if none
+     * @param detail further arguments, such as roles; empty if none
+     * @param key the first affected key; empty if none
+     * @param rangeEnd the range end of the request; empty for a single key
      */
     public record Action(String request, String target, String detail, ByteString key, ByteString rangeEnd) {
         public Action {
@@ -61,12 +64,12 @@ public record AuditEvent(Actor actor, Action action, String outcome) {
             rangeEnd = cut(rangeEnd);
         }
 
-        /** About keys alone. */
+        /** Returns an action on a key or range. */
         public static Action on(String request, ByteString key, ByteString rangeEnd) {
             return new Action(request, "", "", key, rangeEnd);
         }
 
-        /** About something that has a name. */
+        /** Returns an action on a named object. */
         public static Action on(String request, String target, String detail) {
             return new Action(request, target, detail, ByteString.EMPTY, ByteString.EMPTY);
         }

@@ -11,10 +11,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * The newest lines, in a bounded number of files: {@code audit.jsonl}, and older ones in {@code audit.1.jsonl} and on. None
- * stays open, so an operator may move or delete them at any time.
+ * Writes audit lines to a bounded set of rotating files: {@code audit.jsonl}, then {@code audit.1.jsonl} and so on for
+ * older lines. No file stays open, so an operator may move or delete them at any time.
  *
- * <p>Thread: one at a time.
+ * <p>Not thread-safe.
  */
 final class AuditFiles {
     static final int FILES_MAX = 8;
@@ -34,12 +34,12 @@ final class AuditFiles {
         this.fileBytesMax = fileBytesMax;
     }
 
-    /** As many others beside these, named {@code refused}. */
+    /** Returns a second set of files of the same size in the same directory, named {@code refused}. */
     AuditFiles ofRefused() {
         return new AuditFiles(directory, "refused", fileBytesMax);
     }
 
-    /** @param lines each with its end */
+    /** @param lines the lines, each with its line terminator */
     void append(List<String> lines) throws IOException {
         Files.createDirectories(directory);
         int written = 0;
@@ -51,7 +51,7 @@ final class AuditFiles {
         }
     }
 
-    /** Appends lines until the newest file is full; answers how many of them are written now. */
+    /** Appends lines until the current file is full, and returns how many of the lines have been written so far. */
     private int fill(List<String> lines, int from) throws IOException {
         Path newest = file(0);
         long bytes = Files.exists(newest) ? Files.size(newest) : 0;

@@ -1,12 +1,12 @@
 package io.ratiskv.server.audit;
 
-/** Which events are written. */
+/** Selects the events that are written to the audit log. */
 public enum AuditLevel {
     /** None. */
     OFF,
     /** Logins, refusals and administration. */
     CHANGES,
-    /** Also every write of keys and messages. */
+    /** All of the above, and every write of keys and messages. */
     WRITES;
 
     public boolean covers(AuditLevel needed) {

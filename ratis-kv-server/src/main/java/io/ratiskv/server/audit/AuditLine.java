@@ -9,8 +9,8 @@ import java.util.Collection;
 import java.util.HexFormat;
 
 /**
- * One event as a line of JSON. Names and keys are written as {@code kvctl} shows them: whatever is not printable text becomes
- * {@code \xHH}, so that nobody can write a line of his own or move a terminal's cursor.
+ * Formats an audit event as a line of JSON. Names and keys are escaped as {@code kvctl} escapes them: every unprintable
+ * byte becomes {@code \xHH}, so that a client cannot forge a line or inject terminal control sequences.
  */
 final class AuditLine {
     private static final DateTimeFormatter TIME =
@@ -26,10 +26,10 @@ final class AuditLine {
     }
 
     /**
-     * @param timeMs when it happened first, in milliseconds since 1970
-     * @param count how often
-     * @param revision of the last time; 0 = it changed no data
-     * @param names some that were tried and that no user has
+     * @param timeMs the Unix time of the first occurrence, in milliseconds
+     * @param count the number of occurrences
+     * @param revision the revision of the last occurrence; 0 if it changed no data
+     * @param names a sample of the unknown user names that were tried
      */
     static String of(AuditEvent event, long timeMs, long count, long revision, Collection<String> names) {
         AuditEvent.Action action = event.action();
@@ -51,7 +51,7 @@ final class AuditLine {
                 .end();
     }
 
-    /** In place of events that are missing. */
+    /** Returns the line that marks lost events. */
     static String ofLost(long timeMs, long events) {
         return new AuditLine(timeMs).number("lost", events).end();
     }

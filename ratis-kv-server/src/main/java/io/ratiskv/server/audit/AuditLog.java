@@ -16,23 +16,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes events and has them written on a thread of its own. Equal ones within a second become one line with a count. What
- * comes faster than it can be written, or while the disk fails, is lost and counted. What was refused or failed, of which
- * anybody can make as much as he likes, has files of its own and pushes nothing else out.
+ * Queues audit events and writes them on its own thread. Equal events within a second are merged into one line with a
+ * count. Events that arrive faster than they can be written, or while the disk fails, are dropped and counted. Any
+ * client can cause an unlimited number of denied or failed requests, so these go to separate files, where they cannot
+ * displace other events.
  *
- * <p>Thread: any; {@link #record} never waits for the disk.
+ * <p>Thread-safe. {@link #record} never waits for the disk.
  */
 public final class AuditLog implements AutoCloseable {
-    /** Keeps nothing. */
+    /** Discards all events. */
     public static final AuditLog NONE = open(AuditLevel.OFF, Path.of("audit"));
 
-    /** Different events that may wait. */
+    /** The maximum number of distinct queued events. */
     static final int EVENTS_MAX = 8_192;
 
-    /** Of those, events that were refused or failed. */
+    /** The maximum number of queued events for denied or failed requests. */
     static final int REFUSED_MAX = EVENTS_MAX * 3 / 4;
 
-    /** Names on one line, and characters of each. */
+    /** The maximum number of names on one line, and the maximum length of each. */
     static final int NAMES_MAX = 16;
 
     private static final int NAME_CHARACTERS_MAX = 64;
@@ -52,7 +53,7 @@ public final class AuditLog implements AutoCloseable {
     private long lost;
     private boolean closed;
 
-    // Of the writer alone.
+    // Used only by the writer thread.
     private long lostWritten;
     private boolean failing;
 
@@ -67,7 +68,7 @@ public final class AuditLog implements AutoCloseable {
         }
     }
 
-    /** Not writing yet. */
+    /** Creates the log without starting its writer thread. */
     AuditLog(AuditLevel level, AuditFiles files, LongSupplier wallMillis) {
         this.level = level;
         this.files = files;
@@ -75,7 +76,7 @@ public final class AuditLog implements AutoCloseable {
         this.wallMillis = wallMillis;
     }
 
-    /** @param directory made when there is something to write */
+    /** @param directory the directory, which is created when the first event is written */
     public static AuditLog open(AuditLevel level, Path directory) {
         return open(level, new AuditFiles(directory, AuditFiles.FILE_BYTES_MAX), System::currentTimeMillis);
     }
@@ -92,17 +93,17 @@ public final class AuditLog implements AutoCloseable {
         }
     }
 
-    /** Whether events of this kind are wanted: else there is no need to make them. */
+    /** Returns whether events of this level are recorded, so that callers can avoid creating the others. */
     public boolean covers(AuditLevel needed) {
         return level.covers(needed);
     }
 
-    /** @param revision that the event made; 0 = none */
+    /** @param revision the revision that the event created; 0 if none */
     public synchronized void record(AuditEvent event, long revision) {
         count(event, revision);
     }
 
-    /** As {@link #record}; the line has some of the names that came with equal events. */
+    /** Records an event with a name. The line lists a sample of the names of equal events. */
     public synchronized void record(AuditEvent event, String name) {
         Times times = count(event, 0);
         if (times != null && times.names.size() < NAMES_MAX) {
@@ -131,7 +132,7 @@ public final class AuditLog implements AutoCloseable {
         return times;
     }
 
-    /** Events that are in no file. */
+    /** Returns the number of dropped events. */
     public synchronized long lost() {
         return lost;
     }
@@ -148,7 +149,7 @@ public final class AuditLog implements AutoCloseable {
         }
     }
 
-    /** Waits for a second, or until there is much to write; answers whether nothing follows. */
+    /** Waits for a second or until many events are queued, and returns whether the log is closed. */
     private synchronized boolean gather() throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GATHER_MILLIS);
         long left = GATHER_MILLIS;
@@ -159,7 +160,7 @@ public final class AuditLog implements AutoCloseable {
         return closed;
     }
 
-    /** @param lostBefore events that were lost when this was taken */
+    /** @param lostBefore the number of events that had been dropped when this batch was taken */
     private record Batch(Map<AuditEvent, Times> events, long lostBefore) {}
 
     private synchronized Batch take() {
@@ -181,7 +182,7 @@ public final class AuditLog implements AutoCloseable {
         append(refused, refusals);
     }
 
-    /** What goes into the same files. */
+    /** The lines for one set of files. */
     private static final class Part {
         private final List<String> lines = new ArrayList<>();
         private long events;
@@ -192,7 +193,7 @@ public final class AuditLog implements AutoCloseable {
         }
     }
 
-    /** Whether it could be written; else its events are lost. */
+    /** Returns whether the part was written; otherwise its events are lost. */
     private boolean append(AuditFiles to, Part part) {
         if (part.lines.isEmpty()) {
             return true;
@@ -206,14 +207,14 @@ public final class AuditLog implements AutoCloseable {
                 lost += part.events;
             }
             if (!failing) {
-                LOG.warn("The audit log cannot be written; events are lost and counted until it can", e);
+                LOG.warn("The audit log cannot be written; events are dropped and counted until it can", e);
             }
             failing = true;
             return false;
         }
     }
 
-    /** Writes what waits. */
+    /** Writes the queued events and stops. */
     @Override
     public void close() throws InterruptedException {
         synchronized (this) {

@@ -1,9 +1,10 @@
 /**
- * Who did what: logins, refusals, administration and, if wanted, writes, as lines of JSON in files of the member. Read
- * {@link AuditLog} first.
+ * Writes the audit log: logins, denied requests, administration and optionally writes, as JSON lines in the member's
+ * data directory. Start with {@link AuditLog}.
  *
- * <p>Invariant: no value and no secret is in an event, and no request waits for one to be written.
- * <p>Never here: deciding which requests are events, which {@code transport} does.
+ * <p>Invariant: events contain no values or secrets, and no request waits for an event to be written.
+ *
+ * <p>Not here: deciding which requests are audited ({@code transport}).
  */
 @NullMarked
 package io.ratiskv.server.audit;

@@ -6,11 +6,11 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A host and a port, as text: {@code host:port}, {@code 10.0.0.1:7100} or {@code [::1]:7100}. Never resolved here: names
- * are looked up anew on every connect.
+ * A host and a port in text form: {@code host:port}, {@code 10.0.0.1:7100} or {@code [::1]:7100}. The host is not
+ * resolved here, because names are resolved again for every connection attempt.
  *
- * @param host name or address, without brackets
- * @param port 0 to 65535; 0 lets the system choose and only makes sense for listening
+ * @param host a host name or IP address, without brackets
+ * @param port 0 to 65535; 0 lets the operating system choose, and is only useful for listening
  */
 public record Address(String host, int port) {
     private static final int PORT_MAX = 65_535;
@@ -28,7 +28,7 @@ public record Address(String host, int port) {
             throw new InvalidValue("needs brackets around an IPv6 address: [::1]:7100");
         }
         if (host.isBlank() || host.chars().anyMatch(c -> Character.isWhitespace(c) || c == '/' || c == ',')) {
-            throw new InvalidValue("has no usable host before the port");
+            throw new InvalidValue("has no valid host before the port");
         }
         return new Address(host, port(text.substring(colon + 1)));
     }
@@ -40,12 +40,12 @@ public record Address(String host, int port) {
                 return port;
             }
         } catch (NumberFormatException notANumber) {
-            throw new InvalidValue("has a port that is no number: " + text);
+            throw new InvalidValue("has a port that is not a number: " + text);
         }
         throw new InvalidValue("has a port outside 0 to " + PORT_MAX);
     }
 
-    /** Whether this listens on every interface, which is nothing that another member could connect to. */
+    /** Returns whether this is the wildcard address, which can be listened on but not connected to. */
     public boolean isWildcard() {
         return host.equals("0.0.0.0") || host.equals("::");
     }

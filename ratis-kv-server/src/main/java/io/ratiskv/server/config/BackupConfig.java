@@ -3,9 +3,9 @@ package io.ratiskv.server.config;
 import java.util.List;
 
 /**
- * Backups that clients fetch.
+ * Settings for the backups that clients download.
  *
- * @param bytesPerSecond most that all of them together read from this member's disk
+ * @param bytesPerSecond the maximum rate at which all backups together read from this member's disk
  */
 public record BackupConfig(long bytesPerSecond) {
     static final Setting<Long> BYTES_PER_SECOND = Setting.bytes(
@@ -13,8 +13,9 @@ public record BackupConfig(long bytesPerSecond) {
             64L << 20,
             4L << 20,
             1L << 40,
-            "Most bytes that backups read from this member's disk in a second, all together, so that reads and writes do not"
-                    + " wait for them. A backup reads the store twice: for its checksums, and to send it.");
+            "Maximum number of bytes per second that all backups together read from this member's"
+                    + " disk, so that they do not delay reads and writes. A backup reads the store twice: once"
+                    + " to compute checksums and once to send it.");
 
     static final List<Setting<?>> SETTINGS = List.of(BYTES_PER_SECOND);
 

@@ -8,28 +8,32 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The cluster this member belongs to.
+ * Settings that identify the cluster to which this member belongs.
  *
- * @param id its name; clients and members of another one are refused
- * @param members those that form it at its first start; afterwards the replicated configuration counts
- * @param bootstrap form the group from {@code members} if the data directory is empty; else wait to be added
+ * @param id the cluster's name; clients and members of other clusters are rejected
+ * @param members the initial members; after the first start, the replicated configuration takes precedence
+ * @param bootstrap whether a member with an empty data directory forms the group from {@code members}, or waits to be
+ *     added
  */
 public record ClusterConfig(String id, List<ClusterMember> members, boolean bootstrap) {
     static final Setting<String> ID = Setting.text(
-            "cluster.id", "Name of the cluster. Members and clients of a cluster with another name are refused.");
+            "cluster.id", "Name of the cluster. Members and clients that use a different name are rejected.");
 
     static final Setting<List<ClusterMember>> PEERS = Setting.list(
             "cluster.peers",
             ClusterMember::parse,
             "id=raftHost:raftPort/clientHost:clientPort, ...",
-            "Every member that forms the cluster, this one included, the same on each of them. Read at the first boot;"
-                    + " afterwards the replicated configuration rules.");
+            "The initial members of the cluster, including this one. Must be the same on every"
+                    + " member. Used at the first start; afterwards the replicated configuration takes"
+                    + " precedence.");
 
     static final Setting<Boolean> BOOTSTRAP = Setting.flag(
             "cluster.bootstrap",
             true,
-            "At the first boot: true forms the cluster together with all of cluster.peers, in whatever order they start; a member"
-                    + " that finds it formed without it asks to take its place again. false waits to be added to a running one.");
+            "What the member does at its first start. If true, it forms the cluster together with all"
+                    + " members in cluster.peers, which may start in any order; if the cluster was already"
+                    + " formed without it, it asks to rejoin. If false, it waits to be added to a running"
+                    + " cluster.");
 
     static final List<Setting<?>> SETTINGS = List.of(ID, PEERS, BOOTSTRAP);
 
@@ -49,8 +53,7 @@ public record ClusterConfig(String id, List<ClusterMember> members, boolean boot
         }
         problems.check(
                 !members.isEmpty(),
-                PEERS + " is required to form a cluster; a member that joins one is started with " + BOOTSTRAP
-                        + "=false");
+                PEERS + " is required to form a cluster; to join an existing one, set " + BOOTSTRAP + "=false");
         if (settings.have(MemberConfig.ID) && !members.isEmpty()) {
             String self = settings.get(MemberConfig.ID);
             problems.check(
@@ -72,18 +75,19 @@ public record ClusterConfig(String id, List<ClusterMember> members, boolean boot
         }
     }
 
-    /** A member alone connects to nobody. */
+    /** A single member makes no Raft connections, so its host name is not checked. */
     private static void checkRaftHosts(List<ClusterMember> members, Problems problems) {
         for (ClusterMember member : members) {
             problems.check(
                     members.size() == 1 || member.raft().isHostForGrpc(),
-                    PEERS + " has " + member.id() + " listen for Raft at " + member.raft()
-                            + ", a host name that gRPC does not connect to: it takes letters, digits, hyphens and dots,"
-                            + " and a last part that begins with a letter. Give the host such a name, or an alias");
+                    PEERS + " gives " + member.id() + " the Raft address " + member.raft()
+                            + ", a host name that gRPC does not connect to: it accepts only letters, digits, hyphens"
+                            + " and dots, and the last label must start with a letter. Give the host such a name or"
+                            + " alias");
         }
     }
 
-    /** The entry of a member in {@link #members()}, if it is named there. */
+    /** Returns a member's entry in {@link #members()}, if it has one. */
     public Optional<ClusterMember> member(String memberId) {
         return find(members, memberId);
     }
@@ -92,7 +96,7 @@ public record ClusterConfig(String id, List<ClusterMember> members, boolean boot
         return members.stream().filter(m -> m.id().equals(memberId)).findFirst();
     }
 
-    /** The Raft group's number, which every member derives alike from the cluster's name. */
+    /** Returns the id of the Raft group, which every member derives from the cluster's name. */
     public UUID groupId() {
         return UUID.nameUUIDFromBytes(("ratis-kv/" + id).getBytes(StandardCharsets.UTF_8));
     }

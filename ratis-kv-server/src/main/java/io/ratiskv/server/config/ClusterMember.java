@@ -1,11 +1,11 @@
 package io.ratiskv.server.config;
 
 /**
- * A member as the others find it: {@code id=raftHost:raftPort/clientHost:clientPort}.
+ * The name and advertised addresses of a member: {@code id=raftHost:raftPort/clientHost:clientPort}.
  *
- * @param id its name, unique in the cluster; never changes
- * @param raft its address for Raft
- * @param client its address for clients, and for other members' read barriers
+ * @param id the member's name, which is unique in the cluster and never changes
+ * @param raft the address for Raft traffic
+ * @param client the address for clients, and for the read barriers of other members
  */
 public record ClusterMember(String id, Address raft, Address client) {
     static ClusterMember parse(String text) throws InvalidValue {
@@ -28,7 +28,8 @@ public record ClusterMember(String id, Address raft, Address client) {
             throw new InvalidValue("names " + id + " at \"" + text + "\", which " + invalid.getMessage());
         }
         if (address.port() == 0 || address.isWildcard()) {
-            throw new InvalidValue("names " + id + " at " + address + ", where nobody can connect");
+            throw new InvalidValue(
+                    "gives " + id + " the wildcard address " + address + ", which others cannot connect to");
         }
         return address;
     }

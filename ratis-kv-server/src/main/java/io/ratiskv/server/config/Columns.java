@@ -2,7 +2,7 @@ package io.ratiskv.server.config;
 
 import java.util.List;
 
-/** Rows of text in columns as wide as their widest cell; the last column is not padded. */
+/** Aligns rows of text in columns that are as wide as their widest cell. The last column is not padded. */
 final class Columns {
     private static final String GAP = "  ";
     // A long list of members must not push every other row's text off the screen.

@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How much history is kept. The leader proposes compactions as commands, so that they happen at the same place in the
- * log everywhere.
+ * Settings for history retention. The leader proposes each compaction as a command, so that all members compact at the
+ * same log position.
  *
- * @param retainRevisions newest revisions kept; 0 = all
- * @param retainTime history younger than this is kept; 0 = for ever; empty = {@link #USUAL_RETAIN_TIME}, or all in
- *     clusters that began without that bound
- * @param pressedRetainTime history younger than this is kept even while space is short
+ * @param retainRevisions the number of newest revisions to retain; 0 means no limit
+ * @param retainTime how long history is retained; 0 means no limit; empty means {@link #USUAL_RETAIN_TIME}, or no limit
+ *     in clusters that were created before that default existed
+ * @param pressedRetainTime how long history is retained even when space is low
  */
 public record CompactionConfig(int retainRevisions, Optional<Duration> retainTime, Duration pressedRetainTime) {
     /**
-     * Long enough for a service to be deployed anew, or its zone to come back, and go on with its watches; short enough that
-     * queues, sessions and locks do not fill the disk with what is gone.
+     * The default retention time. It is long enough for a service to resume its watches after a redeployment or a zone
+     * outage, and short enough that the history of queues, sessions and locks does not fill the disk.
      */
     public static final Duration USUAL_RETAIN_TIME = Duration.ofHours(1);
 
@@ -27,24 +27,26 @@ public record CompactionConfig(int retainRevisions, Optional<Duration> retainTim
             0,
             0,
             Integer.MAX_VALUE,
-            "Keep the history of so many newest revisions and forget older ones; 0 = no limit. With both, whichever"
-                    + " forgets more counts.");
+            "Number of newest revisions whose history is retained; older history is compacted. 0"
+                    + " means no limit. If both retention settings are set, the one that compacts more applies.");
 
     static final Setting<Optional<Duration>> RETAIN_TIME = Setting.optionalDuration(
             "compaction.retain-time",
             Values.printDuration(USUAL_RETAIN_TIME),
             Duration.ZERO,
             LONGEST,
-            "Keep history younger than this and forget older; 0 = no limit. Clusters that began with a log format"
-                    + " below 4 have no limit until one is set, nor have those with compaction.retain-revisions.");
+            "How long history is retained before it is compacted. 0 means no limit. The default does"
+                    + " not apply to clusters that were created with a log format below 4, or if"
+                    + " compaction.retain-revisions is set.");
 
     static final Setting<Duration> PRESSED_RETAIN_TIME = Setting.duration(
             "compaction.pressed-retain-time",
             Duration.ofSeconds(5),
             Duration.ZERO,
             LONGEST,
-            "While space is short, history is forgotten earlier than retention asks, but younger than this is kept:"
-                    + " enough for transactions and watches that are under way. 3650d = never forget early.");
+            "Minimum retention while space is low. History is then compacted earlier than the"
+                    + " retention settings require, but history younger than this is retained for transactions"
+                    + " and watches in progress. 3650d disables early compaction.");
 
     static final List<Setting<?>> SETTINGS = List.of(RETAIN_REVISIONS, RETAIN_TIME, PRESSED_RETAIN_TIME);
 

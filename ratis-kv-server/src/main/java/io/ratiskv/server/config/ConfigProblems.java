@@ -2,7 +2,7 @@ package io.ratiskv.server.config;
 
 import java.util.List;
 
-/** Everything that is wrong with a configuration, at once. The message is meant for the operator's terminal. */
+/** Reports all problems of a configuration together. The message is written for the operator's terminal. */
 public final class ConfigProblems extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,7 @@ public final class ConfigProblems extends RuntimeException {
         this.problems = List.copyOf(problems);
     }
 
-    /** One sentence each, naming the setting and where its value came from. */
+    /** Returns one sentence per problem, which names the setting and the source of its value. */
     public List<String> problems() {
         return problems;
     }

@@ -4,27 +4,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Describes the settings to people, from their declarations alone: {@code --help}, {@code --example-config} and
- * {@code docs/configuration.md}.
+ * Generates {@code --help}, {@code --example-config} and {@code docs/configuration.md} from the declarations of the
+ * settings.
  */
 final class ConfigReference {
     private static final String HEAD = """
             # Configuration of a member
 
-            <!-- Generated from the declarations in io.ratiskv.server.config; a test fails when it is stale and says how
-                 to write it anew. -->
+            <!-- Generated from the declarations in io.ratiskv.server.config. A test fails when this page is out of date
+                 and explains how to regenerate it. -->
 
-            Each setting can be given as a flag (`--key=value` or `--key value`), as an environment variable, or as a line
-            `key=value` of the properties file named by `--config` or `RATISKV_CONFIG`. Flags win over the environment,
-            the environment over the file, the file over the default. Unknown names are refused, and all problems are
-            reported at once. Sizes take `KiB`, `MiB`, `GiB`; durations `ms`, `s`, `m`, `h`, `d`.
+            Each setting can be given as a flag (`--key=value` or `--key value`), as an environment variable, or as a
+            `key=value` line in the properties file named by `--config` or `RATISKV_CONFIG`. The order of precedence is
+            flag, environment, file, default. Unknown names are rejected, and all problems are reported together. Sizes
+            accept the units `KiB`, `MiB` and `GiB`; durations accept `ms`, `s`, `m`, `h` and `d`.
 
-            `ratis-kv-server --check-config ...` prints the values that would be used and where each comes from, and
-            starts nothing. A member does not start either if its Java heap cannot hold what these values let into it; the
-            check says so too, of the Java that it runs in. `--example-config` prints a file with every setting explained.
+            `ratis-kv-server --check-config ...` prints the effective value and source of every setting without starting
+            the member. A member refuses to start if its Java heap is too small for these settings; the check reports
+            this too, for the JVM in which it runs. `--example-config` prints a file that explains every setting.
 
-            No setting changes what a command does once it is in the log: members may be configured differently and
-            still agree.
+            No setting changes the effect of a command once it is in the log, so members with different settings still
+            reach the same state.
             """;
 
     /** The page {@code docs/configuration.md}. */
@@ -38,7 +38,7 @@ final class ConfigReference {
                 page.append("\n## ")
                         .append(prefix)
                         .append("\n\n")
-                        .append("| setting | default | accepts | what it is |\n");
+                        .append("| setting | default | accepts | description |\n");
                 page.append("|---|---|---|---|\n");
             }
             page.append("| `")
@@ -70,11 +70,11 @@ final class ConfigReference {
 
                   --config FILE     read settings from a properties file
                   --example-config  print a configuration file with every setting explained
-                  --check-config    print the settings that would be used, and where each comes from; start nothing
+                  --check-config    print the effective settings and their sources, then exit
                   --version, -V     print the version
-                  --help, -h        print this
+                  --help, -h        print this help
 
-                Each setting with its default; also as environment variable (--raft.listen is RATISKV_RAFT_LISTEN):
+                Settings and their defaults. Each is also an environment variable (--raft.listen is RATISKV_RAFT_LISTEN):
 
                 """.formatted(version) + Columns.align(rows);
     }
@@ -82,8 +82,8 @@ final class ConfigReference {
     private static final String EXAMPLE_HEAD = """
             # Configuration of one member: ratis-kv-server --config=THIS_FILE
             #
-            # Take the # away from what you change; what is left out has the value shown. --check-config prints what would be
-            # used. A cluster of three needs these lines, with the same cluster.id and cluster.peers on each machine:
+            # Uncomment the settings that you change; the others have the default shown. --check-config prints the effective
+            # values. A three-member cluster needs these lines, with the same cluster.id and cluster.peers on each machine:
             #
             #   member.id=kv1
             #   member.data-directory=/var/lib/ratis-kv

@@ -3,20 +3,20 @@ package io.ratiskv.server.config;
 import java.util.Optional;
 
 /**
- * Checks that the Java heap is large enough for everything that clients may put into it at once. A member with a
- * smaller heap works until it is fully loaded, and then runs out of memory.
+ * Checks that the Java heap can hold everything that clients may put into it at the same time. A member with a smaller
+ * heap works until it is fully loaded, and then runs out of memory.
  *
- * <p>What grows with the data comes on top and has bounds of its own, the same on all members: answers kept for open
- * sessions (256 MiB), keys on leases (64 MiB and 150 bytes each).
+ * <p>Memory that grows with the data is not included. It has its own limits, which are the same on all members:
+ * responses stored for open sessions (256 MiB), and keys attached to leases (64 MiB, plus 150 bytes each).
  */
 public final class HeapBounds {
-    /** The process itself: threads, connections, gRPC, caches of a few entries. */
+    /** The base memory of the process: threads, connections, gRPC and small caches. */
     static final long PROCESS_BYTES = 64L << 20;
 
-    /** What Ratis keeps for each entry until a snapshot allows it to purge the log, about. */
+    /** The approximate memory that Ratis keeps for each entry until a snapshot allows it to purge the log. */
     static final long ENTRY_BYTES = 350;
 
-    /** The store's backlog may have this part of its write buffer. */
+    /** The store's backlog may use the write buffer size divided by this. */
     static final int BACKLOG_PART = 16;
 
     /** Copying collectors keep up to a ninth of the heap free, and do not count it. */
@@ -26,7 +26,7 @@ public final class HeapBounds {
 
     private HeapBounds() {}
 
-    /** The heap that may be in use at once; each part times the number of its copies. */
+    /** Returns the peak heap usage: the limit of each part, multiplied by the number of its copies. */
     private static long neededBytes(ServerConfig config) {
         return PROCESS_BYTES
                 // As commands, and once more in the entries that hold them.
@@ -37,40 +37,36 @@ public final class HeapBounds {
                         * ((long) config.snapshot().everyEntries()
                                 + config.raft().logPreservedEntries())
                 + config.storage().newestBytes()
-                // What waits to be written into the store and what is being written, in buffers with space to grow, and
-                // a copy.
+                // Rows that are queued for the store or being written, in buffers with room to grow, plus one copy.
                 + 5 * config.storage().writeBufferBytes() / BACKLOG_PART
                 + config.watch().recentBytes()
                 + config.watch().handOverBytes();
     }
 
-    /** What is left of a heap of {@code heapBytes} for everything else. Negative: it is too small. */
+    /**
+     * Returns how much of a heap of {@code heapBytes} remains for everything else; negative if the heap is too small.
+     */
     public static long spareBytes(ServerConfig config, long heapBytes) {
         return heapBytes - neededBytes(config);
     }
 
     /**
-     * What is wrong, and what to do; empty: nothing.
+     * Returns a description of the problem and its remedy, or empty if the heap is large enough.
      *
-     * @param heapBytes most that Java gives to objects
+     * @param heapBytes the maximum heap size
      */
     static Optional<String> problem(ServerConfig config, long heapBytes) {
         long needed = neededBytes(config);
         if (heapBytes >= needed) {
             return Optional.empty();
         }
-        return Optional.of(
-                "the Java heap is " + mebibytes(heapBytes) + ", and what may be in it is " + mebibytes(needed)
-                        + ": the process " + mebibytes(PROCESS_BYTES)
-                        + ", twice " + ProposerConfig.MAX_PENDING_BYTES
-                        + ", twice " + RaftConfig.LOG_SEGMENT_BYTES
-                        + ", " + ENTRY_BYTES + " bytes for each of " + SnapshotConfig.EVERY_ENTRIES
-                        + " and " + RaftConfig.LOG_PRESERVED_ENTRIES
-                        + ", " + StorageConfig.NEWEST_BYTES
-                        + ", five sixteenths of " + StorageConfig.WRITE_BUFFER_BYTES
-                        + ", " + WatchConfig.RECENT_BYTES
-                        + " and " + WatchConfig.HAND_OVER_BYTES
-                        + ". Lower one of these, or give Java at least -Xmx" + flagBytes(needed) / (1 << 20) + "m");
+        return Optional.of("the Java heap is " + mebibytes(heapBytes) + ", but these settings need up to "
+                + mebibytes(needed) + ": " + mebibytes(PROCESS_BYTES) + " for the process, twice "
+                + ProposerConfig.MAX_PENDING_BYTES + ", twice " + RaftConfig.LOG_SEGMENT_BYTES + ", " + ENTRY_BYTES
+                + " bytes for each of " + SnapshotConfig.EVERY_ENTRIES + " and " + RaftConfig.LOG_PRESERVED_ENTRIES
+                + ", " + StorageConfig.NEWEST_BYTES + ", five sixteenths of " + StorageConfig.WRITE_BUFFER_BYTES + ", "
+                + WatchConfig.RECENT_BYTES + " and " + WatchConfig.HAND_OVER_BYTES
+                + ". Lower one of these, or give Java at least -Xmx" + flagBytes(needed) / (1 << 20) + "m");
     }
 
     private static long flagBytes(long needed) {

@@ -5,32 +5,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where this member serves metrics and probes.
+ * Settings of the HTTP endpoints for probes, metrics and the web console.
  *
- * @param plain probes; metrics as long as connections without TLS are served
- * @param secure metrics over TLS; of no matter without certificates
- * @param readyLagMax entries that a member may have left to apply and still be ready
+ * @param plain the HTTP port, which serves probes, and also metrics as long as plaintext connections are accepted
+ * @param secure the HTTPS port for metrics; unused without certificates
+ * @param readyLagMax the maximum number of unapplied entries with which a member is still ready
  * @param trustedProxies the reverse proxies whose forwarded headers the console uses
  */
 public record HttpConfig(Port plain, Port secure, int readyLagMax, Console console, List<AddressRange> trustedProxies) {
-    /** What the web console is for. */
+    /** The mode of the web console. */
     public enum Console {
         OFF,
         READ_ONLY,
         FULL
     }
 
-    /** From the port for clients to the plain one: 7100 and 7300. */
+    /** The offset from the client port to the HTTP port: 7100 and 7300. */
     private static final int PORTS_AWAY = 200;
 
-    /** From the port for clients to that with TLS: 7100 and 7400. */
+    /** The offset from the client port to the HTTPS port: 7100 and 7400. */
     private static final int SECURE_PORTS_AWAY = 300;
 
     /**
-     * One of the two.
+     * The HTTP or HTTPS port.
      *
-     * @param listen empty = nowhere
-     * @param isDefault whether nobody chose it: then a port that is taken costs only what it serves, not the member
+     * @param listen the address to listen on; empty if the port is disabled
+     * @param isDefault whether the operator did not set it; if such a port is in use, the member starts without it
      */
     public record Port(Optional<Address> listen, boolean isDefault) {}
 
@@ -41,38 +41,40 @@ public record HttpConfig(Port plain, Port secure, int readyLagMax, Console conso
             Listen::parse,
             "client.listen, port + " + PORTS_AWAY,
             "host:port, or off",
-            "Where /livez, /readyz, /startupz and, unless connections need TLS, /metrics are served over HTTP, for"
-                    + " instance 0.0.0.0:7300. Not for clients, and without authentication: only where monitoring"
-                    + " reaches it.");
+            "Address on which /livez, /readyz and /startupz are served over HTTP, for example"
+                    + " 0.0.0.0:7300. /metrics is served too, unless connections require TLS. The port has no"
+                    + " authentication and is not for clients: expose it only to monitoring.");
 
     static final Setting<Optional<Listen>> TLS_LISTEN = Setting.optional(
             "http.tls-listen",
             Listen::parse,
             "client.listen, port + " + SECURE_PORTS_AWAY,
             "host:port, or off",
-            "Where /metrics is served over HTTPS if there is security.certificates, for instance 0.0.0.0:7400. It asks"
-                    + " for a certificate.");
+            "Address on which /metrics is served over HTTPS if security.certificates is set, for"
+                    + " example 0.0.0.0:7400. Scrapers need a client certificate.");
 
     static final Setting<Integer> READY_MAX_LAG = Setting.count(
             "http.ready-max-lag",
             1_000,
             0,
             1_000_000_000,
-            "Entries that a member may have left to apply while /readyz is positive.");
+            "Maximum number of committed but unapplied entries with which /readyz still succeeds.");
 
     static final Setting<Console> CONSOLE = Setting.choice(
             "http.console",
             Console.OFF,
             Console.class,
-            "Whether browsers are shown the cluster at /console: over HTTPS after a login, over HTTP as long as the"
-                    + " cluster is insecure. A read-only one changes nothing, whoever logs in.");
+            "Whether the web console is served at /console: over HTTPS after a login, and over HTTP"
+                    + " as long as the cluster is insecure. A read-only console allows no changes, regardless"
+                    + " of the user.");
 
     static final Setting<List<AddressRange>> TRUSTED_PROXIES = Setting.list(
             "http.trusted-proxies",
             HttpConfig::addressRange,
             "IP addresses or CIDR ranges",
-            "Reverse proxies in front of the console, for instance 10.0.0.7,10.1.0.0/16. From these alone it takes the"
-                    + " browser's address from X-Forwarded-For, and its protocol from X-Forwarded-Proto.");
+            "Reverse proxies in front of the console, for example 10.0.0.7,10.1.0.0/16. Only for"
+                    + " requests from these addresses does the console take the browser's address from"
+                    + " X-Forwarded-For and its protocol from X-Forwarded-Proto.");
 
     static final List<Setting<?>> SETTINGS = List.of(LISTEN, TLS_LISTEN, READY_MAX_LAG, CONSOLE, TRUSTED_PROXIES);
 
@@ -82,7 +84,7 @@ public record HttpConfig(Port plain, Port secure, int readyLagMax, Console conso
                         "has \"" + text + "\", which is neither an IP address nor a range such as 10.1.0.0/16"));
     }
 
-    /** @param at empty = off */
+    /** @param at the address; empty if the port is disabled */
     record Listen(Optional<Address> at) {
         static Listen parse(String text) throws InvalidValue {
             return text.isBlank() || text.equals("off")
@@ -111,7 +113,7 @@ public record HttpConfig(Port plain, Port secure, int readyLagMax, Console conso
     }
 
     private static Optional<Address> besides(Address client, int portsAway) {
-        // Port 0 means any, and then there is nothing to be next to.
+        // Port 0 means any port, so no default can be derived from it.
         return client.port() == 0 || client.port() + portsAway > PORT_MAX
                 ? Optional.empty()
                 : Optional.of(new Address(client.host(), client.port() + portsAway));

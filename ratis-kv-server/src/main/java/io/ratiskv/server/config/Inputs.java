@@ -20,9 +20,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The settings as they were given, not yet checked: flags, environment, file.
+ * The unvalidated settings from the flags, the environment and the configuration file.
  *
- * @param sources strongest first; each maps a name as it was written there to what was given for it
+ * @param sources the sources, highest precedence first; each maps names, as they are written there, to values
  */
 record Inputs(List<Source> sources) {
     /** Flag that names the properties file. */
@@ -31,14 +31,15 @@ record Inputs(List<Source> sources) {
     static final String CONFIG_ENVIRONMENT = "RATISKV_CONFIG";
     private static final String ENVIRONMENT_PREFIX = "RATISKV_";
 
-    // Kubernetes sets these in every container for a service whose name begins with "ratiskv": they are not settings.
+    // Kubernetes sets these variables in every container for a service whose name starts with "ratiskv". They are not
+    // settings.
     private static final Pattern KUBERNETES_SERVICE =
             Pattern.compile("RATISKV(_[A-Z0-9_]+)?_(SERVICE_HOST|SERVICE_PORT(_[A-Z0-9_]+)?"
                     + "|PORT(_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)|RATISKV_(SERVICE_HOST|PORT)");
 
-    /** One place where values come from. */
+    /** One source of values. */
     record Source(Kind kind, String name, Map<String, String> values) {
-        /** Where a value came from, in words: {@code flag}, {@code environment RATISKV_...}, {@code file x}. */
+        /** Describes the source of a value: {@code flag}, {@code environment RATISKV_...} or {@code file x}. */
         String originOf(String writtenName) {
             return switch (kind) {
                 case FLAG -> "flag";
@@ -112,7 +113,7 @@ record Inputs(List<Source> sources) {
 
     private static Map<String, String> file(String name, Problems problems) {
         Map<String, String> values = new HashMap<>();
-        // Properties keeps the last of two lines with one key in silence; an operator wants to know of it.
+        // Properties silently keeps the last of two lines with the same key, which would hide a mistake.
         Properties properties = new Properties() {
             private static final long serialVersionUID = 1L;
 
@@ -120,7 +121,7 @@ record Inputs(List<Source> sources) {
             public synchronized Object put(Object key, Object value) {
                 problems.check(
                         values.put((String) key, ((String) value).trim()) == null,
-                        key + " stands in " + name + " more than once");
+                        key + " occurs in " + name + " more than once");
                 return value;
             }
         };
@@ -128,13 +129,13 @@ record Inputs(List<Source> sources) {
             properties.load(new StringReader(text(Files.readAllBytes(Path.of(name)))));
         } catch (IOException | IllegalArgumentException unreadable) {
             problems.add("the configuration file " + name + " cannot be read: " + reason(unreadable));
-            // Without it all its settings would be missing as well, which is not the problem.
+            // Otherwise every setting in the file would also be reported as missing.
             problems.throwIfAny();
         }
         return new TreeMap<>(values);
     }
 
-    /** As editors save it: in UTF-8, or in UTF-16 with its mark. */
+    /** Decodes the encodings that editors use: UTF-8, or UTF-16 with a byte order mark. */
     private static String text(byte[] file) throws CharacterCodingException {
         boolean marked = file.length >= 2 && (file[0] ^ file[1]) == 1 && (file[0] & 0xfe) == 0xfe;
         Charset charset = marked ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;

@@ -1,6 +1,6 @@
 package io.ratiskv.server.config;
 
-/** A value that a setting does not accept; the message completes the sentence "key = value ...". */
+/** Signals a value that a setting does not accept. The message completes the sentence "key = value ...". */
 final class InvalidValue extends Exception {
     private static final long serialVersionUID = 1L;
 

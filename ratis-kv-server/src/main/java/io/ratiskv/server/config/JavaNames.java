@@ -4,10 +4,10 @@ import java.security.Security;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shortens Java's cache of host names to a second, and turns off its cache of failed look-ups: a member that comes back
- * may have another address, and while it is away its name may have none. By default Java caches addresses for 30 s and
- * failures for 10 s, in which a leader could not reach such a member. The system property for failures has no effect
- * beside the security property, which every JDK sets to 10.
+ * Shortens the JVM's DNS cache to one second and disables its negative cache. A restarted member may have a new
+ * address, and while it is down its name may not resolve. By default, the JVM caches addresses for 30 s and failures
+ * for 10 s, during which a leader could not reach such a member. The system property for failures has no effect,
+ * because every JDK sets the security property to 10, and that takes precedence.
  */
 public final class JavaNames {
     static final String KEPT = "networkaddress.cache.ttl";
@@ -21,7 +21,8 @@ public final class JavaNames {
     private JavaNames() {}
 
     /**
-     * To be called before the first name is looked up; keeps values that are already set, except for the JDK's own 10.
+     * Applies the cache settings, but keeps values that are already set, except for the JDK's default of 10. Must be
+     * called before the first name is resolved.
      */
     public static void lookUpOften() {
         if (Security.getProperty(KEPT) == null) {

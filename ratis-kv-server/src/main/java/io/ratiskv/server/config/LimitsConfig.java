@@ -5,18 +5,19 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What one client may ask for. Every limit is checked before a command enters the log: afterwards it would have to be
- * the same on every member.
+ * Limits on client requests. Every limit is checked before a command enters the log, because a limit that was checked
+ * afterwards would have to be the same on every member.
  *
- * @param maxRequestBytes one request as it stands on the wire
- * @param maxKeyBytes one key, and the end of a range
- * @param maxTxnOperations compares, operations or read ranges in one transaction, nested ones included
- * @param maxInFlight open requests of one connection
- * @param maxConnections open connections of clients and members together
- * @param rangePageBytes key-value bytes in one frame of a range's answer
- * @param maxSortBytes bytes that a range in another order than by ascending key may gather in memory
- * @param defaultDeadline for a request that names none
- * @param maxDeadline longest that a request may ask for
+ * @param maxRequestBytes the maximum encoded size of a request
+ * @param maxKeyBytes the maximum size of a key or range end
+ * @param maxTxnOperations the maximum number of compares, operations or read ranges in a transaction, including nested
+ *     ones
+ * @param maxInFlight the maximum number of requests in flight on one connection
+ * @param maxConnections the maximum number of open connections, from clients and members together
+ * @param rangePageBytes the maximum size of the keys and values in one frame of a range response
+ * @param maxSortBytes the maximum memory for a range that is not sorted by ascending key
+ * @param defaultDeadline the deadline of a request that specifies none
+ * @param maxDeadline the longest deadline that a request may specify
  */
 public record LimitsConfig(
         long maxRequestBytes,
@@ -33,57 +34,64 @@ public record LimitsConfig(
             1536L << 10,
             64L << 10,
             3L << 20,
-            "Largest request, values included. A larger one is refused by name.");
+            "Maximum size of a request, including values. A larger request is rejected with an error"
+                    + " that names the limit.");
 
     static final Setting<Integer> MAX_KEY_BYTES =
-            // More than this no member applies, whatever it is set to.
-            Setting.count("limits.max-key-bytes", 16_384, 16, 16_384, "Longest key.");
+            // No member applies more than this, regardless of its settings.
+            Setting.count("limits.max-key-bytes", 16_384, 16, 16_384, "Maximum length of a key in bytes.");
 
     static final Setting<Integer> MAX_TXN_OPERATIONS = Setting.count(
             "limits.max-txn-operations",
             128,
             1,
-            // More than this no member applies, whatever it is set to.
+            // No member applies more than this, regardless of its settings.
             1_024,
-            "Most compares, and most operations, of one transaction, nested ones included.");
+            "Maximum number of compares, and of operations, in one transaction, including nested" + " transactions.");
 
     static final Setting<Integer> MAX_IN_FLIGHT = Setting.count(
             "limits.max-in-flight",
             1_024,
             1,
             65_536,
-            "Most open requests of one connection; further ones are refused with a time to try again.");
+            "Maximum number of requests in flight on one connection. Further requests are rejected"
+                    + " with a retry delay.");
 
     static final Setting<Integer> MAX_CONNECTIONS = Setting.count(
-            "limits.max-connections", 10_000, 8, 1_000_000, "Most open connections; further ones are closed at once.");
+            "limits.max-connections",
+            10_000,
+            8,
+            1_000_000,
+            "Maximum number of open connections. Further connections are closed immediately.");
 
     static final Setting<Long> RANGE_PAGE_BYTES = Setting.bytes(
             "limits.range-page-bytes",
             1L << 20,
             4L << 10,
             8L << 20,
-            "Most bytes of keys and values in one frame of a range's answer; longer answers come as several frames.");
+            "Maximum size of the keys and values in one frame of a range response. Larger responses"
+                    + " are sent in several frames.");
 
     static final Setting<Long> MAX_SORT_BYTES = Setting.bytes(
             "limits.max-sort-bytes",
             16L << 20,
             1L << 20,
             1L << 30,
-            "Most bytes that a range in another order than by ascending key may gather in memory.");
+            "Maximum memory for sorting a range in any order other than ascending key.");
 
     static final Setting<Duration> DEFAULT_DEADLINE = Setting.duration(
             "limits.default-deadline",
             Duration.ofSeconds(5),
             Duration.ofMillis(10),
             Duration.ofMinutes(10),
-            "Time for a request that does not name its own.");
+            "Deadline of a request that does not specify one.");
 
     static final Setting<Duration> MAX_DEADLINE = Setting.duration(
             "limits.max-deadline",
             Duration.ofMinutes(1),
             Duration.ofMillis(10),
             Duration.ofMinutes(10),
-            "Longest time that a request may ask for; a longer one is cut to it.");
+            "Longest deadline that a request may specify. Longer deadlines are reduced to this value.");
 
     static final List<Setting<?>> SETTINGS = List.of(
             MAX_REQUEST_BYTES,
@@ -116,7 +124,7 @@ public record LimitsConfig(
                     DEFAULT_DEADLINE + " must be at most " + MAX_DEADLINE);
         }
         if (settings.have(RANGE_PAGE_BYTES, MAX_REQUEST_BYTES)) {
-            // A page ends behind the key-value that fills it, which may be as large as a request.
+            // A page ends after the key-value that fills it, which may be as large as a request.
             problems.check(
                     settings.get(RANGE_PAGE_BYTES) + settings.get(MAX_REQUEST_BYTES) <= Protocol.FRAME_BYTES_MAX,
                     RANGE_PAGE_BYTES + " and " + MAX_REQUEST_BYTES + " together must fit a frame of "

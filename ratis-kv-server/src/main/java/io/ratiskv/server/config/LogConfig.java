@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What this member writes into its log, and how.
+ * Settings for the member's log output.
  *
- * @param slowOperation requests that take at least so long are logged, with where the time went; zero = none
+ * @param slowOperation requests that take at least this long are logged with a breakdown of their time; zero disables
+ *     this
  */
 public record LogConfig(Format format, Duration slowOperation) {
-    /** How a line looks. */
+    /** The format of a log line. */
     public enum Format {
         TEXT,
         JSON
@@ -19,14 +20,15 @@ public record LogConfig(Format format, Duration slowOperation) {
             "log.format",
             Format.TEXT,
             Format.class,
-            "Lines for people, or one JSON document for each event, with member, cluster and the event's own fields.");
+            "Format of the log: plain text, or one JSON document per event with the member, the"
+                    + " cluster and the event's own fields.");
 
     static final Setting<Duration> SLOW_OPERATION = Setting.duration(
             "log.slow-operation",
             Duration.ofMillis(500),
             Duration.ZERO,
             Duration.ofHours(1),
-            "Requests that take at least so long are logged, with where the time went; 0 = none.");
+            "Requests that take at least this long are logged with a breakdown of their time. 0" + " disables this.");
 
     static final List<Setting<?>> SETTINGS = List.of(FORMAT, SLOW_OPERATION);
 

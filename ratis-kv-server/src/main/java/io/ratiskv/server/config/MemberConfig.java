@@ -5,25 +5,25 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Who this member is and where it keeps everything.
+ * Settings for this member's identity and data directory.
  *
- * @param id its name in the cluster, the same for ever
- * @param dataDirectory absolute; holds log, store and snapshots of this member alone
+ * @param id the member's name in the cluster, which never changes
+ * @param dataDirectory the absolute path of the directory with this member's log, store and snapshots
  */
 public record MemberConfig(String id, Path dataDirectory) {
     static final Setting<String> ID =
-            Setting.text("member.id", "Name of this member, unique in its cluster and the same for ever.");
+            Setting.text("member.id", "Name of this member. Must be unique in the cluster and cannot be changed.");
 
     static final Setting<Path> DATA_DIRECTORY = Setting.path(
             "member.data-directory",
-            "Directory of this member alone, on a local disk: log, store, snapshots. Created if absent; refused if it"
-                    + " belongs to another member or cluster.");
+            "Directory for this member's log, store and snapshots, on a local disk. It is created if"
+                    + " it does not exist, and rejected if it belongs to another member or cluster.");
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}$ ]+)}");
 
     static final List<Setting<?>> SETTINGS = List.of(ID, DATA_DIRECTORY);
 
-    /** What Ratis, whose settings are text, or RocksDB would take for another directory. */
+    /** Rejects paths that Ratis, whose settings are strings, or RocksDB would interpret as a different directory. */
     static void check(Settings settings, Problems problems) {
         if (!settings.have(DATA_DIRECTORY)) {
             return;
@@ -31,14 +31,16 @@ public record MemberConfig(String id, Path dataDirectory) {
         String path = settings.get(DATA_DIRECTORY).toString();
         problems.check(
                 path.indexOf(',') < 0,
-                DATA_DIRECTORY + " = \"" + path + "\" has a comma, which Ratis takes for the end of a path");
+                DATA_DIRECTORY + " = \"" + path + "\" has a comma, which Ratis treats as a path separator");
         problems.check(
                 VARIABLE.matcher(path).results().allMatch(named -> System.getProperty(named.group(1)) == null),
-                DATA_DIRECTORY + " = \"" + path + "\" names a system property of Java, which Ratis puts in its place");
+                DATA_DIRECTORY + " = \"" + path
+                        + "\" names a system property, which Ratis would replace with its value");
         problems.check(
                 path.codePoints().noneMatch(Character::isSupplementaryCodePoint),
-                DATA_DIRECTORY + " = \"" + path + "\" has a character beyond U+FFFF, such as an emoji, which RocksDB"
-                        + " writes in another way than Java");
+                DATA_DIRECTORY + " = \"" + path
+                        + "\" has a character beyond U+FFFF, such as an emoji, which RocksDB encodes differently"
+                        + " from Java");
     }
 
     static MemberConfig from(Settings settings) {

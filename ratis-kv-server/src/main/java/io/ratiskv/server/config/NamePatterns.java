@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Names of hosts or members, where {@code *} stands for any text. Capitals do not matter. */
+/** Case-insensitive patterns for host or member names, in which {@code *} matches any text. */
 public record NamePatterns(List<String> patterns) {
     private static final Pattern ALLOWED = Pattern.compile("[A-Za-z0-9._:*-]+");
 
@@ -15,12 +15,12 @@ public record NamePatterns(List<String> patterns) {
 
     private static String pattern(String text) throws InvalidValue {
         if (!ALLOWED.matcher(text).matches()) {
-            throw new InvalidValue("has \"" + text + "\", which is no name of a host or member");
+            throw new InvalidValue("has \"" + text + "\", which is not a host or member name");
         }
         return text;
     }
 
-    /** Whether any of these names is meant. */
+    /** Returns whether any of the names matches a pattern. */
     public boolean matchesAny(Collection<String> names) {
         return names.stream().anyMatch(name -> patterns.stream().anyMatch(pattern -> matches(pattern, name)));
     }

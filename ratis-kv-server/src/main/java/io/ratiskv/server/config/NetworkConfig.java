@@ -4,22 +4,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where this member listens. Where others find it stands in {@code cluster.peers}, the same on every member.
+ * Settings for the addresses on which this member listens. Its advertised addresses are in {@code cluster.peers}, which
+ * is the same on every member.
  *
- * @param clientListen socket for clients and for other members' read barriers
- * @param raftListen socket for the other members' Raft traffic
+ * @param clientListen the address for clients, and for the read barriers of other members
+ * @param raftListen the address for Raft traffic from other members
  */
 public record NetworkConfig(Address clientListen, Address raftListen) {
     static final Setting<Optional<Address>> CLIENT_LISTEN = Setting.address(
             "client.listen",
             "own entry in cluster.peers",
-            "Where clients are served, for instance 0.0.0.0:7100. Without security.certificates only on a network whose"
-                    + " every host may read and write everything.");
+            "Address on which the member listens for clients, for example 0.0.0.0:7100. Without"
+                    + " security.certificates, every host that can reach it can read and write all data.");
 
     static final Setting<Optional<Address>> RAFT_LISTEN = Setting.address(
             "raft.listen",
             "own entry in cluster.peers",
-            "Where the other members' Raft traffic is served, for instance 0.0.0.0:7200.");
+            "Address on which the member listens for Raft traffic from other members, for example" + " 0.0.0.0:7200.");
 
     static final List<Setting<?>> SETTINGS = List.of(CLIENT_LISTEN, RAFT_LISTEN);
 
@@ -35,7 +36,7 @@ public record NetworkConfig(Address clientListen, Address raftListen) {
     }
 
     static void check(Settings settings, Problems problems) {
-        // A member that should be among the peers and is not is ClusterConfig's to report.
+        // ClusterConfig reports a member that is missing from the peers.
         if (!settings.have(MemberConfig.ID, ClusterConfig.PEERS, ClusterConfig.BOOTSTRAP)
                 || settings.get(ClusterConfig.BOOTSTRAP)
                 || self(settings).isPresent()) {

@@ -3,7 +3,7 @@ package io.ratiskv.server.config;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Gathers what is wrong, so that an operator corrects a configuration once and not line by line. */
+/** Collects configuration problems, so that an operator can correct them all in one pass. */
 final class Problems {
     private final List<String> found = new ArrayList<>();
 

@@ -3,15 +3,16 @@ package io.ratiskv.server.config;
 import java.util.List;
 
 /**
- * How writes are batched into entries of the log.
+ * Settings for batching writes into log entries.
  *
- * @param maxBatchBytes a batch closes when the next command would take it past this
- * @param maxBatchCommands most commands in one entry
- * @param batchesInFlight entries proposed and not yet applied
- * @param maxPendingBytes bytes of writes accepted and not yet applied; past it writes are refused with retry-after
+ * @param maxBatchBytes a batch is closed when the next command would make it larger than this
+ * @param maxBatchCommands the maximum number of commands in one entry
+ * @param batchesInFlight the maximum number of entries that are proposed but not yet applied
+ * @param maxPendingBytes the maximum size of writes that are accepted but not yet applied; further writes are rejected
+ *     with a retry delay
  */
 public record ProposerConfig(long maxBatchBytes, int maxBatchCommands, int batchesInFlight, long maxPendingBytes) {
-    // Batch head, write ids and field tags around the commands' own bytes.
+    // Allowance for the batch header, write ids and field tags around the commands.
     private static final long ENTRY_HEADROOM_BYTES = 64L << 10;
 
     static final Setting<Long> MAX_BATCH_BYTES = Setting.bytes(
@@ -19,24 +20,26 @@ public record ProposerConfig(long maxBatchBytes, int maxBatchCommands, int batch
             1L << 20,
             4L << 10,
             2L << 20,
-            "Most bytes of commands put into one entry of the log; a single larger command travels alone.");
+            "Maximum size of the commands in one log entry. A larger command gets an entry of its own.");
 
     static final Setting<Integer> MAX_BATCH_COMMANDS = Setting.count(
-            "proposer.max-batch-commands", 4_096, 1, 65_536, "Most commands put into one entry of the log.");
+            "proposer.max-batch-commands", 4_096, 1, 65_536, "Maximum number of commands in one log entry.");
 
     static final Setting<Integer> BATCHES_IN_FLIGHT = Setting.count(
             "proposer.batches-in-flight",
             4,
             1,
             64,
-            "Entries proposed and not yet applied. More hide a slow network, fewer make fuller batches.");
+            "Maximum number of entries that are proposed but not yet applied. A higher value hides"
+                    + " network latency; a lower value produces larger batches.");
 
     static final Setting<Long> MAX_PENDING_BYTES = Setting.bytes(
             "proposer.max-pending-bytes",
             64L << 20,
             4L << 20,
             4L << 30,
-            "Bytes of writes accepted and not yet applied; beyond it writes are refused with a time to try again.");
+            "Maximum size of the writes that are accepted but not yet applied. Further writes are"
+                    + " rejected with a retry delay.");
 
     static final List<Setting<?>> SETTINGS =
             List.of(MAX_BATCH_BYTES, MAX_BATCH_COMMANDS, BATCHES_IN_FLIGHT, MAX_PENDING_BYTES);

@@ -3,12 +3,14 @@ package io.ratiskv.server.config;
 import java.util.List;
 
 /**
- * Queues of messages.
+ * Settings for message queues.
  *
- * @param maxMessages most that all queues may hold together; 0 = what the heap allows
+ * @param maxMessages the maximum number of messages in all queues together; 0 derives it from the heap size
  */
 public record QueueConfig(int maxMessages) {
-    /** What a waiting message takes of the heap, as {@code bin/benchmarks Message} prints it; with a group of its own 280. */
+    /**
+     * The heap usage of a waiting message, as {@code bin/benchmarks Message} prints it; 280 if it has its own group.
+     */
     private static final int MESSAGE_BYTES = 180;
 
     private static final int PART_OF_HEAP = 10;
@@ -18,10 +20,10 @@ public record QueueConfig(int maxMessages) {
             0,
             0,
             100_000_000,
-            "Most messages of all queues together; beyond it sends are refused. All members have every message in memory"
-                    + " (about " + MESSAGE_BYTES
-                    + " bytes, its body is on the disk), so the smallest value of any member"
-                    + " counts. 0 = as many as fit into a tenth of this member's Java heap, 600,000 for 1 GiB.");
+            "Maximum number of messages in all queues together; further sends are rejected. Every"
+                    + " member keeps every message in memory (about " + MESSAGE_BYTES
+                    + " bytes; the body stays on disk), so the smallest value of any member applies. 0 means as"
+                    + " many as fit into a tenth of this member's Java heap: 600,000 for 1 GiB.");
 
     static final List<Setting<?>> SETTINGS = List.of(MAX_MESSAGES);
 
@@ -29,7 +31,7 @@ public record QueueConfig(int maxMessages) {
         return new QueueConfig(settings.get(MAX_MESSAGES));
     }
 
-    /** The bound of a member with such a heap. */
+    /** Returns the effective limit for a member with the given heap size. */
     public int maxMessages(long heapBytes) {
         return maxMessages > 0
                 ? maxMessages

@@ -4,15 +4,18 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How members elect, replicate and keep the log. Fsync before acknowledgement is no setting: it is always on.
+ * Settings for leader election, replication and the Raft log. Entries are always synced to disk before they are
+ * acknowledged; no setting changes that.
  *
- * @param electionTimeoutMin least silence of the leader after which a follower stands for election
- * @param electionTimeoutMax greatest such silence; also how long a leader without a majority stays leader
- * @param requestTimeout how long a message to another member may take
- * @param logSegmentBytes size at which the log begins a new file
- * @param logPreservedEntries entries kept behind the newest snapshot, for members that lag a little
- * @param directConnections whether entries and heartbeats go over connections of the members' own, or over gRPC
- * @param logFormat format that entries have at least, once every member reads it; 0 = that which the cluster began with
+ * @param electionTimeoutMin the shortest time without a message from the leader after which a follower starts an
+ *     election
+ * @param electionTimeoutMax the longest such time; also how long a leader without a majority remains leader
+ * @param requestTimeout the timeout of a message to another member
+ * @param logSegmentBytes the size at which the log starts a new file
+ * @param logPreservedEntries the number of entries retained before the newest snapshot, for members that lag slightly
+ * @param directConnections whether entries and heartbeats use direct connections instead of gRPC
+ * @param logFormat the minimum format of entries, once every member supports it; 0 means the format with which the
+ *     cluster was created
  */
 public record RaftConfig(
         Duration electionTimeoutMin,
@@ -22,7 +25,7 @@ public record RaftConfig(
         int logPreservedEntries,
         boolean directConnections,
         int logFormat) {
-    /** Most bytes of one entry of the log: Ratis refuses a larger one, so the limits below it are checked against this. */
+    /** The maximum size of a log entry. Ratis rejects larger entries, so other limits are checked against this. */
     public static final long ENTRY_BYTES_MAX = 4L << 20;
 
     static final Setting<Duration> ELECTION_TIMEOUT_MIN = Setting.duration(
@@ -30,22 +33,23 @@ public record RaftConfig(
             Duration.ofSeconds(1),
             Duration.ofMillis(100),
             Duration.ofSeconds(60),
-            "Least silence of the leader after which a follower stands for election. Must outlast the longest pause of"
-                    + " a process (garbage collection, disk); heartbeats are sent at half of it.");
+            "Lower bound of the election timeout: the time without a message from the leader after"
+                    + " which a follower starts an election. Must exceed the longest pause of a process"
+                    + " (garbage collection, disk). Heartbeats are sent at half this interval.");
 
     static final Setting<Duration> ELECTION_TIMEOUT_MAX = Setting.duration(
             "raft.election-timeout-max",
             Duration.ofSeconds(2),
             Duration.ofMillis(200),
             Duration.ofSeconds(120),
-            "Greatest silence of the leader after which a follower stands for election.");
+            "Upper bound of the election timeout.");
 
     static final Setting<Duration> REQUEST_TIMEOUT = Setting.duration(
             "raft.request-timeout",
             Duration.ofSeconds(5),
             Duration.ofMillis(500),
             Duration.ofSeconds(60),
-            "How long one message of Raft to another member may take.");
+            "Timeout of a Raft message to another member.");
 
     static final Setting<Long> LOG_SEGMENT_BYTES = Setting.bytes(
             "raft.log-segment-bytes",
@@ -53,33 +57,34 @@ public record RaftConfig(
             // A segment must hold at least the largest entry.
             8L << 20,
             1L << 30,
-            "Size at which the log begins a new file. The log is dropped by whole files, and the entries of the newest one"
-                    + " are kept on the Java heap.");
+            "Size at which the Raft log starts a new segment file. The log is purged in whole"
+                    + " segments, and the entries of the newest segment are kept on the Java heap.");
 
     static final Setting<Integer> LOG_PRESERVED_ENTRIES = Setting.count(
             "raft.log-preserved-entries",
-            // An entry may be 1 MiB, and a restart reads the whole log: bounded by half a gigabyte.
+            // An entry may be 1 MiB, and a restart reads the whole log, so this retains at most half a gigabyte.
             512,
             0,
             10_000_000,
-            "Entries of the log kept behind the newest snapshot: a member that lags by fewer catches up from the log"
-                    + " instead of receiving a whole snapshot.");
+            "Number of log entries retained before the newest snapshot. A member that lags by fewer"
+                    + " entries catches up from the log instead of receiving a snapshot.");
 
     static final Setting<Boolean> DIRECT_CONNECTIONS = Setting.flag(
             "raft.direct-connections",
             true,
-            "Whether a leader sends entries and heartbeats over connections of its own. false = over gRPC, as everything else"
-                    + " between members: slower, for the case that a fault of these connections is suspected. Members may"
-                    + " differ in it.");
+            "Whether a leader sends entries and heartbeats over direct connections. If false, it uses"
+                    + " gRPC, like all other Raft traffic. That is slower, and is intended for ruling out a"
+                    + " fault in the direct connections. Members may use different values.");
 
     static final Setting<Integer> LOG_FORMAT = Setting.count(
             "raft.log-format",
             0,
             0,
             1_000,
-            "Format that entries of the log, and with them the store, have at least, as soon as every member reads it."
-                    + " 0 = the newest that the version knew with which the cluster began. To be raised when an upgrade is"
-                    + " done and shall stay: versions that do not read the format cannot be started again.");
+            "Minimum format of log entries, and therefore of the store. It takes effect once every"
+                    + " member supports it. 0 means the newest format of the version that created the cluster."
+                    + " Raise it only when an upgrade is complete and will not be rolled back: versions that do"
+                    + " not support the format can no longer start.");
 
     static final List<Setting<?>> SETTINGS = List.of(
             ELECTION_TIMEOUT_MIN,
@@ -103,7 +108,7 @@ public record RaftConfig(
 
     static void check(Settings settings, Problems problems) {
         if (settings.have(ELECTION_TIMEOUT_MIN, ELECTION_TIMEOUT_MAX)) {
-            // Equal bounds would let the members stand for election all at once, again and again.
+            // With equal bounds, all members would start their elections at the same time, repeatedly.
             problems.check(
                     settings.get(ELECTION_TIMEOUT_MIN).compareTo(settings.get(ELECTION_TIMEOUT_MAX)) < 0,
                     ELECTION_TIMEOUT_MIN + " must be less than " + ELECTION_TIMEOUT_MAX);

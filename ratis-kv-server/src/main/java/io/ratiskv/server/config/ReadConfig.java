@@ -4,26 +4,30 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How reads are served.
+ * Settings for serving reads.
  *
- * @param threads threads that read from the store
- * @param queue reads that may wait for one of them; further ones are refused
- * @param confirmTimeout how long one round of asking the members for their term may take
+ * @param threads the number of threads that read from the store
+ * @param queue the maximum number of reads that wait for a thread; further reads are rejected
+ * @param confirmTimeout the timeout of one round in which the leader asks the members for their term
  */
 public record ReadConfig(int threads, int queue, Duration confirmTimeout) {
-    static final Setting<Integer> THREADS =
-            Setting.count("read.threads", 2, 1, 256, "Threads that read from the store, which may touch the disk.");
+    static final Setting<Integer> THREADS = Setting.count(
+            "read.threads", 2, 1, 256, "Number of threads for reads from the store, which may access the disk.");
 
     static final Setting<Integer> QUEUE = Setting.count(
-            "read.queue", 10_000, 16, 1_000_000, "Reads that may wait for a thread; further ones are refused.");
+            "read.queue",
+            10_000,
+            16,
+            1_000_000,
+            "Maximum number of reads that wait for a thread. Further reads are rejected.");
 
     static final Setting<Duration> CONFIRM_TIMEOUT = Setting.duration(
             "read.confirm-timeout",
             Duration.ofSeconds(1),
             Duration.ofMillis(10),
             Duration.ofSeconds(60),
-            "How long a leader waits for a majority to confirm that it still leads before linearizable reads are"
-                    + " refused.");
+            "How long a leader waits for a majority to confirm its leadership before it rejects"
+                    + " linearizable reads.");
 
     static final List<Setting<?>> SETTINGS = List.of(THREADS, QUEUE, CONFIRM_TIMEOUT);
 

@@ -19,7 +19,10 @@ public final class ReceivedObjects {
 
     private ReceivedObjects() {}
 
-    /** For the whole process. To be called before anything is received; leaves a filter that {@code -Djdk.serialFilter} set. */
+    /**
+     * Installs the filter for the whole process, unless {@code -Djdk.serialFilter} has set one. Must be called before
+     * anything is received.
+     */
     public static void letInExceptionsOnly() {
         if (ObjectInputFilter.Config.getSerialFilter() == null) {
             ObjectInputFilter.Config.setSerialFilter(ObjectInputFilter.Config.createFilter(FILTER));

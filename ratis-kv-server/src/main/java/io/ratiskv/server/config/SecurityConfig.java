@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * By what this member and those who connect to it know each other.
+ * Settings for TLS, authentication and the audit log.
  *
- * @param certificates directory of the certificate files; empty = nobody is known, and everybody may do everything
- * @param acceptPlaintext whether connections without TLS are served as well
- * @param memberNames which certificates, of all that the members' authority has signed, are those of members;
- *     empty = those for a host of the cluster
- * @param userNames which part of a certificate names its user
- * @param audit what is written into the audit log
+ * @param certificates the directory of the certificate files; empty disables authentication and authorization
+ * @param acceptPlaintext whether connections without TLS are also accepted
+ * @param memberNames which of the certificates that the members' CA has signed identify members; empty means those for
+ *     a host of the cluster
+ * @param userNames which part of a certificate contains the user name
+ * @param audit which events are written to the audit log
  * @param tlsProvider which TLS implementations the ports use
  */
 public record SecurityConfig(
@@ -23,7 +23,7 @@ public record SecurityConfig(
         UserNames userNames,
         Audit audit,
         TlsProvider tlsProvider) {
-    /** What is written into the audit log; each has what the one before has. */
+    /** The events that are written to the audit log. Each level includes the previous one. */
     public enum Audit {
         OFF,
         CHANGES,
@@ -34,52 +34,59 @@ public record SecurityConfig(
     public enum TlsProvider {
         /** BoringSSL where it can be used, otherwise the JDK's. */
         AUTO,
-        /** The JDK's alone. */
+        /** Only the JDK's implementation. */
         JDK
     }
 
     static final Setting<Optional<Path>> CERTIFICATES = Setting.optional(
             "security.certificates",
             Setting::toPath,
-            "none: no encryption, and everybody may do everything",
+            "none: no encryption and no access control",
             "path",
-            "Directory with tls.crt and tls.key of this member, ca.crt of the authority that signs members, and"
-                    + " clients-ca.crt of another one that signs users; revocation lists in crl.pem or *.crl. Replaced files are used within ten seconds.");
+            "Directory with this member's tls.crt and tls.key, the certificate of the CA that signs"
+                    + " member certificates (ca.crt), the certificate of a separate CA that signs user"
+                    + " certificates (clients-ca.crt), and revocation lists (crl.pem or *.crl). Replaced files"
+                    + " are reloaded within ten seconds.");
 
     static final Setting<Boolean> ACCEPT_PLAINTEXT = Setting.flag(
             "security.accept-plaintext",
             false,
-            "Serves connections without TLS as well, while a running cluster is given certificates.");
+            "Whether connections without TLS are also accepted. Use this while enabling TLS on a"
+                    + " running cluster.");
 
     static final Setting<Optional<NamePatterns>> MEMBER_NAMES = Setting.optional(
             "security.member-names",
             NamePatterns::parse,
             "the hosts of cluster.peers and of the current members",
-            "names, with * for any part",
-            "Names that members' certificates have, for instance *.kv.example.org,10.0.0.*. A certificate under ca.crt"
-                    + " that has none of them is not a member's.");
+            "names, with * as a wildcard",
+            "Names that identify member certificates, for example *.kv.example.org,10.0.0.*. A"
+                    + " certificate issued under ca.crt that has none of these names is not accepted as a"
+                    + " member's.");
 
     static final Setting<Optional<UserNames>> USER_NAME = Setting.optional(
             "security.user-name",
             SecurityConfig::parseUserNames,
             "CN",
             "subject attributes or SPIFFE prefixes",
-            "Which part of a certificate is the user name, for instance UID, last:CN or spiffe://example.org/. Of several,"
-                    + " separated by commas, the first that yields a name is used. The same on every member.");
+            "Which part of a certificate contains the user name, for example UID, last:CN or"
+                    + " spiffe://example.org/. In a comma-separated list, the first rule that yields a name is"
+                    + " used. Must be the same on every member.");
 
     static final Setting<Audit> AUDIT = Setting.choice(
             "security.audit",
             Audit.CHANGES,
             Audit.class,
-            "With certificates: what is written into audit/ of the data directory: logins, refusals and administration"
-                    + " (changes), also every write (writes), or nothing.");
+            "Which events are written to audit/ in the data directory: logins, denied requests and"
+                    + " administration (changes), those and every write (writes), or none (off). Applies only"
+                    + " with security.certificates.");
 
     static final Setting<TlsProvider> TLS_PROVIDER = Setting.choice(
             "security.tls-provider",
             TlsProvider.AUTO,
             TlsProvider.class,
-            "With auto, the client and Raft ports use BoringSSL where it can be loaded, and the JDK's TLS otherwise. With"
-                    + " jdk, the member loads no native cryptographic library. Members of one cluster may differ.");
+            "With auto, the client and Raft ports use BoringSSL where it can be loaded, and the JDK's"
+                    + " TLS otherwise. With jdk, the member loads no native cryptographic library. Members of"
+                    + " one cluster may use different values.");
 
     static final List<Setting<?>> SETTINGS =
             List.of(CERTIFICATES, ACCEPT_PLAINTEXT, MEMBER_NAMES, USER_NAME, AUDIT, TLS_PROVIDER);

@@ -7,10 +7,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Everything a member was configured with: one record per part, checked one by one and against each other.
- * Immutable.
+ * The complete, immutable configuration of a member, with one record per subsystem. The settings are validated
+ * individually and against each other.
  *
- * @param settings the values with their origins, to be shown
+ * @param settings the values and their sources, for display
  */
 public record ServerConfig(
         MemberConfig member,
@@ -51,13 +51,13 @@ public record ServerConfig(
             .<Setting<?>>flatMap(List::stream)
             .toList();
 
-    /** Keys of earlier versions that exist no more, each with what to do instead. */
+    /** Keys of earlier versions that no longer exist, each with advice on what to use instead. */
     static final Map<String, String> RETIRED = Map.of();
 
     /**
-     * Reads flags ({@code --key=value}), the environment ({@code RATISKV_KEY}) and the file that either names.
+     * Reads flags ({@code --key=value}), the environment ({@code RATISKV_KEY}) and the file that either of them names.
      *
-     * @throws ConfigProblems with everything that is wrong
+     * @throws ConfigProblems with all problems that were found
      */
     public static ServerConfig parse(String[] args, Map<String, String> env) {
         Problems problems = new Problems();

@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * One setting, declared once: its key in dotted kebab case, how it is read, its bounds and default, and a sentence for
- * the operator. Immutable.
+ * Declares one setting: its key in dotted kebab case, its parser, its bounds, its default and its description.
+ * Immutable.
  */
 public final class Setting<T> {
     private static final String ENVIRONMENT_PREFIX = "RATISKV_";
@@ -46,7 +46,7 @@ public final class Setting<T> {
         return new Setting<>(key, parser, printer, Optional.of(value), printer.apply(value), accepts, doc);
     }
 
-    /** A whole number of things. */
+    /** Declares an integer setting. */
     public static Setting<Integer> count(String key, int value, int min, int max, String doc) {
         Values.Parser<Integer> parser = text -> {
             long number = Values.number(text);
@@ -56,7 +56,7 @@ public final class Setting<T> {
         return withDefault(key, parser, n -> Integer.toString(n), value, "number, " + min + " to " + max, doc);
     }
 
-    /** A size in bytes; written plainly or with KiB, MiB, GiB. */
+    /** Declares a size in bytes, written as a plain number or with KiB, MiB or GiB. */
     public static Setting<Long> bytes(String key, long value, long min, long max, String doc) {
         String low = Values.printBytes(min);
         String high = Values.printBytes(max);
@@ -68,12 +68,12 @@ public final class Setting<T> {
         return withDefault(key, parser, Values::printBytes, value, "size, " + low + " to " + high, doc);
     }
 
-    /** A span of time; written with ms, s, m, h or d. */
+    /** Declares a duration, written with ms, s, m, h or d. */
     public static Setting<Duration> duration(String key, Duration value, Duration min, Duration max, String doc) {
         return withDefault(key, between(min, max), Values::printDuration, value, durations(min, max), doc);
     }
 
-    /** A span of time that may be left out; {@code otherwise} describes what holds then. */
+    /** Declares an optional duration; {@code otherwise} describes the behavior when it is not set. */
     static Setting<Optional<Duration>> optionalDuration(
             String key, String otherwise, Duration min, Duration max, String doc) {
         return optional(key, between(min, max), Values::printDuration, otherwise, durations(min, max), doc);
@@ -93,12 +93,12 @@ public final class Setting<T> {
         return "duration, " + Values.printDuration(min) + " to " + Values.printDuration(max);
     }
 
-    /** Yes or no; as a flag without value it means yes. */
+    /** Declares a boolean setting. A flag without a value means true. */
     public static Setting<Boolean> flag(String key, boolean value, String doc) {
         return withDefault(key, Values::flag, b -> Boolean.toString(b), value, "true or false", doc);
     }
 
-    /** One of a few words: an enum's constants, in small letters. */
+    /** Declares a choice among the constants of an enum, written in lower case. */
     static <E extends Enum<E>> Setting<E> choice(String key, E value, Class<E> type, String doc) {
         List<E> constants = List.of(type.getEnumConstants());
         String words = constants.stream().map(Setting::word).collect(Collectors.joining(" or "));
@@ -117,22 +117,22 @@ public final class Setting<T> {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** A name that must be given. */
+    /** Declares a required name. */
     public static Setting<String> text(String key, String doc) {
         return new Setting<>(key, Values::name, text -> text, Optional.empty(), "(required)", "name", doc);
     }
 
-    /** A directory that must be given. */
+    /** Declares a required directory. */
     public static Setting<Path> path(String key, String doc) {
         return new Setting<>(key, Setting::toPath, Path::toString, Optional.empty(), "(required)", "path", doc);
     }
 
-    /** A {@code host:port} that may be left out; {@code otherwise} describes what is used then. */
+    /** Declares an optional {@code host:port}; {@code otherwise} describes what is used when it is not set. */
     public static Setting<Optional<Address>> address(String key, String otherwise, String doc) {
         return optional(key, Address::parse, otherwise, "host:port", doc);
     }
 
-    /** Something that may be left out; {@code otherwise} describes what is used then. */
+    /** Declares an optional setting; {@code otherwise} describes what is used when it is not set. */
     static <T> Setting<Optional<T>> optional(
             String key, Values.Parser<T> parser, String otherwise, String accepts, String doc) {
         return optional(key, parser, Object::toString, otherwise, accepts, doc);
@@ -155,7 +155,7 @@ public final class Setting<T> {
                 doc);
     }
 
-    /** Values separated by commas; empty if left out. */
+    /** Declares a comma-separated list, which is empty by default. */
     static <E> Setting<List<E>> list(String key, Values.Parser<E> element, String accepts, String doc) {
         return new Setting<>(
                 key,
@@ -188,7 +188,7 @@ public final class Setting<T> {
         return key;
     }
 
-    /** The name of the environment variable that sets it: {@code RATISKV_} and the key in capitals. */
+    /** Returns the name of the environment variable: {@code RATISKV_} and the key in upper case. */
     public String environmentName() {
         return environmentName(key);
     }
@@ -198,12 +198,12 @@ public final class Setting<T> {
                 + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
     }
 
-    /** What may be written: kind and bounds, for people. */
+    /** Describes the type and bounds of the accepted values. */
     public String accepts() {
         return accepts;
     }
 
-    /** What it is when it is not set, for people. */
+    /** Describes the default. */
     public String defaultText() {
         return defaultText;
     }

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The values of all declared settings and where each came from: flag before environment before file before default.
+ * Holds the value and source of every declared setting. The order of precedence is flag, environment, file, default.
  * Immutable once resolved.
  */
 public final class Settings {
-    /** A setting's value as it will be used. */
+    /** The effective value of a setting. */
     private record Resolved(Object value, String text, String origin) {}
 
     private final List<Setting<?>> declared;
@@ -28,9 +28,9 @@ public final class Settings {
     }
 
     /**
-     * Finds every declared setting's value, and everything that was given for a setting that does not exist.
+     * Resolves the value of every declared setting, and reports unknown names.
      *
-     * @param retired keys that once existed, with what to do instead
+     * @param retired keys that no longer exist, with advice on what to use instead
      */
     static Settings resolve(List<Setting<?>> declared, Map<String, String> retired, Inputs inputs, Problems problems) {
         Map<Setting<?>, Resolved> values = new HashMap<>();
@@ -65,7 +65,7 @@ public final class Settings {
         return setting.defaultValue().map(value -> new Resolved(value, setting.defaultText(), "default"));
     }
 
-    /** Names in one source that mean nothing, each with a guess at what was meant. */
+    /** Reports the unknown names in one source, each with a suggestion. */
     private record UnknownNames(Map<String, String> known, Map<String, String> retired) {
         UnknownNames(Kind kind, List<Setting<?>> declared, Map<String, String> retired) {
             this(
@@ -99,12 +99,12 @@ public final class Settings {
         }
     }
 
-    /** Whether each of these has a valid value, so that a rule between them can be checked. */
+    /** Returns whether all these settings have valid values, so that a rule between them can be checked. */
     boolean have(Setting<?>... settings) {
         return List.of(settings).stream().allMatch(values::containsKey);
     }
 
-    /** Where a value came from, in words. */
+    /** Describes the source of a setting's value. */
     public String originOf(Setting<?> setting) {
         return resolved(setting).origin();
     }
@@ -122,10 +122,10 @@ public final class Settings {
         return resolved;
     }
 
-    /** Key, value and origin of every setting in aligned columns, with what it does; for logs and terminals. */
+    /** Formats the key, value, source and description of every setting in aligned columns, for logs and terminals. */
     public String table() {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("setting", "value", "origin", "what it is"));
+        rows.add(List.of("setting", "value", "origin", "description"));
         for (Setting<?> setting : declared) {
             Resolved value = resolved(setting);
             rows.add(List.of(setting.key(), value.text(), value.origin(), setting.doc()));
@@ -133,7 +133,7 @@ public final class Settings {
         return Columns.align(rows);
     }
 
-    /** Every value that differs from its default, key and value; for one line in a log. */
+    /** Returns the settings that differ from their defaults, by key, for a single log line. */
     public Map<String, String> changed() {
         Map<String, String> changed = new LinkedHashMap<>();
         for (Setting<?> setting : declared) {

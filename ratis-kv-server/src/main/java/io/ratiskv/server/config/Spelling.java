@@ -4,9 +4,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds the name that was probably meant. */
+/** Suggests the intended name for a misspelled one. */
 final class Spelling {
-    /** The candidate nearest to {@code name}, if near enough to be worth a question; ties go to the first by order. */
+    /**
+     * Returns the candidate nearest to {@code name}, if it is near enough to suggest. Ties go to the first in order.
+     */
     static Optional<String> nearest(String name, Collection<String> candidates) {
         // A third of the letters may be wrong: "proposer.batch-commands" still finds "proposer.max-batch-commands".
         int tolerance = Math.max(2, name.length() / 3);
@@ -16,7 +18,7 @@ final class Spelling {
                         .thenComparing(Comparator.naturalOrder()));
     }
 
-    /** Levenshtein's: letters to insert, delete or replace to turn one into the other. */
+    /** Returns the Levenshtein distance: the number of insertions, deletions and substitutions between the strings. */
     private static int distance(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

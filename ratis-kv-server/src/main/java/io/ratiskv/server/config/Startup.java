@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the command line asked for: to start with a configuration, or only to print something.
+ * The result of parsing the command line: either a configuration to start with, or only text to print.
  *
- * @param config what to start with; empty = print {@code text} and end with exit code 0
- * @param text for standard output: the settings table, the help, an example, or the version
+ * @param config the configuration; if empty, the process prints {@code text} and exits with code 0
+ * @param text the text for standard output: the table of settings, the help, an example or the version
  */
 public record Startup(Optional<ServerConfig> config, String text) {
     private static final Set<String> HELP = Set.of("--help", "-h");
@@ -19,9 +19,12 @@ public record Startup(Optional<ServerConfig> config, String text) {
     private static final String CHECK = "--check-config";
 
     /**
-     * @param version what {@code --version} answers
-     * @param heapBytes most that Java gives to objects in this process
-     * @throws ConfigProblems with everything that is wrong; its message is for standard error, exit code 2
+     * Parses the command line and the environment.
+     *
+     * @param version the version that {@code --version} prints
+     * @param heapBytes the maximum heap size of this process
+     * @throws ConfigProblems with all problems that were found; the caller prints its message to standard error and
+     *     exits with code 2
      */
     public static Startup read(String[] args, Map<String, String> env, String version, long heapBytes) {
         List<String> words = Arrays.asList(args);
@@ -39,7 +42,8 @@ public record Startup(Optional<ServerConfig> config, String text) {
         Optional<String> heap = HeapBounds.problem(config, heapBytes);
         String table = config.settings().table();
         if (words.contains(CHECK)) {
-            String unless = heap.map(problem -> "In a Java like this one it would not start: " + problem + ".\n")
+            String unless = heap.map(
+                            problem -> "With the heap of this JVM, the member would not start: " + problem + ".\n")
                     .orElse("");
             return new Startup(Optional.empty(), table + "The configuration is valid.\n" + unless);
         }

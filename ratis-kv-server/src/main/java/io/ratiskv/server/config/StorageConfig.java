@@ -3,14 +3,14 @@ package io.ratiskv.server.config;
 import java.util.List;
 
 /**
- * What the store may use of memory and disk.
+ * Settings for the memory and disk space of the store.
  *
- * @param blockCacheBytes memory for blocks of the store's files
- * @param writeBufferBytes memory for what is applied and not yet in a file, over all columns
- * @param newestBytes heap for the newest states of keys that were written or read lately
- * @param quotaBytes most bytes of the database; 0 = no bound
- * @param minFreeBytes free space of the disk below which writes that grow the data are refused; 0 = never
- * @param criticalFreeBytes free space below which deletes go step by step
+ * @param blockCacheBytes the size of the block cache
+ * @param writeBufferBytes the memory for applied data that is not yet in a file, across all column families
+ * @param newestBytes the heap for the latest states of recently written or read keys
+ * @param quotaBytes the maximum size of the database; 0 means no limit
+ * @param minFreeBytes the free disk space below which writes that add data are rejected; 0 disables the check
+ * @param criticalFreeBytes the free disk space below which deletes are throttled
  */
 public record StorageConfig(
         long blockCacheBytes,
@@ -24,49 +24,52 @@ public record StorageConfig(
             128L << 20,
             1L << 20,
             1L << 40,
-            "Memory for blocks of the store's files, outside of the Java heap.");
+            "Size of the store's block cache, outside the Java heap.");
 
     static final Setting<Long> WRITE_BUFFER_BYTES = Setting.bytes(
             "storage.write-buffer-bytes",
             64L << 20,
             1L << 20,
             1L << 36,
-            "Memory for what is applied and not yet in a file, over all columns, outside of the Java heap.");
+            "Memory for applied data that is not yet in a file, across all column families, outside"
+                    + " the Java heap.");
 
     static final Setting<Long> NEWEST_BYTES = Setting.bytes(
             "storage.newest-bytes",
             64L << 20,
             0,
             1L << 36,
-            "Memory on the Java heap for the newest states of keys that were written or read lately: writing and reading"
-                    + " them needs no look into the store. New keys have a sixteenth of it until they are used again.");
+            "Size of the cache on the Java heap for the latest states of recently written or read"
+                    + " keys. Writes and reads of cached keys do not access the store. New keys share a"
+                    + " sixteenth of the cache until they are used again.");
 
     static final Setting<Long> QUOTA_BYTES = Setting.bytes(
             "storage.quota-bytes",
-            // What a member is made for: at this size it is still filled, checked and restarted within minutes.
+            // The size that a member is designed for: it can still be populated, checked and restarted within minutes.
             8L << 30,
             0,
             1L << 50,
-            "Most bytes of the database, history included; beyond it writes that grow it are refused until deletes have"
-                    + " freed space, which they always can. Snapshots and log come on top: give the disk two and a half"
-                    + " times this. 0 = no bound.");
+            "Maximum size of the database, including history. Above it, writes that add data are"
+                    + " rejected until deletes, which remain possible, have freed space. Snapshots and the log"
+                    + " are not included: provide a disk of 2.5 times this size. 0 means no limit.");
 
     static final Setting<Long> MIN_FREE_BYTES = Setting.bytes(
             "storage.min-free-bytes",
             512L << 20,
             0,
             1L << 50,
-            "Free space of the data directory's disk below which writes that grow the data are refused until there is"
-                    + " space again. What frees space uses what is left: half of storage.critical-free-bytes and seven"
-                    + " times storage.write-buffer-bytes are enough for it. 0 = never refuse.");
+            "Free space on the data directory's disk below which writes that add data are rejected."
+                    + " Reclaiming space uses the remainder, for which half of storage.critical-free-bytes plus"
+                    + " seven times storage.write-buffer-bytes is enough. 0 disables the check.");
 
     static final Setting<Long> CRITICAL_FREE_BYTES = Setting.bytes(
             "storage.critical-free-bytes",
             128L << 20,
             0,
             1L << 50,
-            "Free space below which no member of the cluster takes writes that grow the data, for this member's sake. At"
-                    + " most half of storage.min-free-bytes counts. Keep it above storage.write-buffer-bytes.");
+            "Free space on this member's disk below which the whole cluster rejects writes that add"
+                    + " data. The effective value is at most half of storage.min-free-bytes. Keep it above"
+                    + " storage.write-buffer-bytes.");
 
     static final List<Setting<?>> SETTINGS = List.of(
             BLOCK_CACHE_BYTES, WRITE_BUFFER_BYTES, NEWEST_BYTES, QUOTA_BYTES, MIN_FREE_BYTES, CRITICAL_FREE_BYTES);

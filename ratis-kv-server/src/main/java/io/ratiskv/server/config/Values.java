@@ -7,11 +7,11 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** How values are written: numbers, sizes with binary units, durations, names, lists; and how they are printed back. */
+/** Parses and prints the values of settings: numbers, sizes with binary units, durations, names and lists. */
 final class Values {
     private static final Pattern BYTES = Pattern.compile("(\\d{1,15})\\s*(|b|kib|mib|gib|tib)");
     private static final Pattern DURATION = Pattern.compile("(\\d{1,12})\\s*(ms|s|m|h|d)");
-    // What is safe in a file name, a Raft peer id, a log line and a shell word.
+    // Names that are safe in a file name, a Raft peer id, a log line and a shell word.
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     private static final long KIB = 1024;
 

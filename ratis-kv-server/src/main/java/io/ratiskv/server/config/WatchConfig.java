@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How much watches may take.
+ * Settings for the limits of watches.
  *
- * @param maxPerConnection open watches of one connection
- * @param maxOpen open watches of this member
- * @param windowBytes what is sent to a watch before its client must have consumed some of it
- * @param progress a watch that was sent nothing for so long is sent its progress
- * @param handOverBytes changes that wait to be sent
- * @param recentBytes changes kept, encoded, for watches that are a little behind
- * @param leaderless watches end when their member has known no leader for so long
+ * @param maxPerConnection the maximum number of open watches on one connection
+ * @param maxOpen the maximum number of open watches on this member
+ * @param windowBytes the flow-control window of a watch
+ * @param progress the idle time after which a watch is sent a progress notification
+ * @param handOverBytes the maximum size of the changes that wait to be sent
+ * @param recentBytes the size of the buffer of encoded changes for watches that lag slightly
+ * @param leaderless the time without a known leader after which the member closes its watches
  */
 public record WatchConfig(
         int maxPerConnection,
@@ -27,47 +27,54 @@ public record WatchConfig(
             1_024,
             1,
             1_000_000,
-            "Most open watches of one connection; further ones are refused.");
+            "Maximum number of open watches on one connection. Further watches are rejected.");
 
     static final Setting<Integer> MAX_OPEN = Setting.count(
-            "watch.max-open", 65_536, 1, 1_000_000, "Most open watches of this member; further ones are refused.");
+            "watch.max-open",
+            65_536,
+            1,
+            1_000_000,
+            "Maximum number of open watches on this member. Further watches are rejected.");
 
     static final Setting<Long> WINDOW_BYTES = Setting.bytes(
             "watch.window-bytes",
             64L << 10,
             1L << 10,
             16L << 20,
-            "What a watch is sent before its client must have consumed some of it. Memory for clients that read nothing"
-                    + " is at most this for each watch.");
+            "Flow-control window of a watch: how much the member sends before the client must consume"
+                    + " some of it. A client that does not read uses at most this much memory per watch.");
 
     static final Setting<Duration> PROGRESS = Setting.duration(
             "watch.progress",
             Duration.ofSeconds(5),
             Duration.ofMillis(100),
             Duration.ofHours(1),
-            "A watch that was sent nothing for so long is sent its progress, unless its client asks otherwise.");
+            "Idle time after which a watch is sent a progress notification, unless its client"
+                    + " requests otherwise.");
 
     static final Setting<Long> HAND_OVER_BYTES = Setting.bytes(
             "watch.hand-over-bytes",
             8L << 20,
             64L << 10,
             1L << 30,
-            "Changes that may wait to be sent; watches read from history what is more than this.");
+            "Maximum size of the changes that wait to be sent to watches. Watches read any excess" + " from history.");
 
     static final Setting<Long> RECENT_BYTES = Setting.bytes(
             "watch.recent-bytes",
             16L << 20,
             64L << 10,
             1L << 30,
-            "Changes kept in memory for watches that are a little behind; older ones are read from history.");
+            "Size of the in-memory buffer of recent changes, for watches that lag slightly. Older"
+                    + " changes are read from history.");
 
     static final Setting<Duration> LEADERLESS = Setting.duration(
             "watch.leaderless",
             Duration.ofSeconds(5),
             Duration.ofSeconds(1),
             Duration.ofHours(1),
-            "A member that has known no leader for so long may be cut off: it ends its watches, and their clients go on at"
-                    + " another member. Longer than elections take.");
+            "Time without a known leader after which the member assumes that it may be partitioned"
+                    + " and closes its watches. Their clients resume on another member. Must be longer than an"
+                    + " election takes.");
 
     static final List<Setting<?>> SETTINGS =
             List.of(MAX_PER_CONNECTION, MAX_OPEN, WINDOW_BYTES, PROGRESS, HAND_OVER_BYTES, RECENT_BYTES, LEADERLESS);

@@ -1,13 +1,13 @@
 /**
- * The settings of a member: their names, bounds and values, and where each value came from. Read {@link ServerConfig}
- * first, then {@link Setting}.
+ * Declares, parses and validates the settings of a member. Start with {@link ServerConfig}, then {@link Setting}.
  *
- * <p>Invariants: a setting is declared once, next to the record it fills; the flags, the environment names, the table
- * printed at start and {@code docs/configuration.md} all come from that declaration. All problems are reported at once.
- * No setting changes what an entry of the Raft log does when it is applied: members may be configured differently and
- * must still agree.
- * <p>Never here: opening a socket, a database or a log; knowing other packages. Besides {@code KvServerMain} this is
- * the only package that reads arguments, environment and files.
+ * <p>Invariants: each setting is declared once, next to the record that it fills. The flags, the environment variables,
+ * the table printed at startup and {@code docs/configuration.md} are all derived from that declaration. All problems
+ * are reported together. No setting changes the effect of applying a Raft log entry, because members with different
+ * settings must reach the same state.
+ *
+ * <p>Not here: opening sockets, databases or logs, or depending on other packages. Apart from {@code KvServerMain},
+ * only this package reads arguments, the environment and the configuration file.
  */
 @NullMarked
 package io.ratiskv.server.config;

@@ -6,7 +6,7 @@ import io.ratiskv.server.raft.AppliedListener;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Lets Raft start, and apply, before there are reads and watches to notify. */
+/** Forwards notifications about applied entries, so that Raft can start before the read and watch services exist. */
 public final class AppliedRelay implements AppliedListener {
     public final EventRelay events = new EventRelay();
     private volatile Consumer<Permissions> usable = permissions -> {};
@@ -15,7 +15,7 @@ public final class AppliedRelay implements AppliedListener {
     private @Nullable AppliedListener reads;
 
     /**
-     * Has each state looked at before it is used; the first one before Raft's port is open.
+     * Sets a check that runs on every state before it is used. The first state is checked before the Raft port opens.
      *
      * @param check throws if this member must not serve a state with these permissions
      */

@@ -16,10 +16,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands what is applied to the watches, if there are any: without, it only keeps count. Knows where the state was before
- * each entry, also across stores.
+ * Forwards applied changes to the watches; if there are none, it only tracks the position. It remembers the state's
+ * position before each entry, even when the store is replaced.
  *
- * <p>Thread: apply, but for {@link #relayTo}.
+ * <p>Thread: the apply thread, except for {@link #relayTo}.
  */
 public final class EventRelay implements EntryListener {
     private long revision;
@@ -29,7 +29,7 @@ public final class EventRelay implements EntryListener {
     private @Nullable Consumer<Permissions> connections;
     private @Nullable Permissions permissions;
 
-    /** This is the live state from now on. */
+    /** Switches to a newly opened state. */
     synchronized void opened(ReplicatedState state) {
         state.listenWith(this);
         moveTo(state.summary());
@@ -68,7 +68,7 @@ public final class EventRelay implements EntryListener {
         }
     }
 
-    /** From now on the watches are notified. */
+    /** Starts notifying the watches. */
     public synchronized void relayTo(WatchService service) {
         watches = service;
         skip();
@@ -77,7 +77,10 @@ public final class EventRelay implements EntryListener {
         }
     }
 
-    /** From now on whoever serves connections is notified of changes of access; at once of how it is now. Must not block. */
+    /**
+     * Passes the current permissions to a listener immediately, and again after every change. The listener must not
+     * block.
+     */
     public synchronized void relayTo(Consumer<Permissions> front) {
         connections = front;
         if (permissions != null) {
@@ -92,7 +95,7 @@ public final class EventRelay implements EntryListener {
         }
     }
 
-    /** From now on consumers are served. */
+    /** Starts notifying queue consumers. */
     public synchronized void relayTo(DeliveryService service) {
         deliveries = service;
     }
@@ -108,7 +111,7 @@ public final class EventRelay implements EntryListener {
         }
     }
 
-    /** Events of a revision are numbered in the order in which they are handed on, as in the store. */
+    /** Numbers the events of a revision in the order in which they are forwarded, as the store does. */
     private static List<KeyEvent> numbered(List<KeyChange> changes) {
         List<KeyEvent> events = new ArrayList<>(changes.size());
         long revision = 0;

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets requests be checked by whichever state is live. While a snapshot is installed there is none: requests that need none
- * are checked by the permissions that were seen last.
+ * Checks requests against the permissions of the live state. While a snapshot is being installed there is no live
+ * state, and requests that do not need one are checked against the last known permissions.
  */
 public final class LiveAccess implements AccessCheck {
     private final LiveState live;
@@ -34,7 +34,7 @@ public final class LiveAccess implements AccessCheck {
     private volatile Permissions last = Permissions.UNUSED;
 
     /**
-     * @param secured whether clients have to prove who they are: then a new cluster begins with a first user
+     * @param secured whether clients must authenticate, in which case a new cluster starts by creating its first user
      * @param own see {@link #isOwnCertificate}
      * @param withoutTls see {@link #membersWithoutTls}
      */
@@ -128,8 +128,8 @@ public final class LiveAccess implements AccessCheck {
     }
 
     /**
-     * Whether everybody with a certificate may do everything, because users were never added to what is stored: it was
-     * restored from a backup without them, or is older than the certificates.
+     * Returns whether every client with a certificate has full access because the state has never had users. This
+     * happens if it was restored from a backup without users, or predates the certificates.
      */
     public boolean isOpen() {
         return isWithoutUsers(false);

@@ -18,7 +18,7 @@ import io.ratiskv.server.watch.HistorySource;
 import io.ratiskv.server.watch.HistoryUnavailableException;
 import java.util.function.Function;
 
-/** Lets watches read history from whichever store is live; a store that cannot be read ends the process. */
+/** Reads history for watches from the live store. A read failure of the store terminates the process. */
 public final class LiveHistory implements HistorySource {
     private final LiveState live;
     private final FatalFaultHandler faults;

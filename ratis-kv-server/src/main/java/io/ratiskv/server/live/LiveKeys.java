@@ -12,17 +12,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Looks at a few keys of this member's newest state, for those who observe it. */
+/** Reads a few keys of this member's latest state, for monitoring. */
 public final class LiveKeys {
-    /** Most deleted keys and others that one look passes. */
+    /** The maximum number of keys, including deleted ones, that one scan visits. */
     private static final int STEPS_MAX = 100_000;
 
     private LiveKeys() {}
 
     /**
-     * Revisions at which the keys of a directory were written last, in the order of the keys.
+     * Returns the modification revisions of the keys in a directory, in key order.
      *
-     * @param directory that they begin with, up to and with a slash
+     * @param directory the prefix of the keys, including the final slash
      */
     public static List<Long> revisionsBelow(LiveState state, String directory, int keysMax) {
         byte[] from = directory.getBytes(StandardCharsets.UTF_8);
@@ -33,7 +33,10 @@ public final class LiveKeys {
         }
     }
 
-    /** The distinct beginnings, up to and with the first slash, of the keys that have a prefix. Reads one key of each. */
+    /**
+     * Returns the distinct directories below a prefix, each up to and including its first slash. Reads one key per
+     * directory.
+     */
     public static List<String> directories(LiveState state, String prefix, int max) {
         byte[] from = prefix.getBytes(StandardCharsets.UTF_8);
         byte[] to = endOf(from);

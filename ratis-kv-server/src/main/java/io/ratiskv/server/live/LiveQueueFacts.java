@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The queues of the live state. While a snapshot is being installed there are none; the member does not lead then. */
+/**
+ * Reports the queues of the live state. While a snapshot is being installed it reports none; the member is not the
+ * leader then.
+ */
 final class LiveQueueFacts implements QueueFacts {
     private final LiveState live;
 

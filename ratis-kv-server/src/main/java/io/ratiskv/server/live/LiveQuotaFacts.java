@@ -13,7 +13,10 @@ import io.ratiskv.server.quota.QuotaFacts;
 import io.ratiskv.server.raft.LiveState;
 import java.util.function.Function;
 
-/** The quotas of the live state. While a snapshot is being installed there are none; the member does not lead then. */
+/**
+ * Reports the quotas of the live state. While a snapshot is being installed it reports none; the member is not the
+ * leader then.
+ */
 public final class LiveQuotaFacts implements QuotaFacts {
     private final LiveState live;
 

@@ -47,14 +47,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets reads see whichever store is live. What the store cannot answer becomes a refusal; a store that cannot be read
- * (a checksum that does not match) ends the process rather than serving a guess.
+ * Serves reads from the live store. A request that the store cannot serve is rejected. If the store cannot be read, for
+ * example because of a checksum mismatch, the process terminates rather than return wrong data.
  */
 public final class LiveStateReader implements StateReader {
-    /** Whether they exist or not: some milliseconds. */
+    /**
+     * The maximum number of keys, existing or deleted, that are visited for one page. This takes a few milliseconds.
+     */
     private static final long KEYS_PER_PAGE_MAX = 16_384;
 
-    /** Likewise, whether they are returned or not. More than a full page, which therefore is not cut short. */
+    /**
+     * The maximum number of bytes that are read for one page, returned or not. It exceeds a full page, so that a full
+     * page is never cut short.
+     */
     private static final long READ_BYTES_PER_PAGE_MAX = 2 * 1024 * 1024;
 
     private final LiveState live;
@@ -105,7 +110,7 @@ public final class LiveStateReader implements StateReader {
         return answer(() -> state().resolve(request))
                 .orElseThrow(() -> new ReadRefusedException(Refusal.of(
                         ErrorCode.SESSION_NOT_FOUND,
-                        "there is no session " + sessionId + ": it was closed or is past its retention")));
+                        "there is no session " + sessionId + ": it was closed or has expired")));
     }
 
     @Override
@@ -118,7 +123,7 @@ public final class LiveStateReader implements StateReader {
     static LeaseTimeToLiveResponse withinBound(LeaseTimeToLiveResponse answer) {
         if (answer.getSerializedSize() > WriteTxn.ANSWER_BYTES_MAX) {
             throw new ReadRefusedException(Refusal.resultTooLarge(
-                    "the lease's keys are more than one answer may hold",
+                    "the lease has more keys than fit into one response",
                     WriteTxn.ANSWER_BYTES_MAX,
                     answer.getSerializedSize()));
         }
@@ -235,7 +240,7 @@ public final class LiveStateReader implements StateReader {
 
         @Override
         public void close() {
-            // A range that its reader gave up is in the middle of its cursor.
+            // A range that its client abandoned still has an open cursor.
             RangeCursor open = cursor;
             cursor = null;
             if (open != null) {

@@ -3,7 +3,7 @@ package io.ratiskv.server.live;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/** Log time as this member counts it, before there is a log to count for: then nothing is known. Any thread. */
+/** Supplies this member's log time, or empty until the log exists. Thread-safe. */
 public final class LogTimeRelay implements Supplier<OptionalLong> {
     private volatile Supplier<OptionalLong> source = OptionalLong::empty;
 

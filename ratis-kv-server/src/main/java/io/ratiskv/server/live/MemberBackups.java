@@ -24,9 +24,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Copies of this member's live state. */
+/** Creates copies of this member's live state for backups. */
 public final class MemberBackups implements BackupSource {
-    /** As {@code snapshot.proto} has it: the files are those of a member's snapshot. */
+    /** The format number from {@code snapshot.proto}: the files are those of a member's snapshot. */
     private static final int FORMAT = 1;
 
     private final DataDirectory directory;
@@ -107,7 +107,7 @@ public final class MemberBackups implements BackupSource {
         ReplicatedState state = live.get();
         StateCopy copy;
         try {
-            // Most of the work before applying is held up.
+            // Do most of the work before applying is paused.
             state.flush();
             copy = state.checkpoint(target);
         } catch (StoreException | StoreClosedException e) {

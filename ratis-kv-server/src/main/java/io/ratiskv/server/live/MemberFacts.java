@@ -28,7 +28,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** This member's status for clients and other members. Store figures are read off the net loops. */
+/** Reports this member's status to clients and other members. Store statistics are never read on a network thread. */
 public final class MemberFacts implements MemberAdmin {
     private final String clusterId;
     private final GroupMember self;
@@ -43,8 +43,8 @@ public final class MemberFacts implements MemberAdmin {
     private final long startNanos = System.nanoTime();
 
     /**
-     * @param connected whether this member has a connection to another one's client port
-     * @param figures metrics and what this member is not ready for, in an otherwise empty answer
+     * @param connected whether this member has a connection to another member's client port
+     * @param figures supplies an otherwise empty response with the metrics and the failed readiness checks
      */
     public MemberFacts(
             String clusterId,
@@ -114,7 +114,7 @@ public final class MemberFacts implements MemberAdmin {
                 .setPhase(in ? IdentifyResponse.Phase.MEMBER : IdentifyResponse.Phase.JOINING)
                 .setAppliedIndex(Math.max(0, member.log().status().appliedIndex()))
                 .setLogFormatMax(logFormatMax);
-        // One that is not in it may know an old configuration only.
+        // A member that is not in the configuration may know only an outdated one.
         if (in && !configuration.changing()) {
             configuration.members().forEach(m -> identity.addMembers(m.toMessage()));
         }

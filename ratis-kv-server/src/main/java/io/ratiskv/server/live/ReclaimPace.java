@@ -3,20 +3,20 @@ package io.ratiskv.server.live;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When it is worth rewriting the store to give space back. What compacted history and superseded rows still take on disk is
- * estimated, and must be a {@value #GAIN_SHARE}th of the store; the rest is only found by a round.
- * So there are rounds without that, too, but after one that gave back less the next waits for a minute, then for two,
- * for four, for ten at most: on a disk that others have filled, members would else rewrite their stores without end,
- * and for nothing.
+ * Decides when to rewrite the store to reclaim space. A round is due when the estimated size of compacted history and
+ * superseded rows reaches 1/{@value #GAIN_SHARE} of the store. Other garbage is only found by running a round, so
+ * rounds also run without that estimate. After a round that reclaimed less than that fraction, the delay backs off
+ * exponentially from one minute to at most ten. Otherwise, members on a disk that other programs have filled would
+ * rewrite their stores endlessly and in vain.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 final class ReclaimPace {
     static final int GAIN_SHARE = 64;
 
     /**
-     * Rounds are so many times as far apart as the last one took: they get a fifth of the time, or half if writes are
-     * refused.
+     * The pause between rounds, as a multiple of the last round's duration. Rounds take at most a fifth of the time, or
+     * half while writes are rejected.
      */
     private static final int REST = 4;
 
@@ -25,8 +25,8 @@ final class ReclaimPace {
     private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
 
     /**
-     * Space that stays short with nothing freed is tried all the same: somebody may have let go of a snapshot of the
-     * store.
+     * While space stays low, a round runs after this time even if nothing was freed, because a snapshot of the store
+     * may have been released.
      */
     static final long ANYHOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -42,17 +42,17 @@ final class ReclaimPace {
     }
 
     /**
-     * What a look found.
+     * The state of the store at one check.
      *
-     * @param usedBytes of the store
-     * @param compactedBytes of these, what is estimated to be of no use any more
-     * @param full whether writes are refused
-     * @param worse whether space is shorter than at the last round
+     * @param usedBytes the size of the store
+     * @param compactedBytes the estimated reclaimable part of that size
+     * @param full whether writes are rejected
+     * @param worse whether space is lower than at the last round
      * @param freed whether anything may have been freed since the last round
      */
     record Look(long usedBytes, long compactedBytes, boolean full, boolean worse, boolean freed) {}
 
-    /** Whether the next round is to begin. */
+    /** Returns whether the next round should start. */
     boolean due(Look now, long nowNanos) {
         long since = nowNanos - endedNanos;
         long pause = Math.max(PAUSE_NANOS_MIN, tookNanos * (now.full() ? REST_WHEN_FULL : REST));
@@ -68,8 +68,9 @@ final class ReclaimPace {
     }
 
     /**
-     * @param before bytes of tables
-     * @param compactedLeftBytes what the round found no space to rewrite: no reason for the next one
+     * @param before the size of the tables before the round
+     * @param compactedLeftBytes the size of what the round lacked space to rewrite, which does not justify another
+     *     round
      */
     void ended(long begunNanos, long nowNanos, long before, long after, long compactedLeftBytes) {
         endedNanos = nowNanos;

@@ -33,7 +33,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Wires what keeps this member from running out of space: looks, the leader's gate, and giving back. */
+/**
+ * Connects the parts that keep this member from running out of space: measurement, the leader's admission control, and
+ * reclamation.
+ */
 public final class SpaceMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceMonitor.class);
 
@@ -44,7 +47,7 @@ public final class SpaceMonitor implements AutoCloseable {
     private final MessageAdmission messages;
     private final SpaceReclaimer reclaimer;
 
-    /** @param messagesMax most messages of all queues that this member has memory for */
+    /** @param messagesMax the maximum number of messages in all queues for which this member has memory */
     public SpaceMonitor(
             StorageConfig config, int messagesMax, Path directory, RatisMember member, FatalFaultHandler faults) {
         this.member = member;
@@ -67,7 +70,9 @@ public final class SpaceMonitor implements AutoCloseable {
         reclaimer.close();
     }
 
-    /** Looks at this member, and at what is known of the others. Called several times a second by the timer. */
+    /**
+     * Measures this member's space and evaluates the reports of the others. The timer calls it several times a second.
+     */
     public void look() {
         own.look();
         SpaceReport report = report();
@@ -83,12 +88,12 @@ public final class SpaceMonitor implements AutoCloseable {
         messages.look(ids);
     }
 
-    /** Lets deletes go on. Called as often as members are asked how they are. */
+    /** Refills the budget for deletes. Called as often as the members are polled for their status. */
     public void refill() {
         admission.refill();
     }
 
-    /** Notes how a member is on the way to how far it has applied. */
+    /** Returns a function that polls a member for its applied index, and records its space report as a side effect. */
     public Function<Peer, CompletableFuture<Long>> noting(Function<Peer, CompletableFuture<StatusResponse>> statusOf) {
         return peer -> statusOf.apply(peer).thenApply(status -> {
             if (status.hasSpace()) {
@@ -99,7 +104,7 @@ public final class SpaceMonitor implements AutoCloseable {
         });
     }
 
-    /** Why this member, if it leads, does not take the command now. */
+    /** Returns why this member, as leader, currently rejects the command, or empty if it accepts it. */
     public Optional<Refusal> refusal(Command command) {
         return admission.refusal(command);
     }
@@ -109,7 +114,7 @@ public final class SpaceMonitor implements AutoCloseable {
         return messages.admit(command, format);
     }
 
-    /** Why nothing but writes may take space on this member's disk now, if so. */
+    /** Returns a refusal if this member's disk is too full for anything other than writes to use space. */
     public Optional<Refusal> diskFull() {
         SpaceReport report = own.report();
         return report.diskLevel().isAtLeast(SpaceLevel.FULL)
@@ -117,12 +122,12 @@ public final class SpaceMonitor implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** Whether this member, or one that it leads, is short of space. */
+    /** Returns whether this member or one of its followers is low on space. */
     public boolean pressed() {
         return group.pressed();
     }
 
-    /** Up to which revision this member, or one that it leads, needs history compacted; 0 = none. */
+    /** Returns the revision up to which this member or one of its followers needs history compacted; 0 if none. */
     public long compactRevisionNeeded() {
         return group.compactRevisionNeeded();
     }
@@ -135,7 +140,7 @@ public final class SpaceMonitor implements AutoCloseable {
         return reclaimer;
     }
 
-    /** Sentences for the operator. */
+    /** Returns the current alarms, as messages for the operator. */
     public List<String> alarms() {
         List<String> alarms = new ArrayList<>();
         SpaceReport report = own.report();
@@ -151,14 +156,14 @@ public final class SpaceMonitor implements AutoCloseable {
         return alarms;
     }
 
-    /** This member's space for other members. */
+    /** Returns this member's space report for other members. */
     Space message() {
         return SpaceMessages.message(report()).toBuilder()
                 .setQueueMessagesMax(messages.ownMax())
                 .build();
     }
 
-    /** Most messages of all queues together. */
+    /** Returns the maximum number of messages in all queues together. */
     public int queueMessagesMax() {
         return messages.max();
     }
@@ -166,9 +171,10 @@ public final class SpaceMonitor implements AutoCloseable {
     private static void warnOfTooLittle(SpaceLimits limits, long enough) {
         if (limits.minFreeBytes() > 0 && limits.minFreeBytes() < enough) {
             LOG.warn(
-                    "storage.min-free-bytes is {}: too little to bring a full disk back with deletes alone in every case, since giving"
-                            + " space back takes some first. Raise it to {} or more, or lower storage.write-buffer-bytes, of which"
-                            + " seven are needed in addition to half of storage.critical-free-bytes.",
+                    "storage.min-free-bytes is {}: deletes alone may not recover a full disk, because"
+                            + " reclaiming space temporarily needs some. Raise it to {} or more, or lower"
+                            + " storage.write-buffer-bytes. It should be at least seven times that setting plus half of"
+                            + " storage.critical-free-bytes.",
                     limits.minFreeBytes(),
                     enough);
         }
@@ -178,7 +184,7 @@ public final class SpaceMonitor implements AutoCloseable {
         try {
             member.state().get().space().leaveFree(bytes);
         } catch (NotAppendedException | StoreClosedException installing) {
-            LOG.debug("There is no store to leave space free now: {}", installing.toString());
+            LOG.debug("Cannot reserve free space, because there is no store at the moment: {}", installing.toString());
         }
     }
 
@@ -194,7 +200,7 @@ public final class SpaceMonitor implements AutoCloseable {
         try {
             return member.state().get().space().approximateBytes(keys);
         } catch (NotAppendedException | StoreClosedException gone) {
-            return 0; // Nor will it be applied here.
+            return 0; // The command will not be applied here either.
         }
     }
 }

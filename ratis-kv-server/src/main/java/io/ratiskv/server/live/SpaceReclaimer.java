@@ -27,12 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives space back while it is short: rewrites what {@link Housekeeping} has freed rows of, then takes a snapshot,
- * which lets go of the tables that older ones held on to and of the log. {@link ReclaimPace} decides when. A round
- * goes as far as there is space, the next one further. Between rounds {@link EarlyCompaction} decides whether history
- * must go as well.
+ * Reclaims disk space while it is low. A round rewrites the tables from which {@link Housekeeping} has deleted rows,
+ * and then takes a snapshot, which releases the log and the tables that older snapshots retained. {@link ReclaimPace}
+ * decides when a round runs. A round rewrites as much as the free space allows, and the next one continues. Between
+ * rounds, {@link EarlyCompaction} decides whether history must be compacted too.
  *
- * <p>Thread: {@code space}, its own.
+ * <p>Runs on its own thread, {@code space}.
  */
 public final class SpaceReclaimer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
@@ -64,7 +64,7 @@ public final class SpaceReclaimer implements AutoCloseable {
     }
 
     void start() {
-        PeriodicTask.every(thread, LOOK_EVERY_MILLIS, "give space back", this::look);
+        PeriodicTask.every(thread, LOOK_EVERY_MILLIS, "reclaim space", this::look);
     }
 
     /** Rounds since the process started. */
@@ -72,7 +72,7 @@ public final class SpaceReclaimer implements AutoCloseable {
         return rounds.sum();
     }
 
-    /** By how much rounds have made the store smaller. */
+    /** Returns the number of bytes that all rounds have reclaimed. */
     public long givenBackBytes() {
         return givenBackBytes.sum();
     }
@@ -82,7 +82,7 @@ public final class SpaceReclaimer implements AutoCloseable {
         return compactRevisionNeeded;
     }
 
-    /** Does not wait for a round: closing the store ends it. */
+    /** Does not wait for a running round, which stops when the store is closed. */
     @Override
     public void close() {
         thread.shutdownNow();
@@ -120,20 +120,20 @@ public final class SpaceReclaimer implements AutoCloseable {
                 compactRevisionNeeded = early.revisionNeeded(now.figures().withStore(state.size()), state.history());
             }
             if (worse) {
-                levelBefore = SpaceLevel.ROOMY; // Its turn comes when the pause is over.
+                levelBefore = SpaceLevel.ROOMY; // Trigger a round when the pause is over.
             }
             if (held && System.nanoTime() - snapshotNanos >= ReclaimPace.ANYHOW_NANOS) {
                 tablesBefore = state.tables();
                 takeSnapshot();
             }
         } catch (NotAppendedException | StoreClosedException e) {
-            LOG.debug("Nothing to give back now: {}", e.toString());
+            LOG.debug("Cannot reclaim space at the moment: {}", e.toString());
         } catch (StoreException e) {
-            faults.halt("The store could not be compacted. Mend the disk, then start this member again.", e);
+            faults.halt("The store could not be compacted. Repair the disk, then restart this member.", e);
         }
     }
 
-    /** An older report still counts what the round has returned, and history would be compacted for that. */
+    /** An older report still includes the space that the round reclaimed, and would cause a needless compaction. */
     @SuppressWarnings("ReferenceEquality") // each measurement is a new object, and may equal the one before
     private boolean isNewerThanLastRound(SpaceReport report) {
         return report != reportAfterRound;
@@ -148,20 +148,20 @@ public final class SpaceReclaimer implements AutoCloseable {
         long revision = state.history().revision();
         boolean all = state.rewriteKeys() && history;
         early.keysRewritten(revision);
-        // What was left out for want of space has some when the snapshot has let go of what was replaced.
+        // Tables that were skipped for lack of space can be rewritten once the snapshot has released the replaced ones.
         tablesBefore = all ? state.tables() : begunWith;
         takeSnapshot();
         StoreSize after = state.size();
         long ended = System.nanoTime();
-        // Tables only: what is in none yet becomes one with the snapshot, and smaller.
-        // History that was not freed when the round began is not left over: it is a reason for the next one.
+        // Compare tables only: the snapshot turns buffered data into a table, which is smaller. History that was not
+        // yet deleted when the round started is not a leftover, but a reason for the next round.
         long leftBytes = state.history().bytes(0, scrubbedRevision);
         pace.ended(begun, ended, before.tableBytes(), after.tableBytes(), leftBytes);
         reportAfterRound = space.get();
         rounds.increment();
         givenBackBytes.add(Math.max(0, before.usedBytes() - after.usedBytes()));
         LOG.info(
-                "Space was given back: the store takes {} bytes, took {}; {} ms.",
+                "Reclaimed space: the store now uses {} bytes, previously {}; took {} ms.",
                 after.usedBytes(),
                 before.usedBytes(),
                 (ended - begun) / 1_000_000);
@@ -175,7 +175,7 @@ public final class SpaceReclaimer implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             // The next round tries again.
-            LOG.info("No snapshot could be taken to give space back: {}", e.toString());
+            LOG.info("Could not take a snapshot to reclaim space: {}", e.toString());
         }
     }
 }

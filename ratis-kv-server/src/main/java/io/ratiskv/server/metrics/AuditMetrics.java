@@ -1,6 +1,6 @@
 package io.ratiskv.server.metrics;
 
-/** The audit log. */
+/** Metrics of the audit log. */
 public final class AuditMetrics {
     public final SampledCounter lostEvents;
 
@@ -9,6 +9,6 @@ public final class AuditMetrics {
                 "audit",
                 "lost",
                 Unit.EVENTS,
-                "Events that are missing in the audit log: there were too many, or the disk failed.");
+                "Events that are missing from the audit log because its queue overflowed or the disk failed.");
     }
 }

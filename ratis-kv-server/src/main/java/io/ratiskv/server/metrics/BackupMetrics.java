@@ -1,6 +1,6 @@
 package io.ratiskv.server.metrics;
 
-/** Backups that clients fetch from this member. */
+/** Metrics of the backups that clients download from this member. */
 public final class BackupMetrics {
     public final SampledGauge lastStreamed;
     public final SampledGauge heldCopies;
@@ -10,8 +10,8 @@ public final class BackupMetrics {
                 "backup",
                 "last_streamed",
                 Unit.SECONDS,
-                "When a backup was last fetched whole from this member, in seconds since 1970; 0 = never.");
+                "Unix time at which a backup was last downloaded completely from this member; 0 if never.");
         heldCopies = meters.gauge(
-                "backup", "held", Unit.COPIES, "Copies of the store that are being made or fetched at the moment.");
+                "backup", "held", Unit.COPIES, "Copies of the store that are currently being created or downloaded.");
     }
 }

@@ -5,13 +5,13 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** The certificates that a member uses. */
+/** Metrics of a member's certificates and TLS handshakes. */
 public final class CertificateMetrics {
-    /** Those with certificates; a key has no end. */
+    /** The files that contain certificates; a private key does not expire. */
     private static final List<CertificateFile> FILES =
             List.of(CertificateFile.CERTIFICATE, CertificateFile.MEMBERS_CA, CertificateFile.USERS_CA);
 
-    /** By file. */
+    /** The remaining validity, by file. */
     public final Map<CertificateFile, SampledGauge> remaining = new EnumMap<>(CertificateFile.class);
 
     public final SampledGauge revocationListRemaining;
@@ -24,8 +24,8 @@ public final class CertificateMetrics {
                 Unit.SECONDS,
                 "file",
                 FILES.stream().map(CertificateFile::fileName).toList(),
-                "How long the certificates in each file of security.certificates are still valid. For tls.crt the"
-                        + " certificate of its chain that expires first counts, the trust anchor included.");
+                "Time until the certificates in each file of security.certificates expire. For tls.crt,"
+                        + " this is the earliest expiry in its chain, including the trust anchor.");
         FILES.forEach(file -> remaining.put(file, gauges.get(file.fileName())));
         revocationListRemaining = meters.gauge(
                 "certificate",
@@ -37,8 +37,9 @@ public final class CertificateMetrics {
                 "refused",
                 Unit.HANDSHAKES,
                 "reason",
-                "Connections to any port that came to nothing before it was known who connects, by reason: certificate"
-                        + " (missing, not trusted or not valid), revoked, alert (the other side refused; mostly it does not"
-                        + " trust this member), protocol (no TLS 1.3), unfinished (it left or was too slow).");
+                "Connections to any port that failed before the peer was identified, by reason:"
+                        + " certificate (missing, untrusted or invalid), revoked, alert (the peer aborted, usually"
+                        + " because it does not trust this member), protocol (not TLS 1.3), unfinished (the peer"
+                        + " disconnected or timed out).");
     }
 }

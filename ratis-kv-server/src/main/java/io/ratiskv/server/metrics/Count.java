@@ -2,7 +2,7 @@ package io.ratiskv.server.metrics;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Something that is counted. Thread: any; costs a few nanoseconds. */
+/** A counter. Thread-safe; an increment takes a few nanoseconds. */
 public final class Count {
     private final LongAdder adder = new LongAdder();
 

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** Something that is counted by the value of one label: few values, known to the code. Thread: any. */
+/** A counter with one label, which has a small, fixed set of values. Thread-safe. */
 public final class CountBy {
     private final Map<String, Count> counts = new ConcurrentHashMap<>();
     private final Function<String, Count> register;

@@ -11,15 +11,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts sizes or times by fixed bounds. One search in a short array and two additions for each: cheaper than a timer that
- * also keeps a maximum and windows, because this is done for every request.
+ * A histogram of sizes or durations with fixed buckets. Recording a value takes one search in a short array and two
+ * additions. It is used for every request, because it is cheaper than a timer that also tracks a maximum and sliding
+ * windows.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class Histogram implements Collector {
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /** Upper bounds in nanoseconds: from what a cache answers in to what a client gives up at. */
+    /** Upper bounds in nanoseconds, from the latency of a cache hit to a client's timeout. */
     static final long[] NANOS = {
         100_000L,
         250_000L,
@@ -66,18 +67,18 @@ public final class Histogram implements Collector {
         return new Histogram(metric, bounds, 1);
     }
 
-    /** One more of this size; times in nanoseconds. Only for a histogram without label. */
+    /** Records a value; durations are in nanoseconds. Only for a histogram without a label. */
     public void record(long value) {
         of("").record(value);
     }
 
-    /** The part with this label. Callers that record often keep it. */
+    /** Returns the series with this label value. Callers that record often should keep it. */
     public Series of(String label) {
         Series known = series.get(label);
         return known != null ? known : series.computeIfAbsent(label, ignored -> new Series(bounds));
     }
 
-    /** Those with one label. */
+    /** The buckets for one label value. */
     public static final class Series {
         private final long[] bounds;
         private final LongAdder[] counts;
@@ -100,7 +101,7 @@ public final class Histogram implements Collector {
             sum.add(value);
         }
 
-        /** How many there were. */
+        /** Returns the number of recorded values. */
         public long count() {
             long all = 0;
             for (LongAdder count : counts) {

@@ -1,6 +1,6 @@
 package io.ratiskv.server.metrics;
 
-/** The process as a whole. */
+/** Metrics of the process as a whole. */
 public final class MemberMetrics {
     private static final String SUBSYSTEM = "member";
 
@@ -13,26 +13,24 @@ public final class MemberMetrics {
     MemberMetrics(Meters meters, String cluster, String member, String version) {
         meters.info(
                 "member",
-                "Which member of which cluster this is, and the version it runs.",
+                "The cluster, name and version of this member.",
                 "cluster",
                 cluster,
                 "member",
                 member,
                 "version",
                 version);
-        live = meters.gauge(SUBSYSTEM, "live", Unit.STATE, "The answer of /livez: no when only a restart can help.");
+        live = meters.gauge(SUBSYSTEM, "live", Unit.STATE, "Result of /livez; 0 if only a restart can help.");
         ready = meters.gauge(
-                SUBSYSTEM, "ready", Unit.STATE, "The answer of /readyz: no when clients should go elsewhere.");
+                SUBSYSTEM, "ready", Unit.STATE, "Result of /readyz; 0 if clients should use another member.");
         draining = meters.gauge(SUBSYSTEM, "draining", Unit.STATE, "Whether this member is stopping.");
         wallClock = meters.gauge(
                 SUBSYSTEM,
                 "wall_clock",
                 Unit.SECONDS,
-                "What this machine believes to be the time, since 1970. Nothing rests on it; 'kvctl doctor' compares.");
-        slowRequests = meters.count(
-                SUBSYSTEM,
-                "slow",
-                Unit.REQUESTS,
-                "Requests that took longer than log.slow-operation and stand in the log.");
+                "Unix time according to this machine's clock. Correctness does not depend on it; 'kvctl"
+                        + " doctor' compares it across members.");
+        slowRequests =
+                meters.count(SUBSYSTEM, "slow", Unit.REQUESTS, "Requests that took longer than log.slow-operation.");
     }
 }

@@ -17,21 +17,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Makes metrics and remembers their descriptions. Thread: one while making, any afterwards. */
+/** Creates metrics and keeps their descriptions. Metrics are created on one thread and may then be used by any. */
 final class Meters {
     private static final String PREFIX = "ratiskv_";
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final List<Metric> declared = new ArrayList<>();
 
-    /** @param what lower case with underscores, without subsystem and unit */
+    /** @param what the name in snake case, without subsystem and unit */
     Count count(String subsystem, String what, Unit unit, String help) {
         String name = name(subsystem, what, unit);
         declare(new Metric(name + "_total", Metric.Kind.COUNTER, List.of(), help));
         return counter(name, Tags.empty(), help);
     }
 
-    /** @param label its name; its values are few and known to the code */
+    /** @param label the name of the label, which has a small, fixed set of values */
     CountBy countBy(String subsystem, String what, Unit unit, String label, String help) {
         String name = name(subsystem, what, unit);
         declare(new Metric(name + "_total", Metric.Kind.COUNTER, List.of(label), help));
@@ -63,7 +63,7 @@ final class Meters {
         return levels;
     }
 
-    /** A count that is kept elsewhere. */
+    /** Creates a counter whose value is maintained elsewhere. */
     SampledCounter sampledCount(String subsystem, String what, Unit unit, String help) {
         String name = name(subsystem, what, unit);
         declare(new Metric(name + "_total", Metric.Kind.COUNTER, List.of(), help));
@@ -74,7 +74,7 @@ final class Meters {
         return tally;
     }
 
-    /** Facts as labels of a metric that is always 1. */
+    /** Creates an info metric, which is always 1 and carries its information in labels. */
     void info(String what, String help, String... labelsAndValues) {
         List<String> labels = new ArrayList<>();
         for (int i = 0; i < labelsAndValues.length; i += 2) {
@@ -104,13 +104,13 @@ final class Meters {
         return keep(Histogram.sizes(histogram(subsystem, what, unit, List.of(), help), bounds));
     }
 
-    /** Metrics that are kept elsewhere. */
+    /** Registers metrics that are maintained elsewhere. */
     void all(MultiCollector others, List<Metric> described) {
         described.forEach(this::declare);
         registry.getPrometheusRegistry().register(others);
     }
 
-    /** Micrometer's own. */
+    /** Registers metrics that Micrometer provides. */
     void bind(MeterBinder binder) {
         binder.bindTo(registry);
     }
@@ -119,7 +119,7 @@ final class Meters {
         return Collections.unmodifiableList(declared);
     }
 
-    /** Everything, in Prometheus' text format. */
+    /** Returns all metrics in the Prometheus text format. */
     String scrape() {
         return registry.scrape();
     }
@@ -150,7 +150,7 @@ final class Meters {
 
     private void declare(Metric metric) {
         if (declared.stream().anyMatch(known -> known.name().equals(metric.name()))) {
-            throw new IllegalArgumentException("two metrics have the name " + metric.name());
+            throw new IllegalArgumentException("duplicate metric name: " + metric.name());
         }
         declared.add(metric);
     }
@@ -158,7 +158,7 @@ final class Meters {
     private static String name(String subsystem, String what, Unit unit) {
         String name = PREFIX + subsystem + "_" + what + "_" + unit.word();
         if (!name.matches("[a-z]+(_[a-z0-9]+)+")) {
-            throw new IllegalArgumentException("not a name for a metric: " + name);
+            throw new IllegalArgumentException("invalid metric name: " + name);
         }
         return name;
     }

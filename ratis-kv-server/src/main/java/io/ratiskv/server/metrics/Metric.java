@@ -3,22 +3,22 @@ package io.ratiskv.server.metrics;
 import java.util.List;
 
 /**
- * The description of a metric.
+ * Describes a metric.
  *
- * @param name as it is scraped; histograms have {@code _bucket}, {@code _sum} and {@code _count} behind it
- * @param labels names of its labels, for instance {@code code}
- * @param help one sentence
+ * @param name the exported name; histograms append {@code _bucket}, {@code _sum} and {@code _count}
+ * @param labels the names of its labels, for example {@code code}
+ * @param help the description
  */
 public record Metric(String name, Kind kind, List<String> labels, String help) {
-    /** How it behaves. */
+    /** The Prometheus metric type. */
     public enum Kind {
-        /** Only goes up, from 0 at the start of the process. */
+        /** Only increases, from 0 at process start. */
         COUNTER,
-        /** As it is when somebody looks. */
+        /** The value at the time of the scrape. */
         GAUGE,
-        /** Counts by size: buckets, sum and count, from 0 at the start of the process. */
+        /** Buckets, sum and count, from 0 at process start. */
         HISTOGRAM,
-        /** Quantiles over the last minutes, as Ratis keeps them, and a count. */
+        /** Quantiles over the last few minutes, as Ratis computes them, and a count. */
         SUMMARY
     }
 }

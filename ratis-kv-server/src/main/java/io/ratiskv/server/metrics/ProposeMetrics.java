@@ -1,6 +1,6 @@
 package io.ratiskv.server.metrics;
 
-/** Writes on their way into the log. Only a leader has some. */
+/** Metrics of writes that are being proposed to the log. Only a leader records them. */
 public final class ProposeMetrics {
     private static final String SUBSYSTEM = "propose";
 
@@ -14,23 +14,26 @@ public final class ProposeMetrics {
     public final Count failedEntries;
 
     ProposeMetrics(Meters meters) {
-        pendingWrites = meters.gauge(SUBSYSTEM, "pending", Unit.WRITES, "Writes accepted and not yet settled.");
+        pendingWrites =
+                meters.gauge(SUBSYSTEM, "pending", Unit.WRITES, "Writes that are accepted but not yet completed.");
         pendingBytes = meters.gauge(
                 SUBSYSTEM,
                 "pending",
                 Unit.BYTES,
-                "Bytes of writes accepted and not yet settled; bounded by proposer.max-pending-bytes.");
-        entryWrites = meters.sizes(SUBSYSTEM, "entry", Unit.WRITES, "Writes in each entry of the log proposed here.");
-        entryBytes = meters.sizes(SUBSYSTEM, "entry", Unit.BYTES, "Bytes of writes in each entry proposed here.");
+                "Size of the writes that are accepted but not yet completed; limited by"
+                        + " proposer.max-pending-bytes.");
+        entryWrites = meters.sizes(SUBSYSTEM, "entry", Unit.WRITES, "Writes per log entry proposed by this member.");
+        entryBytes = meters.sizes(
+                SUBSYSTEM, "entry", Unit.BYTES, "Size of the writes per log entry proposed by this member.");
         queueSeconds = meters.times(
                 SUBSYSTEM, "queue", "How long the oldest write of each entry had waited when the entry was proposed.");
         commitSeconds = meters.times(
                 SUBSYSTEM,
                 "commit",
-                "Time from proposing an entry until it is committed and its turn to be applied has come: own fsync and"
-                        + " a majority's.");
-        entrySeconds =
-                meters.times(SUBSYSTEM, "entry", "Time from proposing an entry until it is applied and answered.");
+                "Time from proposing an entry until it is committed and next to be applied; includes the"
+                        + " fsync on this member and on a majority.");
+        entrySeconds = meters.times(
+                SUBSYSTEM, "entry", "Time from proposing an entry until it is applied and its responses are sent.");
         failedEntries = meters.count(
                 SUBSYSTEM, "failed", Unit.ENTRIES, "Entries that were not appended, or whose outcome is unknown.");
     }

@@ -15,11 +15,11 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Messages that wait for consumers. By name only for some queues, because each name is a series in Prometheus; they are asked for
- * at each scrape. Names are users' text: the library escapes them.
+ * Metrics of message queues. Only a limited number of queues is reported by name, because each name adds time series in
+ * Prometheus. The values are sampled at each scrape. Queue names are user input, which the Prometheus library escapes.
  */
 public final class QueueMetrics implements MultiCollector {
-    /** Queues whose figures have their name. */
+    /** The maximum number of queues that are reported by name. */
     public static final int NAMED_MAX = 100;
 
     private static final String QUEUE = "queue";
@@ -29,39 +29,49 @@ public final class QueueMetrics implements MultiCollector {
     private volatile Supplier<List<Sample>> source = List::of;
 
     QueueMetrics(Meters meters) {
-        allMessages = meters.gauge(QUEUE, "all", Unit.MESSAGES, "Messages of all queues.");
+        allMessages = meters.gauge(QUEUE, "all", Unit.MESSAGES, "Messages in all queues.");
         allowedMessages = meters.gauge(
                 QUEUE,
                 "allowed",
                 Unit.MESSAGES,
-                "Most messages that all queues may hold together: the smallest queue.max-messages of any member.");
+                "Maximum number of messages in all queues together: the smallest queue.max-messages of"
+                        + " any member.");
         meters.all(this, List.of(Figure.values()).stream().map(Figure::metric).toList());
     }
 
-    /** What is measured of one queue. */
+    /** The metrics of a single queue. */
     public enum Figure {
-        STORED("stored", Unit.MESSAGES, "state", "Messages by state: ready, delayed, out (with consumers)."),
-        BYTES("stored", Unit.BYTES, "", "Bytes of headers and bodies."),
-        DEAD_LETTERS("dead", Unit.MESSAGES, "", "Dead letters of other queues in this one."),
-        USED("used", Unit.RATIO, "", "How full it is: the share of its most messages or bytes, whichever is greater."),
+        STORED(
+                "stored",
+                Unit.MESSAGES,
+                "state",
+                "Messages by state: ready, delayed, or out (delivered and not yet acknowledged)."),
+        BYTES("stored", Unit.BYTES, "", "Size of the headers and bodies of the messages."),
+        DEAD_LETTERS("dead", Unit.MESSAGES, "", "Messages in this queue that other queues have dead-lettered."),
+        USED("used", Unit.RATIO, "", "Used fraction of the queue's limit on messages or bytes, whichever is greater."),
         DEAD_LETTERS_USED(
                 "dead_letters_used",
                 Unit.RATIO,
                 "",
-                "How full its dead-letter queue is; at 1, sends to it are refused."),
-        OLDEST("oldest_ready", Unit.SECONDS, "", "How long the oldest message has waited that may be handed out."),
-        CONSUMERS("open", Unit.CONSUMERS, "", "Consumers that stand in line or have messages."),
-        HELD_GROUPS("held", Unit.GROUPS, "", "Groups that wait because one of their messages failed or is dead."),
+                "Used fraction of the queue's dead-letter queue; at 1, sends to the queue are rejected."),
+        OLDEST("oldest_ready", Unit.SECONDS, "", "How long the oldest deliverable message has been waiting."),
+        CONSUMERS("open", Unit.CONSUMERS, "", "Consumers that are waiting for messages or hold some."),
+        HELD_GROUPS(
+                "held",
+                Unit.GROUPS,
+                "",
+                "Message groups that are blocked because one of their messages failed or was dead-lettered."),
         SENT("sent", "Messages sent."),
-        DELIVERED("delivered", "Messages handed to consumers, repeated ones included."),
-        WAITED("waited", Unit.SECONDS, "Time from being ready to being handed out, all deliveries together."),
+        DELIVERED("delivered", "Messages delivered to consumers, including redeliveries."),
+        WAITED("waited", Unit.SECONDS, "Total time that messages waited between becoming ready and being delivered."),
         SETTLED(
                 "settled",
                 Unit.MESSAGES,
                 Metric.Kind.COUNTER,
                 "outcome",
-                "What became of messages: done, failed (retries, dead or slow consumers), released, dead, expired, evicted."),
-        REFUSED("refused", "Messages that were not sent because the queue or its dead-letter queue was full.");
+                "Messages by outcome: done, failed (retries, crashed or slow consumers), released, dead,"
+                        + " expired, evicted."),
+        REFUSED("refused", "Messages that were rejected because the queue or its dead-letter queue was full.");
 
         private final String name;
         private final Metric.Kind kind;
@@ -85,7 +95,7 @@ public final class QueueMetrics implements MultiCollector {
             this.name = "ratiskv_queue_" + what + "_" + unit.word() + (counts ? "_total" : "");
             this.kind = kind;
             this.label = label;
-            this.help = counts ? help + " Since the member was started." : help;
+            this.help = counts ? help + " Counted since the member started." : help;
         }
 
         Metric metric() {
@@ -94,13 +104,13 @@ public final class QueueMetrics implements MultiCollector {
     }
 
     /**
-     * One figure of one queue.
+     * One measurement of one queue.
      *
-     * @param label of the figure's second label; empty if it has none
+     * @param label the value of the metric's second label; empty if it has none
      */
     public record Sample(Figure figure, String queue, String label, double value) {}
 
-    /** From now on this is where to look; at most {@link #NAMED_MAX} queues. */
+    /** Sets the source of the samples, which may cover at most {@link #NAMED_MAX} queues. */
     public void from(Supplier<List<Sample>> newSource) {
         source = newSource;
     }
@@ -126,7 +136,7 @@ public final class QueueMetrics implements MultiCollector {
                     .build()));
             return gauge.build();
         }
-        // The library puts "_total" behind a counter's name itself.
+        // The library appends "_total" to a counter's name.
         CounterSnapshot.Builder counter = CounterSnapshot.builder()
                 .name(metric.name().substring(0, metric.name().length() - "_total".length()))
                 .help(metric.help());

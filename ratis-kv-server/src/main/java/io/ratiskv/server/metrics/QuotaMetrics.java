@@ -22,7 +22,7 @@ public final class QuotaMetrics implements MultiCollector {
             "ratiskv_quota_used_ratio",
             Metric.Kind.GAUGE,
             List.of(HOLDER, RESOURCE),
-            "The used share of a user's or role's quota of bytes or messages.");
+            "Used fraction of a user's or role's quota of bytes or messages.");
     private static final Metric REFUSED = new Metric(
             REFUSED_NAME + "_total",
             Metric.Kind.COUNTER,
@@ -38,7 +38,7 @@ public final class QuotaMetrics implements MultiCollector {
         meters.all(this, List.of(USED, REFUSED));
     }
 
-    /** Sets what is asked at each scrape. */
+    /** Sets the source that is sampled at each scrape. */
     public void from(Supplier<List<Sample>> newSource) {
         source = newSource;
     }

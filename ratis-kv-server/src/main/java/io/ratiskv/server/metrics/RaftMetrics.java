@@ -1,6 +1,6 @@
 package io.ratiskv.server.metrics;
 
-/** This member's part in the group, as its own log and division know it. */
+/** Metrics of this member's Raft state, as its own log and Ratis division report it. */
 public final class RaftMetrics {
     private static final String SUBSYSTEM = "raft";
 
@@ -28,62 +28,73 @@ public final class RaftMetrics {
     public final Histogram snapshotPauseSeconds;
 
     RaftMetrics(Meters meters) {
-        leader = meters.gauge(SUBSYSTEM, "leader", Unit.STATE, "Whether this member leads.");
+        leader = meters.gauge(SUBSYSTEM, "leader", Unit.STATE, "Whether this member is the leader.");
         readyLeader = meters.gauge(
                 SUBSYSTEM,
                 "ready_leader",
                 Unit.STATE,
-                "Whether this member leads and has applied an entry of its term.");
-        knownLeader = meters.gauge(SUBSYSTEM, "known_leader", Unit.STATE, "Whether this member knows who leads.");
-        running = meters.gauge(SUBSYSTEM, "running", Unit.STATE, "Whether this member takes part in its group.");
-        currentTerm = meters.gauge(SUBSYSTEM, "current", Unit.TERM, "The term that this member is in.");
-        committedIndex = meters.gauge(SUBSYSTEM, "committed", Unit.INDEX, "Newest entry known to be committed.");
-        appliedIndex = meters.gauge(SUBSYSTEM, "applied", Unit.INDEX, "Newest entry that is applied here.");
+                "Whether this member is the leader and has applied an entry of its term.");
+        knownLeader =
+                meters.gauge(SUBSYSTEM, "known_leader", Unit.STATE, "Whether this member knows the current leader.");
+        running = meters.gauge(
+                SUBSYSTEM, "running", Unit.STATE, "Whether this member is participating in its Raft group.");
+        currentTerm = meters.gauge(SUBSYSTEM, "current", Unit.TERM, "Current Raft term of this member.");
+        committedIndex =
+                meters.gauge(SUBSYSTEM, "committed", Unit.INDEX, "Index of the newest entry known to be committed.");
+        appliedIndex = meters.gauge(
+                SUBSYSTEM, "applied", Unit.INDEX, "Index of the newest entry that this member has applied.");
         applyLag = meters.gauge(
-                SUBSYSTEM, "apply_lag", Unit.ENTRIES, "Entries known to be committed and not applied here.");
+                SUBSYSTEM,
+                "apply_lag",
+                Unit.ENTRIES,
+                "Entries that are known to be committed but that this member has not applied.");
         usedLogFormat = meters.gauge(
                 SUBSYSTEM,
                 "used_log",
                 Unit.FORMAT,
                 "Log format that the cluster uses, or will use without a change of raft.log-format.");
         supportedLogFormat =
-                meters.gauge(SUBSYSTEM, "supported_log", Unit.FORMAT, "Newest log format that this member reads.");
-        votingMembers = meters.gauge(SUBSYSTEM, "voting", Unit.MEMBERS, "Members of the configuration, as known here.");
+                meters.gauge(SUBSYSTEM, "supported_log", Unit.FORMAT, "Newest log format that this member supports.");
+        votingMembers = meters.gauge(
+                SUBSYSTEM, "voting", Unit.MEMBERS, "Voting members in the configuration known to this member.");
         reachableMembers = meters.gauge(
                 SUBSYSTEM,
                 "reachable",
                 Unit.MEMBERS,
-                "Members that answered this leader within two election timeouts, itself included; not a number on the"
-                        + " others.");
+                "Members that responded to this leader within two election timeouts, including itself;"
+                        + " NaN on other members.");
         leaderChanges =
-                meters.count(SUBSYSTEM, "leader", Unit.CHANGES, "How often this member came to know a new leader.");
-        takenSnapshots = meters.count(SUBSYSTEM, "taken", Unit.SNAPSHOTS, "Snapshots taken here.");
+                meters.count(SUBSYSTEM, "leader", Unit.CHANGES, "Leader changes that this member has observed.");
+        takenSnapshots = meters.count(SUBSYSTEM, "taken", Unit.SNAPSHOTS, "Snapshots that this member has taken.");
         failedSnapshots = meters.count(SUBSYSTEM, "failed", Unit.SNAPSHOTS, "Snapshots that could not be taken.");
         loadedStores = meters.count(
                 SUBSYSTEM,
                 "loaded",
                 Unit.STORES,
-                "How often the store was opened: once at the start, once more for each snapshot that a leader sent.");
+                "Times that the store was opened: once at startup, and once for each snapshot received"
+                        + " from a leader.");
         unfinishedLogWrite = meters.gauge(
                 SUBSYSTEM,
                 "unfinished_log_write",
                 Unit.SECONDS,
-                "For how long the disk has been busy with a write of the Raft log, or of a vote, that it has not finished; 0 = with"
-                        + " none.");
-        snapshotIndex = meters.gauge(SUBSYSTEM, "snapshot", Unit.INDEX, "Entry that the newest snapshot ends with.");
+                "How long the current disk write of the Raft log or of a vote has been in progress; 0 if"
+                        + " there is none.");
+        snapshotIndex =
+                meters.gauge(SUBSYSTEM, "snapshot", Unit.INDEX, "Index of the last entry in the newest snapshot.");
         snapshotAge = meters.gauge(
                 SUBSYSTEM,
                 "snapshot_age",
                 Unit.SECONDS,
-                "Time since a snapshot was last taken here, or since the start.");
+                "Time since this member last took a snapshot, or since it started.");
         snapshotLag = meters.gauge(
                 SUBSYSTEM,
                 "unsnapshotted",
                 Unit.ENTRIES,
-                "Entries applied since the newest snapshot: what a start replays without the store.");
-        snapshotSeconds =
-                meters.times(SUBSYSTEM, "snapshot", "How long each snapshot took, while entries were applied.");
+                "Entries applied since the newest snapshot. A member that starts without its store must"
+                        + " replay them.");
+        snapshotSeconds = meters.times(
+                SUBSYSTEM, "snapshot", "Duration of each snapshot, during which entries continue to be applied.");
         snapshotPauseSeconds = meters.times(
-                SUBSYSTEM, "snapshot_pause", "For how long each snapshot kept entries from being applied.");
+                SUBSYSTEM, "snapshot_pause", "Time for which each snapshot paused the applying of entries.");
     }
 }

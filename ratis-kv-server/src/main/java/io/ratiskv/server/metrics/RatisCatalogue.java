@@ -8,19 +8,19 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Which of Ratis' metrics are exported, and as what. */
+/** Lists the Ratis metrics that are exported, with their exported names, units and descriptions. */
 final class RatisCatalogue {
     private static final double SECONDS_OF_NANOS = 1e-9;
     private static final double SECONDS_OF_MILLIS = 1e-3;
     private static final double BYTES_OF_MEGABYTES = 1024 * 1024;
 
     /**
-     * @param component of Ratis
-     * @param name of Ratis' metric; a group in it names a peer
-     * @param scale from Ratis' unit to ours
+     * @param component the Ratis component
+     * @param name the pattern of the Ratis metric's name; a capturing group matches the peer
+     * @param scale the factor from the Ratis unit to the exported unit
      */
     record Entry(Metric metric, String component, Pattern name, double scale) {
-        /** The labels if this is the sample's entry. */
+        /** Returns the labels for a sample, or empty if the sample does not match this entry. */
         Optional<Labels> match(Sample sample) {
             if (!component.equals(sample.component())) {
                 return Optional.empty();
@@ -38,23 +38,36 @@ final class RatisCatalogue {
                     "log_sync_seconds",
                     "log_worker",
                     "syncTime",
-                    "fsync of the Raft log: the disk's part in every write."),
-            timer("log_flush_seconds", "log_worker", "flushTime", "Flushing the Raft log, fsync included."),
+                    "Duration of an fsync of the Raft log, which is the disk's share of every write."),
+            timer(
+                    "log_flush_seconds",
+                    "log_worker",
+                    "flushTime",
+                    "Duration of a flush of the Raft log, including fsync."),
             timer(
                     "log_write_seconds",
                     "log_worker",
                     "appendEntryLatency",
-                    "From appending an entry to the Raft log until it is on disk."),
-            timer("log_queue_seconds", "log_worker", "enqueuedTime", "How long entries waited for the log's thread."),
-            counter("log_syncs_total", "log_worker", "flushCount", "How often the Raft log was flushed."),
-            gauge("log_queue_entries", "log_worker", "dataQueueSize", 1, "Tasks that wait for the log's thread."),
+                    "Time from appending an entry to the Raft log until it is on disk."),
+            timer(
+                    "log_queue_seconds",
+                    "log_worker",
+                    "enqueuedTime",
+                    "Time that entries waited for the log writer thread."),
+            counter("log_syncs_total", "log_worker", "flushCount", "Flushes of the Raft log."),
+            gauge(
+                    "log_queue_entries",
+                    "log_worker",
+                    "dataQueueSize",
+                    1,
+                    "Tasks that are waiting for the log writer thread."),
             gauge("log_data_queue_entries", "log_worker", "dataQueueSize", 1, "The same as ratis_log_queue_entries."),
             gauge(
                     "log_unsynced_entries",
                     "log_worker",
                     "workerQueueSize",
                     1,
-                    "Entries that are in the file and wait for its next fsync."),
+                    "Entries that are written to the file and are waiting for the next fsync."),
             gauge(
                     "log_sync_batch_entries",
                     "log_worker",
@@ -66,56 +79,56 @@ final class RatisCatalogue {
                     "log_worker",
                     "closedSegmentsSizeInBytes",
                     1,
-                    "Closed segments of the Raft log that are kept."),
+                    "Size of the retained closed segments of the Raft log."),
             gauge(
                     "log_open_segment_bytes",
                     "log_worker",
                     "openSegmentSizeInBytes",
                     1,
-                    "The segment that is written to."),
+                    "Size of the open segment of the Raft log."),
             counter(
                     "log_cache_missed_entries_total",
                     "log_worker",
                     "cacheMissCount",
-                    "Entries that were not in memory any more and were read from disk, mostly for a member that lags."),
+                    "Entries that were no longer cached and were read from disk, usually for a lagging member."),
             counter(
                     "election_started_elections_total",
                     "leader_election",
                     "electionCount",
-                    "Elections in which this member stood and that have ended."),
+                    "Completed elections in which this member was a candidate."),
             counter(
                     "election_timeout_elections_total",
                     "leader_election",
                     "timeoutCount",
-                    "Elections that this member began because no leader sent anything in time."),
+                    "Elections that this member started because its election timeout expired."),
             timer(
                     "election_seconds",
                     "leader_election",
                     "electionTime",
-                    "How long elections took in which this member stood."),
+                    "Duration of the elections in which this member was a candidate."),
             gauge(
                     "election_leader_silent_seconds",
                     "leader_election",
                     "lastLeaderElapsedTime",
                     SECONDS_OF_MILLIS,
-                    "For how long this member has known no leader; 0 = it knows one."),
+                    "How long this member has been without a known leader; 0 if it knows one."),
             counter(
                     "election_transferred_elections_total",
                     "leader_election",
                     "transferLeadershipCount",
-                    "Leaderships that were handed over."),
+                    "Leadership transfers."),
             gauge(
                     "server_pending_requests",
                     "server",
                     "numPendingRequestInQueue",
                     1,
-                    "Entries that Ratis has taken and not answered."),
+                    "Entries that Ratis has accepted but not yet completed."),
             gauge(
                     "server_pending_bytes",
                     "server",
                     "numPendingRequestMegaByteSize",
                     BYTES_OF_MEGABYTES,
-                    "Bytes of entries that Ratis has taken and not answered."),
+                    "Size of the entries that Ratis has accepted but not yet completed."),
             counter(
                     "server_queue_limit_requests_total",
                     "server",
@@ -136,35 +149,35 @@ final class RatisCatalogue {
                     RatisMetrics.MEMBER,
                     "(.+)" + RatisMetrics.COMMIT_INDEX_OF,
                     1,
-                    "How far each member has committed, as known here."),
+                    "Commit index of each member, as known to this member."),
             gauge(
                     "server_peer_silent_seconds",
                     RatisMetrics.MEMBER,
                     "(.+)" + RatisMetrics.SILENT_MILLIS_OF,
                     SECONDS_OF_MILLIS,
-                    "Time since each follower last answered this leader."),
+                    "Time since each follower last responded to this leader."),
             timer(
                     "server_follower_append_seconds",
                     "server",
                     "follower_append_entry_latency",
-                    "How long a follower takes over an append request."),
+                    "Time that this member, as a follower, takes to process an append request."),
             gauge(
                     "appender_next_index",
                     "log_appender",
                     "follower_(.+)_next_index",
                     1,
-                    "The entry that each follower is sent next."),
+                    "Index of the next entry to send to each follower."),
             gauge(
                     "appender_match_index",
                     "log_appender",
                     "follower_(.+)_match_index",
                     1,
-                    "The newest entry that each follower has on disk."),
+                    "Index of the newest entry that each follower has on disk."),
             timerOf(
                     "appender_round_trip_seconds",
                     "grpc_log_appender",
                     "(.+)_latency",
-                    "How long each follower took to answer an append request."),
+                    "Round-trip time of append requests to each follower."),
             timerOf(
                     "grpc_append_latency_seconds",
                     "grpc_log_appender",
@@ -174,27 +187,27 @@ final class RatisCatalogue {
                     "grpc_success_messages_total",
                     "grpc_log_appender",
                     "(.+)_success_reply_count",
-                    "Append requests that each follower took."),
+                    "Append requests that each follower accepted."),
             counterOf(
                     "grpc_inconsistent_messages_total",
                     "grpc_log_appender",
                     "(.+)_inconsistency_reply_count",
-                    "Append requests that did not fit each follower's log."),
+                    "Append requests that were inconsistent with each follower's log."),
             counterOf(
                     "grpc_timed_out_messages_total",
                     "grpc_log_appender",
                     "(.+)_append_entry_timeout_count",
-                    "Append requests that each follower did not answer in time."),
+                    "Append requests to each follower that timed out."),
             counter(
                     "grpc_retried_messages_total",
                     "grpc_log_appender",
                     "num_retries",
-                    "Append requests that were sent again."),
+                    "Append requests that were retried."),
             counter(
                     "grpc_snapshot_messages_total",
                     "grpc_log_appender",
                     "num_install_snapshot",
-                    "Requests to install a snapshot that were sent."));
+                    "Snapshot installation requests that were sent."));
 
     private RatisCatalogue() {}
 

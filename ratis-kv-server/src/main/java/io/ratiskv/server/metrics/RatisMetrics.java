@@ -16,32 +16,34 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * What Ratis measures itself, under names of ours, with units and help, which it has none of. Only what somebody can act on
- * is let through: {@link RatisCatalogue}. Ratis makes and drops metrics as members come and go, so they are asked for at
- * each scrape.
+ * Exports the metrics of Ratis under stable names, and adds the units and descriptions that they lack. Only the
+ * actionable metrics in {@link RatisCatalogue} are exported. Ratis creates and removes metrics as members join and
+ * leave, so they are collected at each scrape.
  */
 public final class RatisMetrics implements MultiCollector {
-    /** What Ratis measures wrongly or not at all comes from the member, as samples of this component. */
+    /**
+     * The component of the samples that the member supplies, for values that Ratis measures incorrectly or not at all.
+     */
     public static final String MEMBER = "member";
 
     public static final String INSTALLED_SNAPSHOTS = "installedSnapshots";
 
-    /** Behind the id of a member: the newest entry that it is known to have committed. */
+    /** Suffix after a member's id: the member's last known commit index. */
     public static final String COMMIT_INDEX_OF = "_commitIndex";
 
-    /** Behind the id of a follower: for how long it has not answered this leader. */
+    /** Suffix after a follower's id: the time since it last responded to this leader. */
     public static final String SILENT_MILLIS_OF = "_silentMillis";
 
     /**
-     * One of Ratis' metrics at one moment.
+     * A sample of one Ratis metric.
      *
-     * @param component such as {@code log_worker}
-     * @param name without component and member
-     * @param value of a counter or gauge; the count of a timer
-     * @param median of a timer, in nanoseconds; as the two after it, over the last minutes
+     * @param component the Ratis component, such as {@code log_worker}
+     * @param name the metric's name, without component and member
+     * @param value the value of a counter or gauge, or the count of a timer
+     * @param median the median of a timer in nanoseconds; like the next two values, it covers the last few minutes
      */
     public record Sample(String component, String name, double value, double median, double percentile99, double max) {
-        /** A counter or gauge. */
+        /** Returns a sample of a counter or gauge. */
         public static Sample of(String component, String name, double value) {
             return new Sample(component, name, value, 0, 0, 0);
         }
@@ -51,7 +53,7 @@ public final class RatisMetrics implements MultiCollector {
 
     RatisMetrics() {}
 
-    /** From now on this is where to look. */
+    /** Sets the source that is sampled at each scrape. */
     public void from(Supplier<List<Sample>> newSource) {
         source = newSource;
     }
@@ -85,7 +87,7 @@ public final class RatisMetrics implements MultiCollector {
             String help = entry.metric().help();
             return switch (entry.metric().kind()) {
                 case COUNTER -> {
-                    // The library puts "_total" behind a counter's name itself.
+                    // The library appends "_total" to a counter's name.
                     CounterSnapshot.Builder counter = CounterSnapshot.builder()
                             .name(name.substring(0, name.length() - "_total".length()))
                             .help(help);

@@ -1,6 +1,6 @@
 package io.ratiskv.server.metrics;
 
-/** Reads, and the rounds that make them linearizable. */
+/** Metrics of reads, and of the confirmation rounds that make them linearizable. */
 public final class ReadMetrics {
     private static final String SUBSYSTEM = "read";
 
@@ -13,14 +13,23 @@ public final class ReadMetrics {
 
     ReadMetrics(Meters meters) {
         confirmedRounds = meters.count(
-                SUBSYSTEM, "confirmed", Unit.ROUNDS, "Rounds in which a majority, or the leader, gave a read index.");
+                SUBSYSTEM,
+                "confirmed",
+                Unit.ROUNDS,
+                "Confirmation rounds that obtained a read index from a majority or from the leader.");
         failedRounds = meters.count(
-                SUBSYSTEM, "failed", Unit.ROUNDS, "Rounds without a read index: no leader, no majority, or too late.");
-        roundSeconds = meters.times(SUBSYSTEM, "round", "Time that each round took.");
-        roundReads = meters.sizes(SUBSYSTEM, "round", Unit.READS, "Reads that waited for each round.");
-        queuedTasks =
-                meters.gauge(SUBSYSTEM, "queued", Unit.TASKS, "Reads that wait for a thread; bounded by read.queue.");
+                SUBSYSTEM,
+                "failed",
+                Unit.ROUNDS,
+                "Confirmation rounds that failed: no leader, no majority, or a timeout.");
+        roundSeconds = meters.times(SUBSYSTEM, "round", "Duration of each confirmation round.");
+        roundReads = meters.sizes(SUBSYSTEM, "round", Unit.READS, "Reads served by each confirmation round.");
+        queuedTasks = meters.gauge(
+                SUBSYSTEM, "queued", Unit.TASKS, "Reads that are waiting for a thread; limited by read.queue.");
         openStreams = meters.gauge(
-                SUBSYSTEM, "open", Unit.STREAMS, "Ranges in several pages whose readers have not taken all of them.");
+                SUBSYSTEM,
+                "open",
+                Unit.STREAMS,
+                "Paginated range reads that their clients have not yet consumed completely.");
     }
 }

@@ -3,8 +3,8 @@ package io.ratiskv.server.metrics;
 import java.util.function.LongSupplier;
 
 /**
- * A count that is kept elsewhere and looked up when somebody asks. While it cannot be looked up it stays what it was. Thread:
- * any.
+ * A counter whose value is maintained elsewhere and sampled at each scrape. If sampling fails, it reports its last
+ * value. Thread-safe.
  */
 public final class SampledCounter {
     private volatile LongSupplier source = () -> 0;
@@ -12,7 +12,7 @@ public final class SampledCounter {
 
     SampledCounter() {}
 
-    /** From now on this is where to look; must not block for long. */
+    /** Sets the source of the value, which must not block for long. */
     public void from(LongSupplier newSource) {
         source = newSource;
     }
@@ -21,7 +21,7 @@ public final class SampledCounter {
         try {
             last = source.getAsLong();
         } catch (RuntimeException notNow) {
-            // As long as there is no store, for instance: it stays what it was.
+            // For example, there is no store at the moment. The last value is reported.
         }
         return last;
     }

@@ -3,25 +3,25 @@ package io.ratiskv.server.metrics;
 import java.util.function.DoubleSupplier;
 
 /**
- * Something that is looked at when somebody asks. Not a number until it is known where to look, and whenever looking fails:
- * a member that installs a snapshot has no store to look at. Thread: any.
+ * A gauge that is sampled at each scrape. It is NaN until it has a source, and whenever sampling fails; for example, a
+ * member has no store while it installs a snapshot. Thread-safe.
  */
 public final class SampledGauge {
     private volatile DoubleSupplier source = () -> Double.NaN;
 
     SampledGauge() {}
 
-    /** From now on this is where to look; must not block for long. */
+    /** Sets the source of the value, which must not block for long. */
     public void from(DoubleSupplier newSource) {
         source = newSource;
     }
 
-    /** As {@link #from}: 1 for yes, 0 for no. */
+    /** Like {@link #from}, with 1 for true and 0 for false. */
     public void when(java.util.function.BooleanSupplier state) {
         source = () -> state.getAsBoolean() ? 1 : 0;
     }
 
-    /** The present value; not a number if it is not known. */
+    /** Returns the current value, or NaN if it is unknown. */
     public double now() {
         return value();
     }

@@ -10,10 +10,10 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import java.util.List;
 
 /**
- * All metrics of one member, by subsystem. Made before the rest, so that everything can count from the first request
- * on; gauges are connected once there is something to look at.
+ * Holds all metrics of a member, by subsystem. It is created before all other parts, so that they can count from the
+ * first request. Gauges are connected to their sources as these become available.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class ServerMetrics implements AutoCloseable {
     private final Meters meters = new Meters();
@@ -35,7 +35,7 @@ public final class ServerMetrics implements AutoCloseable {
     public final AuditMetrics audit = new AuditMetrics(meters);
     public final RatisMetrics ratis = new RatisMetrics();
 
-    /** @param version of the program */
+    /** @param version the version of this build */
     public ServerMetrics(String cluster, String memberId, String version) {
         member = new MemberMetrics(meters, cluster, memberId, version);
         meters.all(ratis, RatisMetrics.described());
@@ -49,12 +49,12 @@ public final class ServerMetrics implements AutoCloseable {
         process.forEach(meters::bind);
     }
 
-    /** Every metric of the member and of Ratis; those of the process are Micrometer's and described there. */
+    /** Returns the metrics of the member and of Ratis. Micrometer provides and documents the process metrics. */
     public List<Metric> declared() {
         return meters.declared();
     }
 
-    /** Everything in Prometheus' text format 0.0.4. Looks up all gauges, so not for a thread that must not wait. */
+    /** Returns all metrics in the Prometheus text format 0.0.4. Samples every gauge, and so may block. */
     public String scrape() {
         return meters.scrape();
     }

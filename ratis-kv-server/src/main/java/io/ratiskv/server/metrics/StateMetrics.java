@@ -1,6 +1,9 @@
 package io.ratiskv.server.metrics;
 
-/** What is applied, and what it amounts to: keys, sessions, leases. The same on every member that is as far. */
+/**
+ * Metrics of the state machine: applied entries, keys, sessions and leases. Members at the same log position report the
+ * same state.
+ */
 public final class StateMetrics {
     public final Count appliedEntries;
     public final Count appliedCommands;
@@ -16,29 +19,31 @@ public final class StateMetrics {
     public final SampledGauge leaseLateness;
 
     StateMetrics(Meters meters) {
-        appliedEntries = meters.count("apply", "applied", Unit.ENTRIES, "Entries applied since the start.");
-        appliedCommands = meters.count("apply", "applied", Unit.COMMANDS, "Commands applied since the start.");
+        appliedEntries = meters.count("apply", "applied", Unit.ENTRIES, "Entries applied since the member started.");
+        appliedCommands = meters.count("apply", "applied", Unit.COMMANDS, "Commands applied since the member started.");
         rejectedCommands = meters.sampledCount(
                 "apply",
                 "rejected",
                 Unit.COMMANDS,
-                "Commands that every member refused alike, since this store was opened.");
+                "Commands that the state machine rejected, identically on every member, since this store"
+                        + " was opened.");
         applySeconds =
-                meters.times("apply", "entry", "Time that applying each entry took: its commands and its batch.");
-        openSessions = meters.gauge("apply", "open", Unit.SESSIONS, "Sessions of clients.");
+                meters.times("apply", "entry", "Time to apply each entry, including its commands and its write batch.");
+        openSessions = meters.gauge("apply", "open", Unit.SESSIONS, "Open client sessions.");
         keptAnswerBytes = meters.gauge(
-                "apply", "kept_answer", Unit.BYTES, "Answers kept for retries, with what keeping them costs.");
-        currentRevision = meters.gauge("mvcc", "current", Unit.REVISION, "Newest revision that is applied here.");
+                "apply", "kept_answer", Unit.BYTES, "Size of the responses stored for retries, including overhead.");
+        currentRevision =
+                meters.gauge("mvcc", "current", Unit.REVISION, "Newest revision that this member has applied.");
         compactedRevision = meters.gauge(
-                "mvcc", "compacted", Unit.REVISION, "Oldest readable revision; 0 = nothing was compacted.");
-        liveKeys = meters.gauge("mvcc", "live", Unit.KEYS, "Keys that exist now.");
-        liveLeases = meters.gauge("lease", "live", Unit.LEASES, "Leases that have not ended.");
+                "mvcc", "compacted", Unit.REVISION, "Oldest readable revision; 0 if nothing was compacted.");
+        liveKeys = meters.gauge("mvcc", "live", Unit.KEYS, "Keys that currently exist.");
+        liveLeases = meters.gauge("lease", "live", Unit.LEASES, "Active leases.");
         expiredLeases = meters.sampledCount(
-                "lease", "expired", Unit.LEASES, "Leases that ended by themselves, since this store was opened.");
+                "lease", "expired", Unit.LEASES, "Leases that expired since this store was opened.");
         leaseLateness = meters.gauge(
                 "lease",
                 "lateness",
                 Unit.SECONDS,
-                "By how much log time the latest of the leases that ended last was late.");
+                "Longest delay, in log time, between deadline and expiry among the most recently expired" + " leases.");
     }
 }

@@ -1,6 +1,6 @@
 package io.ratiskv.server.metrics;
 
-/** The store and the disk below it. */
+/** Metrics of the store and its disk. */
 public final class StorageMetrics {
     private static final String SUBSYSTEM = "storage";
 
@@ -25,51 +25,59 @@ public final class StorageMetrics {
     public final SampledGauge stalled;
 
     StorageMetrics(Meters meters) {
-        storeBytes = meters.gauge(SUBSYSTEM, "store", Unit.BYTES, "Files of the live store.");
-        freeDiskBytes = meters.gauge(SUBSYSTEM, "free_disk", Unit.BYTES, "Free space where the data directory is.");
-        totalDiskBytes =
-                meters.gauge(SUBSYSTEM, "total_disk", Unit.BYTES, "Size of the disk where the data directory is.");
+        storeBytes = meters.gauge(SUBSYSTEM, "store", Unit.BYTES, "Size of the files of the live store.");
+        freeDiskBytes = meters.gauge(SUBSYSTEM, "free_disk", Unit.BYTES, "Free space on the data directory's disk.");
+        totalDiskBytes = meters.gauge(SUBSYSTEM, "total_disk", Unit.BYTES, "Capacity of the data directory's disk.");
         requiredDiskBytes = meters.gauge(
                 SUBSYSTEM,
                 "required_disk",
                 Unit.BYTES,
-                "Free space below which writes that grow the data are refused: storage.min-free-bytes.");
+                "Free space below which writes that add data are rejected: storage.min-free-bytes.");
         criticalDiskBytes = meters.gauge(
                 SUBSYSTEM,
                 "critical_disk",
                 Unit.BYTES,
-                "Free space below which no member grows: storage.critical-free-bytes, as it counts.");
+                "Free space below which the whole cluster rejects writes that add data: the effective"
+                        + " storage.critical-free-bytes.");
         usedBytes = meters.gauge(
-                SUBSYSTEM, "used", Unit.BYTES, "What the database takes: tables in use, and what is in none yet.");
+                SUBSYSTEM,
+                "used",
+                Unit.BYTES,
+                "Size of the database: live tables, plus data that is not yet in a table.");
         quotaBytes = meters.gauge(
-                SUBSYSTEM, "quota", Unit.BYTES, "What the database may take: storage.quota-bytes; 0 = no bound.");
+                SUBSYSTEM, "quota", Unit.BYTES, "Maximum size of the database: storage.quota-bytes; 0 means no limit.");
         pressed = meters.gauge(
-                SUBSYSTEM, "pressed", Unit.STATE, "Whether this member gives space back beforehand, by quota or disk.");
+                SUBSYSTEM,
+                "pressed",
+                Unit.STATE,
+                "Whether this member is reclaiming space because it is approaching its quota or its disk"
+                        + " is filling up.");
         full = meters.gauge(
-                SUBSYSTEM, "full", Unit.STATE, "Whether this member has no space for writes that grow the data.");
+                SUBSYSTEM, "full", Unit.STATE, "Whether this member has no space for writes that add data.");
         critical = meters.gauge(
-                SUBSYSTEM, "critical", Unit.STATE, "Whether only the reserve is left of this member's disk.");
+                SUBSYSTEM, "critical", Unit.STATE, "Whether only the reserve remains free on this member's disk.");
         reclaimRounds = meters.sampledCount(
-                SUBSYSTEM, "reclaim", Unit.ROUNDS, "How often tables were rewritten because space was short.");
-        reclaimedBytes = meters.sampledCount(
-                SUBSYSTEM, "reclaimed", Unit.BYTES, "What these rounds have made the store smaller by.");
-        blockCacheBytes = meters.gauge(SUBSYSTEM, "block_cache", Unit.BYTES, "RocksDB's block cache, as it is filled.");
-        memtableBytes =
-                meters.gauge(SUBSYSTEM, "memtable", Unit.BYTES, "RocksDB's memtables: applied and not yet on disk.");
-        tableBytes = meters.gauge(SUBSYSTEM, "table", Unit.BYTES, "RocksDB's tables that are in use.");
+                SUBSYSTEM, "reclaim", Unit.ROUNDS, "Rounds in which tables were rewritten because space was low.");
+        reclaimedBytes =
+                meters.sampledCount(SUBSYSTEM, "reclaimed", Unit.BYTES, "Space reclaimed by rewriting tables.");
+        blockCacheBytes = meters.gauge(SUBSYSTEM, "block_cache", Unit.BYTES, "Memory used by RocksDB's block cache.");
+        memtableBytes = meters.gauge(
+                SUBSYSTEM,
+                "memtable",
+                Unit.BYTES,
+                "Memory used by RocksDB's memtables: data that is applied but not yet on disk.");
+        tableBytes = meters.gauge(SUBSYSTEM, "table", Unit.BYTES, "Size of RocksDB's live tables.");
         pendingCompactionBytes = meters.gauge(
                 SUBSYSTEM,
                 "pending_compaction",
                 Unit.BYTES,
-                "Bytes that RocksDB would have to rewrite to be in shape.");
-        runningCompactions =
-                meters.gauge(SUBSYSTEM, "compaction", Unit.TASKS, "RocksDB's compactions that are running.");
-        levelZeroFiles =
-                meters.gauge(SUBSYSTEM, "level_zero", Unit.FILES, "Tables that are not sorted into levels yet.");
+                "RocksDB's estimate of the bytes that pending compactions must rewrite.");
+        runningCompactions = meters.gauge(SUBSYSTEM, "compaction", Unit.TASKS, "Running RocksDB compactions.");
+        levelZeroFiles = meters.gauge(SUBSYSTEM, "level_zero", Unit.FILES, "RocksDB tables in level 0.");
         stalled = meters.gauge(
                 SUBSYSTEM,
                 "stalled",
                 Unit.STATE,
-                "Whether RocksDB holds up or slows down writes until it has caught up.");
+                "Whether RocksDB is stopping or slowing writes until it has caught up.");
     }
 }

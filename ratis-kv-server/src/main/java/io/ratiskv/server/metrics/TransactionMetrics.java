@@ -1,6 +1,6 @@
 package io.ratiskv.server.metrics;
 
-/** What services have left in the store about transactions over databases, and about sagas, that are not over. */
+/** Metrics of the unfinished distributed transactions and sagas that services have recorded in the store. */
 public final class TransactionMetrics {
     public final SampledGauge damaged;
     public final SampledGauge stuckSagas;
@@ -11,12 +11,15 @@ public final class TransactionMetrics {
                 "transaction",
                 "damaged",
                 Unit.KEYS,
-                "Databases in which somebody has ended a transaction by hand, and not as it was decided; at most 1,000.");
-        stuckSagas = meters.gauge("transaction", "stuck_saga", Unit.KEYS, "Sagas that wait for people; at most 1,000.");
+                "Databases in which a transaction was completed manually, contrary to its recorded"
+                        + " decision; at most 1,000.");
+        stuckSagas = meters.gauge(
+                "transaction", "stuck_saga", Unit.KEYS, "Stuck sagas that are waiting for an operator; at most 1,000.");
         oldestToDo = meters.gauge(
                 "transaction",
                 "oldest_unfinished",
                 Unit.SECONDS,
-                "For how long a database has not done what was decided, since a scrape first found it.");
+                "Longest time for which a database has not carried out a recorded decision, measured from"
+                        + " the first scrape that found it.");
     }
 }

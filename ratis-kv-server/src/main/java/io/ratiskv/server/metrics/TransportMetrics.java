@@ -1,6 +1,6 @@
 package io.ratiskv.server.metrics;
 
-/** Connections of clients and other members, and what goes over them. */
+/** Metrics of the connections from clients and other members, and of their traffic. */
 public final class TransportMetrics {
     private static final String SUBSYSTEM = "transport";
 
@@ -17,37 +17,40 @@ public final class TransportMetrics {
     public final Histogram flushSeconds;
 
     TransportMetrics(Meters meters) {
-        openConnections = meters.gauge(SUBSYSTEM, "open", Unit.CONNECTIONS, "Connections that are open.");
+        openConnections = meters.gauge(SUBSYSTEM, "open", Unit.CONNECTIONS, "Open connections.");
         acceptedConnections = meters.count(
-                SUBSYSTEM, "accepted", Unit.CONNECTIONS, "Connections that were made, refused ones included.");
-        receivedFrames = meters.count(SUBSYSTEM, "received", Unit.FRAMES, "Requests that arrived whole.");
-        receivedBytes = meters.count(SUBSYSTEM, "received", Unit.BYTES, "Bytes of requests that arrived whole.");
+                SUBSYSTEM,
+                "accepted",
+                Unit.CONNECTIONS,
+                "Accepted connections, including those that were then rejected.");
+        receivedFrames = meters.count(SUBSYSTEM, "received", Unit.FRAMES, "Completely received requests.");
+        receivedBytes = meters.count(SUBSYSTEM, "received", Unit.BYTES, "Size of the completely received requests.");
         sentFrames = meters.count(
-                SUBSYSTEM, "sent", Unit.FRAMES, "Answers, and events for watches, handed to the operating system.");
-        sentBytes = meters.count(SUBSYSTEM, "sent", Unit.BYTES, "Bytes of answers handed to the operating system.");
-        inFlightRequests = meters.gauge(SUBSYSTEM, "in_flight", Unit.REQUESTS, "Requests that are not answered yet.");
+                SUBSYSTEM, "sent", Unit.FRAMES, "Response and watch event frames passed to the operating system.");
+        sentBytes =
+                meters.count(SUBSYSTEM, "sent", Unit.BYTES, "Size of the responses passed to the operating system.");
+        inFlightRequests = meters.gauge(SUBSYSTEM, "in_flight", Unit.REQUESTS, "Requests in flight.");
         refusedRequests = meters.countBy(
                 SUBSYSTEM,
                 "refused",
                 Unit.REQUESTS,
                 "code",
-                "Requests answered by an error that this member decided by itself, by error code; what a command was"
-                        + " answered by every member alike is not among them.");
+                "Requests that this member rejected on its own, by error code. Does not include errors"
+                        + " that result from applying a command, which are the same on every member.");
         requestSeconds = meters.timesBy(
                 SUBSYSTEM,
                 "request",
                 "kind",
-                "Time from a request's arrival until its answer is handed to its connection, by kind: write, read,"
-                        + " lease, session, watch (requests about open ones), take (from when a consumer has messages),"
-                        + " member (asked by members), admin. Without those that this member refused.");
+                "Time from a request's arrival until its response is passed to the connection, by kind:"
+                        + " write, read, lease, session, watch (requests about open watches), take (measured from"
+                        + " when the consumer has messages), member (requests from members), admin. Excludes"
+                        + " requests that this member rejected.");
         refusedSeconds = meters.timesBy(
                 SUBSYSTEM,
                 "refused",
                 "kind",
-                "Time until a request was refused by this member, or its outcome was given up as unknown, by kind.");
+                "Time until this member rejected a request or reported its outcome as unknown, by kind.");
         flushSeconds = meters.times(
-                SUBSYSTEM,
-                "flush",
-                "How long the oldest of the answers sent together waited for the operating system.");
+                SUBSYSTEM, "flush", "Time that the oldest response in each flush waited for the operating system.");
     }
 }

@@ -2,13 +2,16 @@ package io.ratiskv.server.metrics;
 
 import java.util.Locale;
 
-/** What a metric counts: the last word of its name. Base units only; things that are counted are named. */
+/**
+ * The unit of a metric, which is the last word of its name. Only base units are used, and a count is named after what
+ * it counts.
+ */
 public enum Unit {
     SECONDS,
     BYTES,
-    /** 1 = yes, 0 = no. */
+    /** 1 for true, 0 for false. */
     STATE,
-    /** Always 1; the facts are in the labels. */
+    /** Always 1; the information is in the labels. */
     INFO,
     TERM,
     INDEX,
@@ -41,12 +44,12 @@ public enum Unit {
     MESSAGES,
     CONSUMERS,
     GROUPS,
-    /** 1 = all of it. */
+    /** A fraction between 0 and 1. */
     RATIO,
     SYNCS,
     HANDSHAKES;
 
-    /** The word at the end of the name; a counter's has {@code _total} behind it. */
+    /** Returns the last word of the metric's name. A counter appends {@code _total} to it. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -1,6 +1,6 @@
 package io.ratiskv.server.metrics;
 
-/** Watches of this member's clients. */
+/** Metrics of the watches on this member. */
 public final class WatchMetrics {
     private static final String SUBSYSTEM = "watch";
 
@@ -14,26 +14,35 @@ public final class WatchMetrics {
     public final SampledCounter fallsBehind;
 
     WatchMetrics(Meters meters) {
-        openWatches = meters.gauge(SUBSYSTEM, "open", Unit.WATCHES, "Watches that are open.");
+        openWatches = meters.gauge(SUBSYSTEM, "open", Unit.WATCHES, "Open watches.");
         interests = meters.gauge(
                 SUBSYSTEM,
                 "distinct",
                 Unit.INTERESTS,
-                "Different things that are watched: events are encoded once for each.");
+                "Groups of identical watches; events are encoded once per group.");
         laggingWatches = meters.gauge(
-                SUBSYSTEM, "behind", Unit.WATCHES, "Watches that are reading history, or wait for their clients.");
-        sentEvents =
-                meters.sampledCount(SUBSYSTEM, "told", Unit.EVENTS, "Events handed to connections since the start.");
+                SUBSYSTEM,
+                "behind",
+                Unit.WATCHES,
+                "Watches that are catching up from history or waiting for their clients.");
+        sentEvents = meters.sampledCount(
+                SUBSYSTEM, "told", Unit.EVENTS, "Events passed to connections since the member started.");
         sentBytes = meters.sampledCount(
-                SUBSYSTEM, "told", Unit.BYTES, "Bytes handed to connections for watches since the start.");
+                SUBSYSTEM, "told", Unit.BYTES, "Bytes passed to connections for watches since the member started.");
         recentBytes = meters.gauge(
-                SUBSYSTEM, "recent", Unit.BYTES, "Memory of events kept for watches that are a little behind.");
+                SUBSYSTEM,
+                "recent",
+                Unit.BYTES,
+                "Memory used by the buffer of recent events for watches that lag slightly.");
         overflows = meters.sampledCount(
                 SUBSYSTEM,
                 "overflowed",
                 Unit.BATCHES,
-                "Batches of events that did not fit on their way to the watches and were read from history instead.");
+                "Batches of events that overflowed the queue to the watches and were read from history" + " instead.");
         fallsBehind = meters.sampledCount(
-                SUBSYSTEM, "fallen_behind", Unit.WATCHES, "How often a watch that was up to date had to read history.");
+                SUBSYSTEM,
+                "fallen_behind",
+                Unit.WATCHES,
+                "Times that an up-to-date watch fell behind and had to read history.");
     }
 }

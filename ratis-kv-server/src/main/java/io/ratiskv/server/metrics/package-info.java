@@ -1,13 +1,12 @@
 /**
- * What this member counts and measures, and how that is exported. Read {@link io.ratiskv.server.metrics.ServerMetrics}
- * first.
+ * Declares the metrics of a member and exports them. Start with {@link io.ratiskv.server.metrics.ServerMetrics}.
  *
- * <p>One field per metric; each has a name {@code ratiskv_<subsystem>_<what>_<unit>} in base units (seconds, bytes) and a
- * sentence, from which {@code docs/metrics.md} is generated. Counting never blocks and makes no garbage, because it is done
- * on the paths of requests; what must be asked for (levels) is asked when somebody looks.
+ * <p>Each metric is one field, with a name of the form {@code ratiskv_<subsystem>_<what>_<unit>} in base units
+ * (seconds, bytes), and a description from which {@code docs/metrics.md} is generated. Recording runs on the request
+ * path, so it never blocks or allocates. Gauges are sampled at each scrape.
  *
- * <p>Never here: deciding anything by a figure, or knowing another package: the composition root connects them.
- * The only package with Micrometer.
+ * <p>Not here: making decisions based on a metric, or depending on other packages; the composition root connects them.
+ * This is the only package that uses Micrometer.
  */
 @NullMarked
 package io.ratiskv.server.metrics;

@@ -7,10 +7,12 @@ import ch.qos.logback.core.spi.FilterReply;
 import java.nio.channels.ClosedChannelException;
 
 /**
- * Drops the error that Ratis logs for an interrupted election. {@code ElectionFence} interrupts an election whenever a
- * later term arrives, which is normal if two members stand at the same time. Other failures of an election are logged.
+ * Suppresses the error that Ratis logs for an interrupted election. {@code ElectionFence} interrupts an election
+ * whenever a later term arrives, which is normal if two members are candidates at the same time. Other election
+ * failures are logged.
  *
- * <p>Named in {@code logback.xml}. Test: {@code ElectionFenceIT}. Can go with {@code ElectionFence}.
+ * <p>Configured in {@code logback.xml} and tested by {@code ElectionFenceIT}. Remove it together with
+ * {@code ElectionFence}.
  */
 public final class EndedElectionFilter extends Filter<ILoggingEvent> {
     private static final String ELECTION_LOGGER = "org.apache.ratis.server.impl.LeaderElection";

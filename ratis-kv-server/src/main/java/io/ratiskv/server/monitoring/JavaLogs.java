@@ -9,15 +9,16 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Hands what libraries log through {@code java.util.logging}, gRPC above all, to the member's log: in its format, and only what
- * {@code logback.xml} lets through. Java itself would write it to standard error, two lines and a stack trace each.
+ * Redirects {@code java.util.logging}, which gRPC and other libraries use, to the member's log, so that the format and
+ * the filters of {@code logback.xml} apply. By default, the JDK would write two lines and a stack trace per event to
+ * standard error.
  */
 public final class JavaLogs extends Handler {
     private final Formatter messages = new SimpleFormatter();
 
     private JavaLogs() {}
 
-    /** From here on, for the whole process. */
+    /** Installs the redirection for the whole process. */
     public static void intoOurs() {
         LogManager.getLogManager().reset();
         LogManager.getLogManager().getLogger("").addHandler(new JavaLogs());
@@ -44,11 +45,11 @@ public final class JavaLogs extends Handler {
 
     @Override
     public void flush() {
-        // The member's log is written at once.
+        // The member's log is not buffered.
     }
 
     @Override
     public void close() {
-        // Ends with the process.
+        // The handler lives as long as the process.
     }
 }

@@ -9,14 +9,14 @@ import java.util.Iterator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns the log into JSON, one document for each line, by logback's own encoder. */
+/** Switches the log to JSON, one document per line, using Logback's own encoder. */
 public final class JsonLogging {
     private JsonLogging() {}
 
-    /** From here on; what was written before stays text. Each document names cluster and member. */
+    /** Switches the format; earlier output remains text. Each document includes the cluster and the member. */
     public static void json(String cluster, String member) {
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
-            return; // Somebody embeds us with a log of their own.
+            return; // The member is embedded in an application with a different logging backend.
         }
         context.putProperty("cluster", cluster);
         context.putProperty("member", member);

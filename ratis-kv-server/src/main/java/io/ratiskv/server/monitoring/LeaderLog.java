@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs who leads: a line for each new leader, and one a minute while none is known. Ratis logs each step of each election, several lines a
- * second for as long as there is no majority; {@code logback.xml} leaves those out.
+ * Logs one line for each new leader, and one per minute while no leader is known. Ratis logs every step of every
+ * election, which amounts to several lines per second while there is no majority; {@code logback.xml} suppresses those.
  *
  * <p>Thread: {@code timer}.
  */
@@ -19,22 +19,22 @@ public final class LeaderLog {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLog.class);
 
     private final Supplier<LogStatus> status;
-    private final Duration patience;
+    private final Duration timeout;
     private final LongSupplier nanoTime;
     private long ledTerm = -1;
     private long ledNanos;
     private long loggedNanos;
 
-    /** @param patience what an election may take without being worth a line */
-    public LeaderLog(Supplier<LogStatus> status, Duration patience, LongSupplier nanoTime) {
+    /** @param timeout how long an election may take before it is logged */
+    public LeaderLog(Supplier<LogStatus> status, Duration timeout, LongSupplier nanoTime) {
         this.status = status;
-        this.patience = patience;
+        this.timeout = timeout;
         this.nanoTime = nanoTime;
         this.ledNanos = nanoTime.getAsLong();
         this.loggedNanos = ledNanos - AGAIN_AFTER.toNanos();
     }
 
-    /** Called every half a second. */
+    /** Called twice a second. */
     public void look() {
         LogStatus now = status.get();
         long nanos = nanoTime.getAsLong();
@@ -45,10 +45,11 @@ public final class LeaderLog {
             ledTerm = now.term();
             ledNanos = nanos;
             loggedNanos = nanos - AGAIN_AFTER.toNanos();
-        } else if (nanos - ledNanos >= patience.toNanos() && nanos - loggedNanos >= AGAIN_AFTER.toNanos()) {
+        } else if (nanos - ledNanos >= timeout.toNanos() && nanos - loggedNanos >= AGAIN_AFTER.toNanos()) {
             loggedNanos = nanos;
             LOG.warn(
-                    "This member has known no leader for {} s: it does not reach a majority, or none runs.",
+                    "This member has known no leader for {} s: a majority of the members is unreachable or"
+                            + " not running.",
                     Duration.ofNanos(nanos - ledNanos).toSeconds());
         }
     }

@@ -33,9 +33,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Connects each gauge to where its value is looked up. */
+/** Connects each gauge to the source of its value. */
 public final class MemberGauges {
-    /** A value that is expensive to look up is looked up once for all metrics of a scrape. */
+    /** An expensive value is cached for this long, so that all metrics of a scrape share one lookup. */
     private static final Duration FRESH = Duration.ofMillis(500);
 
     private final ServerMetrics metrics;
@@ -51,7 +51,7 @@ public final class MemberGauges {
         metrics.member.wallClock.from(() -> wallClockMillis.getAsLong() / 1000.0);
     }
 
-    /** @param reachableWithin how long ago a member that counts as reachable answered at most */
+    /** @param reachableWithin a member counts as reachable if it responded within this time */
     public void of(RatisMember member, Duration reachableWithin) {
         metrics.raft.leader.when(() -> member.log().status().isLeader());
         metrics.raft.readyLeader.when(() -> member.log().status().leaderReady());
@@ -77,7 +77,10 @@ public final class MemberGauges {
         store(metrics.storage, member);
     }
 
-    /** Ratis' own, and those that it does not get right: times in the wrong unit, snapshots that it does not count. */
+    /**
+     * Returns the samples of Ratis, with corrections for times in the wrong unit and for snapshots that it does not
+     * count.
+     */
     private List<Sample> samples(RatisMember member) {
         List<Sample> samples = new ArrayList<>();
         member.figures()
@@ -89,7 +92,7 @@ public final class MemberGauges {
         member.knownCommits()
                 .forEach((id, index) ->
                         samples.add(Sample.of(RatisMetrics.MEMBER, id + RatisMetrics.COMMIT_INDEX_OF, index)));
-        // The store is opened at the start, and anew for each snapshot that is installed.
+        // The store is opened at startup, and again for each installed snapshot.
         long installed = Math.max(0, metrics.raft.loadedStores.value() - 1);
         samples.add(Sample.of(RatisMetrics.MEMBER, RatisMetrics.INSTALLED_SNAPSHOTS, (double) installed));
         return samples;
@@ -179,7 +182,7 @@ public final class MemberGauges {
         metrics.certificate.remaining.forEach((file, level) -> level.from(() -> tls.remainingSeconds(file)));
         metrics.certificate.revocationListRemaining.from(tls::revocationListRemainingSeconds);
         for (HandshakeFailure reason : HandshakeFailure.values()) {
-            metrics.certificate.refusedHandshakes.of(reason.word()); // 0 is a value, too.
+            metrics.certificate.refusedHandshakes.of(reason.word()); // Creates the series with the value 0.
         }
         tls.whenRefused(reason -> metrics.certificate.refusedHandshakes.increment(reason.word()));
     }
@@ -189,7 +192,7 @@ public final class MemberGauges {
         metrics.transport.inFlightRequests.from(frontEnd::inFlight);
     }
 
-    /** Asks again only when the last answer is not fresh any more. */
+    /** Returns a supplier that caches its value for {@link #FRESH}. */
     private static <T> Supplier<T> recent(Supplier<T> source) {
         return new Supplier<>() {
             private final AtomicLong askedNanos = new AtomicLong(System.nanoTime() - FRESH.toNanos());

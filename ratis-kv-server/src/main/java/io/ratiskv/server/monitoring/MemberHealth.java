@@ -12,19 +12,20 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Whether this member is live and ready. It is live as long as a restart would not mend anything: a member alone in its
- * half of a partition, or one that catches up, is live.
+ * Checks the liveness and readiness of this member. A member is live unless a restart would repair something. In
+ * particular, a member that is partitioned from the others or is catching up is live.
  *
- * <p>Thread: {@link #look} by {@code timer}, the rest by any.
+ * <p>Thread: {@link #look} runs on {@code timer}; the other methods on any thread.
  */
 public final class MemberHealth implements Health.Source {
     /**
-     * So many looks in a row nothing was applied though something waits. Looks, not seconds: a machine that was asleep has
-     * not looked meanwhile. Applying may stand still for as long as a snapshot is installed, or a huge entry is applied.
+     * Applying is stuck after this many consecutive checks without progress while entries are pending. Checks are
+     * counted instead of seconds, because a suspended machine runs none. Applying may legitimately pause while a
+     * snapshot is installed or a very large entry is applied.
      */
     static final int STUCK_LOOKS = 240;
 
-    /** A disk that takes longer for a write hangs: clients wait in vain for what this member has to store. */
+    /** A disk that takes longer for one write is considered hung, and clients would wait for this member in vain. */
     static final Duration LOG_WRITE_MAX = Duration.ofSeconds(10);
 
     private final Facts facts;
@@ -32,14 +33,14 @@ public final class MemberHealth implements Health.Source {
     private long lastApplied = -1;
     private volatile int looksWithoutProgress;
 
-    /** What there is to look at; none of it may block. */
+    /** The state that the checks examine. No method may block. */
     interface Facts {
         LogStatus log();
 
         /** Newest entry that any member is known to have committed. */
         long knownCommitIndex();
 
-        /** Whether this member's part in its group is over. */
+        /** Whether this member has stopped participating in its Raft group. */
         boolean stopped();
 
         /** Whether this member is in the configuration, as known here. */
@@ -48,14 +49,14 @@ public final class MemberHealth implements Health.Source {
         /** Whether there is a store to read from. */
         boolean hasState();
 
-        /** For how long the disk has not finished a write of the log; zero = there is none. */
+        /** How long the current write of the log has been in progress; zero if there is none. */
         Duration unfinishedLogWrite();
 
-        /** What this member complains of, as sentences. */
+        /** The member's current alarms. */
         List<String> alarms();
     }
 
-    /** @param lagMax entries that a ready member may have left to apply */
+    /** @param lagMax the maximum number of unapplied entries with which a member is still ready */
     public MemberHealth(Facts facts, long lagMax) {
         this.facts = facts;
         this.lagMax = lagMax;
@@ -105,9 +106,9 @@ public final class MemberHealth implements Health.Source {
         };
     }
 
-    /** Called every half a second. */
+    /** Called twice a second. */
     public void look() {
-        facts.unfinishedLogWrite(); // It is as old as the look that first saw it.
+        facts.unfinishedLogWrite(); // A write's age is measured from the first call that sees it.
         LogStatus log = facts.log();
         boolean moved = log.appliedIndex() != lastApplied;
         boolean waiting = log.commitIndex() > log.appliedIndex();
@@ -121,7 +122,10 @@ public final class MemberHealth implements Health.Source {
         boolean stuck = looksWithoutProgress >= STUCK_LOOKS;
         LogStatus log = facts.log();
         return List.of(
-                Check.of("raft-group", !stopped, stopped ? "this member's part in its group has ended" : "takes part"),
+                Check.of(
+                        "raft-group",
+                        !stopped,
+                        stopped ? "this member has stopped participating in its Raft group" : "participating"),
                 Check.of(
                         "applying",
                         !stuck,
@@ -142,7 +146,7 @@ public final class MemberHealth implements Health.Source {
                 Check.of(
                         "configuration",
                         member,
-                        member ? "a member" : "not a member of the group, as far as known here"),
+                        member ? "a member" : "not a member of the group, according to the local configuration"),
                 Check.of(
                         "leader",
                         log.leaderId() != null,
@@ -150,18 +154,15 @@ public final class MemberHealth implements Health.Source {
                                 ? "none is known"
                                 : MemberId.nameOf(log.leaderId()) + " leads term " + log.term()),
                 Check.of("store", facts.hasState(), facts.hasState() ? "open" : "a snapshot is being installed"),
-                Check.of(
-                        "apply-lag",
-                        lag <= lagMax,
-                        Math.max(0, lag) + " entries behind; at most " + lagMax + " are fine"),
+                Check.of("apply-lag", lag <= lagMax, Math.max(0, lag) + " entries behind; the limit is " + lagMax),
                 Check.of(
                         "log-disk",
                         hanging.compareTo(LOG_WRITE_MAX) < 0,
                         hanging.toSeconds() == 0
-                                ? "writes of the log end"
+                                ? "log writes complete"
                                 : "has not finished a write of the log for " + hanging.toSeconds() + " s"),
-                // Never unready for it: reads and deletes work here, and nobody could free space if no member were
-                // ready.
+                // Low space never fails readiness: reads and deletes still work, and no client could free space if no
+                // member were ready.
                 Check.of("space", true, alarms.isEmpty() ? "has space" : String.join("; ", alarms)));
     }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How a member is seen from outside: its metrics, who feeds them, and what probes are answered. */
+/** Holds the monitoring of a member: its metrics, their sources, and the health probes. */
 public record MemberMonitoring(
         ServerMetrics metrics, Observers observers, MemberGauges gauges, Health health, AdminPages pages) {
     private static final Logger LOG = LoggerFactory.getLogger(MemberMonitoring.class);
@@ -44,7 +44,7 @@ public record MemberMonitoring(
                 metrics, new Observers(metrics, slow), levels, health, new AdminPages(health, metrics::scrape));
     }
 
-    /** The same handler; probes show what happened. */
+    /** Wraps a handler so that fatal faults also appear in the probes. */
     public FatalFaultHandler observing(FatalFaultHandler handler) {
         return new FatalFaultHandler() {
             @Override
@@ -61,7 +61,7 @@ public record MemberMonitoring(
         };
     }
 
-    /** What the HTTP port shows to those who may see everything, for clients that may. */
+    /** Returns the metrics and the failed readiness checks, for authorized clients on the client port. */
     public CompletableFuture<StatusResponse> figures() {
         return pages.answer(new HttpRequest("GET", "/metrics", "")).thenApply(scraped -> {
             StatusResponse.Builder figures = StatusResponse.newBuilder();
@@ -76,12 +76,13 @@ public record MemberMonitoring(
     }
 
     /**
-     * Serves metrics and probes, where the settings name addresses.
+     * Opens the configured HTTP and HTTPS endpoints.
      *
-     * @param tls null: there are no certificates, and everybody may see everything
+     * @param tls null if there are no certificates, in which case nothing is hidden
      * @param plainToAnybody whether metrics are also served without TLS
-     * @param console empty: it is off
-     * @throws IOException if an address cannot be bound; where nobody asked for it (the default), it is only logged
+     * @param console empty if the console is disabled
+     * @throws IOException if an explicitly configured address cannot be bound; for a default address, the failure is
+     *     only logged
      */
     public void openEndpoints(
             HttpConfig http,

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** Turns what the packages report into metrics. Thread: any. */
+/** Records the events that other packages report as metrics. Thread-safe. */
 public final class Observers {
     private final ServerMetrics metrics;
     private final SlowLog slow;

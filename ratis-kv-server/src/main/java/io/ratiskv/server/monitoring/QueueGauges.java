@@ -19,7 +19,7 @@ import java.util.function.IntSupplier;
 public final class QueueGauges {
     private QueueGauges() {}
 
-    /** @param allowed most messages that all queues may hold together */
+    /** @param allowed the maximum number of messages in all queues together */
     public static void connect(ServerMetrics metrics, LiveState state, LogTimeBound logTime, IntSupplier allowed) {
         metrics.queue.allMessages.from(() -> state.get().queuedMessages());
         metrics.queue.allowedMessages.from(allowed::getAsInt);

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs which members do not answer this leader: a line when it begins, one a minute, one when it is over. Ratis and gRPC log
- * each of their tries, many a second and with stack traces; {@code logback.xml} leaves those out.
+ * Logs followers that do not respond to this leader: once when that starts, once per minute, and once when it ends.
+ * Ratis and gRPC log every failed attempt, many per second and with stack traces; {@code logback.xml} suppresses those.
  *
  * <p>Thread: {@code timer}.
  */
@@ -22,14 +22,15 @@ public final class SilentMembers {
     private final Supplier<Map<String, Long>> silencesMillis;
     private final long silentMillis;
     private final LongSupplier nanoTime;
-    // One entry for each follower that is silent.
+    // One entry for each unresponsive follower.
     private final Map<String, Silence> silent = new HashMap<>();
 
     private record Silence(long sinceNanos, long loggedNanos) {}
 
     /**
-     * @param silencesMillis how long each follower, by its id of Raft's, has not answered; empty if this member does not lead
-     * @param silentAfter what a busy follower does not need
+     * @param silencesMillis the time since each follower last responded, by Raft id; empty if this member is not the
+     *     leader
+     * @param silentAfter the time after which a follower is logged; longer than a busy follower needs to respond
      */
     public SilentMembers(Supplier<Map<String, Long>> silencesMillis, Duration silentAfter, LongSupplier nanoTime) {
         this.silencesMillis = silencesMillis;
@@ -37,7 +38,7 @@ public final class SilentMembers {
         this.nanoTime = nanoTime;
     }
 
-    /** Called every half a second. */
+    /** Called twice a second. */
     public void look() {
         Map<String, Long> silences = silencesMillis.get();
         silent.keySet().retainAll(silences.keySet());
@@ -49,9 +50,9 @@ public final class SilentMembers {
             if (ms < silentMillis) {
                 if (before != null) {
                     silent.remove(id);
-                    // As loud as what it ends.
+                    // Logged at the same level as the warning that it resolves.
                     LOG.warn(
-                            "Member {} answers this leader again, after {} s.",
+                            "Member {} is responding to this leader again, after {} s.",
                             MemberId.nameOf(id),
                             seconds(now - before.sinceNanos()));
                 }
@@ -59,7 +60,7 @@ public final class SilentMembers {
                 long since = before == null ? now - Duration.ofMillis(ms).toNanos() : before.sinceNanos();
                 silent.put(id, new Silence(since, now));
                 LOG.warn(
-                        "Member {} has not answered this leader for {} s; {} of {} members do.",
+                        "Member {} has not responded to this leader for {} s; {} of {} members are responding.",
                         MemberId.nameOf(id),
                         seconds(now - since),
                         answering,

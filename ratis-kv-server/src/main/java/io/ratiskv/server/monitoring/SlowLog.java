@@ -13,10 +13,11 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Logs where the time of slow requests went. One line for an entry of the log, whose writes wait together: for the
- * oldest of them. A few lines a second at most, with how many were left out.
+ * Logs slow requests with a breakdown of their time. The writes of one log entry wait together, so they produce a
+ * single line, for the oldest write. At most a few lines are written per second, followed by the number of suppressed
+ * lines.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class SlowLog {
     private static final Logger LOG = LoggerFactory.getLogger(SlowLog.class);
@@ -32,8 +33,8 @@ final class SlowLog {
     private final AtomicInteger lines = new AtomicInteger();
 
     /**
-     * @param slow from when on a request is slow; zero = never
-     * @param counted called for each, logged or not
+     * @param slow the threshold for a slow request; zero disables logging
+     * @param counted called for each slow request, even if it is not logged
      */
     SlowLog(String member, Duration slow, LongSupplier term, Runnable counted, LongSupplier nanoTime) {
         this.member = member;
@@ -44,7 +45,7 @@ final class SlowLog {
         this.secondNanos = new AtomicLong(nanoTime.getAsLong());
     }
 
-    /** Entries without writes let time pass, and nobody waits for them. */
+    /** Logs a slow entry. Entries without writes only advance log time, so no client waits for them. */
     void settled(SettledEntry entry) {
         long total = entry.settledNanos() - entry.submittedNanos();
         if (total < slowNanos || entry.writes() == 0) {
@@ -71,8 +72,8 @@ final class SlowLog {
         line = known(line, "apply_ms", applying);
         line = known(line, "answer_ms", answering);
         line.log(
-                "slow write: {} ms = queue {} + log {} (own fsync after {}, then a majority {}) + apply {} + answer {};"
-                        + " the oldest of {} in its entry, {}, member {}, term {}{}{}",
+                "slow write: {} ms = queue {} + log {} (own fsync after {}, then a majority {}) + apply"
+                        + " {} + response {}; the oldest of {} in its entry, {}, member {}, term {}{}{}",
                 millis(total),
                 millis(queue),
                 words(committed),
@@ -85,14 +86,14 @@ final class SlowLog {
                 member,
                 term.getAsLong(),
                 trace(entry.oldest()),
-                entry.applied() ? "" : "; it was not applied, or that is not known");
+                entry.applied() ? "" : "; it was not applied, or its outcome is unknown");
     }
 
     /**
-     * A request that does not go into the log has its answer.
+     * Logs a slow request that did not go through the log.
      *
-     * @param freshNanos how long until what it reads was fresh enough; negative = it did not wait for that, or it is
-     *     not known
+     * @param freshNanos how long it waited for sufficiently fresh state; negative if it did not wait or the time is
+     *     unknown
      */
     void answered(String kind, long nanos, long freshNanos, RequestOrigin origin) {
         if (nanos < slowNanos) {
@@ -106,7 +107,7 @@ final class SlowLog {
         String parts = "";
         if (freshNanos >= 0) {
             line = known(known(line, "fresh_ms", freshNanos), "read_ms", nanos - freshNanos);
-            parts = " = until it was fresh enough " + millis(freshNanos) + " + read " + millis(nanos - freshNanos);
+            parts = " = waiting for fresh state " + millis(freshNanos) + " + read " + millis(nanos - freshNanos);
         }
         line.log(
                 "slow {}: {} ms{}; {}, member {}, term {}{}",
@@ -119,7 +120,7 @@ final class SlowLog {
                 trace(origin));
     }
 
-    /** Answers waited for so long until the operating system took them: their reader is slow, or its network. */
+    /** Logs responses that waited a long time for the operating system, which indicates a slow client or network. */
     void flushed(long nanos, long bytes, Supplier<String> to) {
         if (nanos < slowNanos || !mayWrite()) {
             return;
@@ -130,7 +131,11 @@ final class SlowLog {
                 .addKeyValue("member", member)
                 .addKeyValue("client", client)
                 .addKeyValue("total_ms", millis(nanos))
-                .log("slow flush: {} bytes of answers waited {} ms for {} to take them", bytes, millis(nanos), client);
+                .log(
+                        "slow flush: {} bytes of responses waited {} ms for {} to read them",
+                        bytes,
+                        millis(nanos),
+                        client);
     }
 
     private LoggingEventBuilder line(RequestOrigin origin) {
@@ -148,7 +153,7 @@ final class SlowLog {
         if (now - begun >= SECOND_NANOS && secondNanos.compareAndSet(begun, now)) {
             int leftOut = lines.getAndSet(0) - LINES_PER_SECOND;
             if (leftOut > 0) {
-                LOG.warn("{} more slow requests were not written down", leftOut);
+                LOG.warn("{} more slow requests were not logged", leftOut);
             }
         }
         return lines.incrementAndGet() <= LINES_PER_SECOND;
@@ -156,7 +161,7 @@ final class SlowLog {
 
     private static String who(RequestOrigin origin) {
         return origin.requestId() == 0
-                ? "of this member itself"
+                ? "internal request"
                 : "request " + origin.requestId() + " of " + origin.client();
     }
 

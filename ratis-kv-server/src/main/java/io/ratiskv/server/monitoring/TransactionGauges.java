@@ -10,16 +10,16 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Counts the keys under which {@code kv-transactions} keeps what is not over, so that alerts need no service to be there. A member knows
- * where these keys are, and nothing of their values.
+ * Counts the keys under which {@code kv-transactions} records unfinished work, so that alerts do not depend on a
+ * running service. A member knows where these keys are, but does not interpret their values.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class TransactionGauges {
-    /** Most keys of each directory that a scrape looks at. */
+    /** The maximum number of keys per directory that a scrape examines. */
     public static final int KEYS_MAX = 1_000;
 
-    /** Most namespaces that a scrape looks at, besides the default one. */
+    /** The maximum number of namespaces that a scrape examines, in addition to the default one. */
     public static final int NAMESPACES_MAX = 100;
 
     /** The root of a namespace is this prefix, its name and a slash. */
@@ -28,12 +28,12 @@ public final class TransactionGauges {
     private static final String DEFAULT_ROOT = "tx/";
     private static final String DAMAGED = "x/tx/";
     private static final String STUCK_SAGAS = "x/saga/";
-    /** One for each database and transaction that it has yet to end. */
+    /** Holds one key for each transaction that a database has yet to complete. */
     private static final String TO_DO = "b/";
 
     private final Function<String, List<Long>> revisionsBelow;
     private final LongSupplier nanoTime;
-    /** Revisions of what there was to do at the last scrape, and when each was first found. */
+    /** The revisions of the unfinished work at the last scrape, and when each was first seen. */
     private Map<Long, Long> foundNanos = Map.of();
 
     private TransactionGauges(Function<String, List<Long>> revisionsBelow, LongSupplier nanoTime) {

@@ -1,9 +1,10 @@
 /**
- * How a member is seen from outside: metrics, health, slow requests and the format of its log. Read {@link Observers}
- * first, then {@link MemberGauges} and {@link MemberHealth}.
+ * Connects a member to its metrics, health checks, slow request log and log format. Start with {@link Observers}, then
+ * {@link MemberGauges} and {@link MemberHealth}.
  *
- * <p>Invariant: observing never blocks or fails what is observed.
- * <p>Not here: how metrics are exported ({@code metrics}), the HTTP endpoint ({@code admin}).
+ * <p>Invariant: monitoring never blocks the monitored operation or makes it fail.
+ *
+ * <p>Not here: exporting metrics ({@code metrics}), and the HTTP endpoints ({@code http}).
  */
 @NullMarked
 package io.ratiskv.server.monitoring;

@@ -1,20 +1,20 @@
 package io.ratiskv.server.runtime;
 
 /**
- * Has a component's tick run when something that waits there is due. Whoever begins to wait sets the time, so that the
- * tick need not run while nothing is due.
+ * Schedules a component's tick for the time at which something in it is due. The code that starts a wait sets the
+ * alarm, so that the tick does not run while nothing is due.
  */
 @FunctionalInterface
 public interface Alarm {
-    /** For a tick that is run again and again anyhow. */
+    /** An alarm that does nothing, for a tick that runs periodically anyway. */
     Alarm NONE = dueNanos -> {};
 
     /**
-     * The tick is to run at this moment, or a few milliseconds later; soon, if the moment has passed. To be called
-     * after what waits can be seen by the tick. Any thread; never blocks, and costs next to nothing if the tick runs
-     * sooner anyhow.
+     * Requests that the tick run at the given time or a few milliseconds later, or soon if that time has passed. Call
+     * this after the waiting item has become visible to the tick. Thread-safe and non-blocking; very cheap if the tick
+     * is already scheduled earlier.
      *
-     * @param dueNanos on the component's clock
+     * @param dueNanos the time on the component's clock
      */
     void by(long dueNanos);
 }

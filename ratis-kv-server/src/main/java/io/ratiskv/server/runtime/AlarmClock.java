@@ -11,16 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one tick: when it is due and not before, and at most once every {@link #PACE}. The tick sets the alarm again for
- * what still waits.
+ * Runs a tick when it is due, never earlier, and at most once every {@link #PACE}. The tick sets the alarm again for
+ * the items that are still waiting.
  *
- * <p>None is lost: the alarm counts as not set from before the tick looks around. Who finds it set after having begun
- * to wait is seen by that tick; who finds it not set sets it.
+ * <p>No wake-up is lost, because the alarm is cleared before the tick examines the waiting items. If a thread adds an
+ * item and then finds the alarm set, the next tick sees the item; otherwise the thread sets the alarm itself.
  *
- * <p>Thread: the tick runs on the scheduler's; the rest by any.
+ * <p>Thread-safe. The tick runs on the scheduler's thread.
  */
 public final class AlarmClock implements Alarm {
-    /** Least time between two runs: what is due meanwhile is dealt with together. */
+    /** The minimum time between two runs. Items that become due within it are handled together. */
     public static final Duration PACE = Duration.ofMillis(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(AlarmClock.class);
@@ -31,10 +31,10 @@ public final class AlarmClock implements Alarm {
     private volatile @Nullable Ring set;
     private volatile @Nullable Tick tick;
 
-    /** Runs a task after a delay; what it returns takes the task back, as far as it can. */
+    /** Runs a task after a delay, and returns an action that cancels it on a best-effort basis. */
     @FunctionalInterface
     public interface Scheduler {
-        /** @throws RejectedExecutionException after the end of the owner */
+        /** @throws RejectedExecutionException if the scheduler is shut down */
         Runnable after(Duration delay, Runnable task);
 
         static Scheduler of(ScheduledExecutorService executor) {
@@ -47,7 +47,7 @@ public final class AlarmClock implements Alarm {
 
     private record Tick(String what, Runnable task) {}
 
-    /** One setting of the clock; identity is what counts. */
+    /** One scheduled run; compared by identity. */
     private static final class Ring {
         final long dueNanos;
         Runnable takeBack = () -> {};
@@ -57,7 +57,7 @@ public final class AlarmClock implements Alarm {
         }
     }
 
-    /** @param nanoTime the clock of the moments that are named; the scheduler's delays go by the same */
+    /** @param nanoTime the clock of the due times, which the scheduler's delays must follow too */
     public AlarmClock(Scheduler scheduler, LongSupplier nanoTime) {
         this.scheduler = scheduler;
         this.nanoTime = nanoTime;
@@ -65,9 +65,9 @@ public final class AlarmClock implements Alarm {
     }
 
     /**
-     * What is run, once soon and then as it is due. Until this is called, nothing is.
+     * Sets the task, which runs once soon and then whenever it is due. Nothing runs before this is called.
      *
-     * @param what to complete "could not", if it fails; it is then tried again
+     * @param what completes the message "Could not ..." if the task fails; the task is then retried
      */
     public void runs(String what, Runnable task) {
         tick = new Tick(what, task);
@@ -97,9 +97,9 @@ public final class AlarmClock implements Alarm {
             Duration delay = Duration.ofNanos(Math.max(0, ring.dueNanos - nanoTime.getAsLong()));
             ring.takeBack = scheduler.after(delay, () -> run(ring));
         } catch (RejectedExecutionException e) {
-            LOG.debug("This member is stopping: nothing runs any more when it is due", e);
+            LOG.debug("This member is stopping: the alarm is not scheduled", e);
         } catch (RuntimeException | Error e) {
-            set = null; // Else nobody would set it again.
+            set = null; // Otherwise the alarm would never be set again.
             throw e;
         }
     }
@@ -107,7 +107,7 @@ public final class AlarmClock implements Alarm {
     private void run(Ring ring) {
         synchronized (this) {
             if (set != ring) {
-                return; // Set anew for an earlier moment meanwhile.
+                return; // The alarm has been rescheduled for an earlier time.
             }
             set = null;
             ranNanos = nanoTime.getAsLong();
@@ -117,7 +117,7 @@ public final class AlarmClock implements Alarm {
             try {
                 due.task().run();
             } catch (RuntimeException | Error e) {
-                LOG.error("Could not {}; tried again soon", due.what(), e);
+                LOG.error("Could not {}; retrying soon", due.what(), e);
                 by(nanoTime.getAsLong());
             }
         }

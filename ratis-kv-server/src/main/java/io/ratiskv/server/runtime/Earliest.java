@@ -1,6 +1,9 @@
 package io.ratiskv.server.runtime;
 
-/** The earliest of some moments on a nanosecond clock, which wraps: only differences compare. One thread. */
+/**
+ * Tracks the earliest of several times on a nanosecond clock. The clock may wrap, so only differences are compared. Not
+ * thread-safe.
+ */
 public final class Earliest {
     private boolean any;
     private long nanos;
@@ -12,7 +15,7 @@ public final class Earliest {
         }
     }
 
-    /** Sets the alarm for the earliest moment, if there was one. */
+    /** Sets the alarm for the earliest time, if there is one. */
     public void set(Alarm alarm) {
         if (any) {
             alarm.by(nanos);

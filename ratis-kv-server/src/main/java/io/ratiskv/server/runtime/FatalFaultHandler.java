@@ -3,22 +3,24 @@ package io.ratiskv.server.runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the process after a local fault (disk, checksum, impossible state): a member that guesses diverges, and one that
- * hangs on as a zombie is worse than one that is gone. Tests record instead.
+ * Terminates the process after a local fault, such as a disk error, a checksum mismatch or an impossible state. A
+ * member that continued could diverge from the others, and a half-working member does more harm than a stopped one.
+ * Test implementations record the fault instead.
  */
 @FunctionalInterface
 public interface FatalFaultHandler {
     /**
-     * Logs and ends the process; does not return in production.
+     * Logs the fault and terminates the process; does not return in production.
      *
      * @param sentence what happened and what the operator can do
      */
     void halt(String sentence, @Nullable Throwable cause);
 
     /**
-     * Ends the process because the cluster has removed this member: no fault, and nothing that starting again would mend.
+     * Terminates the process because this member was removed from the cluster. This is not a fault, and a restart would
+     * not help.
      *
-     * @param sentence for the log
+     * @param sentence the message to log
      */
     default void left(String sentence) {
         halt(sentence, null);

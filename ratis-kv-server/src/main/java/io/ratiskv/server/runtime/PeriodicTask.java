@@ -16,12 +16,12 @@ public final class PeriodicTask {
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
-                LOG.error("Could not {}; tried again at the next turn", what, e);
+                LOG.error("Could not {}; retrying at the next run", what, e);
             }
         };
     }
 
-    /** The task again and again, each time so long after it ended. */
+    /** Runs the task repeatedly, with a fixed delay between runs. */
     public static void every(ScheduledExecutorService timer, long millis, String what, Runnable task) {
         timer.scheduleWithFixedDelay(of(what, task), millis, millis, TimeUnit.MILLISECONDS);
     }

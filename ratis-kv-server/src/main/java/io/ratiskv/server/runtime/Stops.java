@@ -6,14 +6,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * What undoes the steps of starting, last step first.
+ * Collects shutdown steps and runs them in reverse startup order.
  *
- * <p>Thread: any, one at a time; nothing is added while or after it closes (see {@link KvServer#close}).
+ * <p>Any thread may call it, one at a time. No step is added during or after closing (see {@link KvServer#close}).
  */
 public final class Stops implements AutoCloseable {
     private final Deque<Stop> started = new ArrayDeque<>();
 
-    /** Undoes one step of starting. */
+    /** Undoes one startup step. */
     @FunctionalInterface
     public interface Stop {
         void stop() throws IOException, InterruptedException;
@@ -23,7 +23,7 @@ public final class Stops implements AutoCloseable {
         started.push(stop);
     }
 
-    /** Every step is tried, and failures are thrown at the end. */
+    /** Runs every step, and throws any failures at the end. */
     @Override
     public synchronized void close() throws IOException, InterruptedException {
         IOException failure = null;

@@ -3,11 +3,11 @@ package io.ratiskv.server.runtime;
 import io.ratiskv.server.KvServer;
 import java.util.concurrent.ThreadFactory;
 
-/** Names for the threads that {@link KvServer} owns. */
+/** Creates the named threads that {@link KvServer} owns. */
 public final class Threads {
     private Threads() {}
 
-    /** Daemon threads of one name: the process ends when the server is closed, not when they feel like it. */
+    /** Returns a factory for named daemon threads, which never keep the process alive. */
     public static ThreadFactory named(String name) {
         return task -> {
             Thread thread = new Thread(task, name);

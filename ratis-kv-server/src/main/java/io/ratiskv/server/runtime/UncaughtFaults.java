@@ -4,9 +4,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What becomes of a thread that has ended by something that nobody caught. It is logged, and the process goes on: pools make
- * another thread, and whose end matters is looked after by name ({@code DivisionWatchdog}, {@code NetLoops}). Only without memory
- * for objects or threads the process ends: what is missing then, nobody knows.
+ * Handles exceptions that terminate a thread. The exception is logged and the process continues: pools replace their
+ * threads, and critical threads are supervised individually ({@code DivisionWatchdog}, {@code NetLoops}). The process
+ * terminates only if memory for objects or threads has run out, because its state is then unknown.
  */
 public final class UncaughtFaults implements Thread.UncaughtExceptionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(UncaughtFaults.class);
@@ -22,14 +22,17 @@ public final class UncaughtFaults implements Thread.UncaughtExceptionHandler {
         if (fault instanceof OutOfMemoryError && !isOfDirectMemory(fault)) {
             faults.halt(
                     "There is no memory left (" + fault.getMessage()
-                            + "). Give this member's Java more, then start it again.",
+                            + "). Give this member's JVM more memory, then restart it.",
                     fault);
         } else {
-            LOG.error("The thread {} has ended", thread.getName(), fault);
+            LOG.error("The thread {} has ended with an uncaught exception", thread.getName(), fault);
         }
     }
 
-    /** Java and Netty both name it, in classes of their own or none. It is free again as soon as connections have sent. */
+    /**
+     * The JDK and Netty both mention direct memory in the message, but share no exception class. That memory is
+     * released as soon as connections have sent their data.
+     */
     private static boolean isOfDirectMemory(Throwable fault) {
         return String.valueOf(fault.getMessage()).contains("direct");
     }

@@ -1,6 +1,6 @@
 package io.ratiskv.server.runtime;
 
-/** This build's version, from the jar; "development" when run from classes. */
+/** Provides the version of this build from the jar's manifest, or "development" when it runs from class files. */
 public final class Version {
     private Version() {}
 

@@ -1,8 +1,10 @@
 /**
- * Timers, threads and orderly stops of the process. Read {@link AlarmClock} first, then {@link PeriodicTask} and {@link Stops}.
+ * Provides timers, threads and ordered shutdown. Start with {@link AlarmClock}, then {@link PeriodicTask} and
+ * {@link Stops}.
  *
- * <p>Invariant: a periodic task goes on after whatever it throws; what was started is stopped in reverse order.
- * <p>Not here: anything about keys, logs or members.
+ * <p>Invariant: a periodic task keeps running regardless of what it throws, and services stop in reverse startup order.
+ *
+ * <p>Not here: anything specific to keys, logs or members.
  */
 @NullMarked
 package io.ratiskv.server.runtime;

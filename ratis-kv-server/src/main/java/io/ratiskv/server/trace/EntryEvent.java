@@ -9,11 +9,11 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 
-/** An entry that was proposed here has settled. Times are in nanoseconds; 0 = unknown. */
+/** Records the completion of an entry that this member proposed. Times are in nanoseconds; 0 means unknown. */
 @Name("ratiskv.Entry")
 @Label("Entry")
 @Category("ratis-kv")
-@Description("An entry of the log that was proposed here, from its oldest write's arrival until it was answered")
+@Description("A log entry that this member proposed, from the arrival of its oldest write until its" + " responses")
 @StackTrace(false)
 public final class EntryEvent extends Event {
     @Label("Writes")
@@ -24,15 +24,15 @@ public final class EntryEvent extends Event {
     public long bytes;
 
     @Timespan
-    @Label("Waited to be proposed")
+    @Label("Time until proposed")
     public long queue;
 
     @Timespan
-    @Label("Until it was on this member's disk")
+    @Label("Time until on this member's disk")
     public long durable;
 
     @Timespan
-    @Label("Until its turn to be applied came")
+    @Label("Time until next to be applied")
     public long committed;
 
     @Timespan

@@ -6,7 +6,7 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** This member has come to know who leads. */
+/** Records that this member has learned of a new leader. */
 @Name("ratiskv.Leader")
 @Label("Leader")
 @Category("ratis-kv")

@@ -7,7 +7,7 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 
-/** A round that makes reads linearizable has ended. */
+/** Records the end of a confirmation round for linearizable reads. */
 @Name("ratiskv.ReadRound")
 @Label("Read round")
 @Category("ratis-kv")

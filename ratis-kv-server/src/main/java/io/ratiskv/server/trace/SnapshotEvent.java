@@ -7,7 +7,7 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 
-/** A snapshot was taken. */
+/** Records that a snapshot was taken. */
 @Name("ratiskv.Snapshot")
 @Label("Snapshot")
 @Category("ratis-kv")
@@ -21,6 +21,6 @@ public final class SnapshotEvent extends Event {
     public long time;
 
     @Timespan(Timespan.MICROSECONDS)
-    @Label("Pause of applying")
+    @Label("Apply pause")
     public long pause;
 }

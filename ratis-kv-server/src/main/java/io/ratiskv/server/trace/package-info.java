@@ -1,8 +1,9 @@
 /**
- * Events for Java Flight Recorder: what happened in a member, next to what happened in its Java. Off they cost a test
- * of a flag. Record with {@code jcmd <pid> JFR.start}, look with {@code jfr print --categories ratis-kv}.
+ * Defines Java Flight Recorder events, which show a member's activity alongside that of its JVM. While recording is
+ * off, an event costs one flag check. Record with {@code jcmd <pid> JFR.start}, and view with {@code jfr print
+ * --categories ratis-kv}.
  *
- * <p>Never here: finding anything out, or knowing another package.
+ * <p>Not here: collecting the data, or depending on other packages.
  */
 @NullMarked
 package io.ratiskv.server.trace;

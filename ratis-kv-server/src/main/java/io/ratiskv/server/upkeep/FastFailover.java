@@ -130,7 +130,7 @@ public final class FastFailover {
     }
 
     private void probe(Peer leader, long term) {
-        // Started from a stage, so that an exception thrown at once also ends the probe.
+        // Started from a stage, so that a synchronous exception also completes the probe.
         CompletableFuture.completedFuture(leader)
                 .thenCompose(others::stateOf)
                 .handle((state, failure) -> isRefusal(failure))
@@ -198,7 +198,9 @@ public final class FastFailover {
         try {
             if (raft.standInPlaceOf(leader.memberId())) {
                 notBeforeNanos = nanoTime.getAsLong() + electionTimeoutNanos;
-                LOG.info("The leader {} is gone: standing in its place", MemberId.nameOf(leader.memberId()));
+                LOG.info(
+                        "The leader {} is gone: standing in its place for election",
+                        MemberId.nameOf(leader.memberId()));
             }
         } catch (IOException e) {
             throw new CompletionException(e);

@@ -16,10 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the first leader of a cluster that is secured from the start require permissions and make the user {@code admin}, who
- * has no password: whoever holds the authority for clients' certificates is the first administrator.
+ * Creates the first user of a cluster that is secured from its start. The first leader enables permission checks and
+ * creates the user {@code admin} without a password, so the holder of the CA for client certificates is the first
+ * administrator.
  *
- * <p>Thread: {@link #look} on {@code timer}.
+ * <p>Thread: {@link #look} runs on {@code timer}.
  */
 public final class FirstUser {
     private static final Logger LOG = LoggerFactory.getLogger(FirstUser.class);
@@ -33,8 +34,8 @@ public final class FirstUser {
     private boolean warned;
 
     /**
-     * @param beginning whether this cluster is still without its first user
-     * @param open whether it has data and no users, so that none is made
+     * @param beginning whether this cluster is still waiting for its first user
+     * @param open whether it has data but no users, in which case none is created
      */
     public FirstUser(BooleanSupplier beginning, BooleanSupplier open, Supplier<LogStatus> status, WriteBatcher writes) {
         this.beginning = beginning;
@@ -43,16 +44,16 @@ public final class FirstUser {
         this.writes = writes;
     }
 
-    /** Proposes the first user if this member leads and there is none. Safe to repeat. */
+    /** Proposes the first user if this member is the leader and there is no user yet. Idempotent. */
     public void look() {
         if (!status.get().leaderReady()) {
             return;
         }
         if (!warned && open.getAsBoolean()) {
             warned = true;
-            LOG.warn(
-                    "This cluster has data and no users: everybody with a certificate may read and change everything. Add"
-                            + " an administrator with a member's certificate, then run 'kvctl security require'.");
+            LOG.warn("This cluster has data and no users: every client with a certificate can read and change"
+                    + " everything. Add an administrator with a member's certificate, then run 'kvctl security"
+                    + " require'.");
         }
         if (beginning.getAsBoolean()) {
             Command begin = Command.newBuilder()
@@ -63,22 +64,22 @@ public final class FirstUser {
         }
     }
 
-    /** It is looked at again soon, whatever came of this. */
+    /** Only logs the outcome; the next check retries if necessary. */
     private final class Outcome implements WriteReply {
         @Override
         public void answered(byte[] response) {
-            LOG.info("This cluster begins secured: its first user is admin, by certificate.");
+            LOG.info("This cluster starts secured: its first user is admin, who authenticates by certificate.");
         }
 
         @Override
         public void refused(Refusal refusal) {
             if (refusal.code() == ErrorCode.UNSUPPORTED_COMMAND && waits.compareAndSet(false, true)) {
                 LOG.warn(
-                        "This new cluster takes no write until all members have answered, since this one has not seen them"
-                                + " before: {}",
+                        "This new cluster accepts no writes until all members have responded, because this member"
+                                + " has not seen them before: {}",
                         refusal.message());
             } else {
-                LOG.debug("The first user is not made yet: {}", refusal.message());
+                LOG.debug("The first user has not been created yet: {}", refusal.message());
             }
         }
     }

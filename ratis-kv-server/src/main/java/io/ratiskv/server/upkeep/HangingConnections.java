@@ -17,41 +17,46 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Has Raft connect anew to a member that is there and does not answer it: a leader's to a follower, and that of a member
- * without a leader to any, since it may be what its votes wait for.
+ * Reopens Raft connections that are stalled although the other member is reachable. A leader checks its connections to
+ * followers. A member without a leader checks all its connections, because its vote requests may be stuck in any of
+ * them.
  *
- * <p>A host that dies closes no connection. Ratis 3.3.0 goes on with its own as long as TCP does, a quarter of an
- * hour, while the member is long back at another address (seen: nothing was sent to it any more). The members' other
- * connections notice silence within seconds, and find the new place: where such a one is younger than the last answer
- * to Raft, Raft's is hanging. When all members come back at once, each may have looked up the others' old addresses,
- * at which a try lasts for 30 s.
+ * <p>A host that crashes does not close its connections. Ratis 3.3.0 keeps using such a connection until TCP times out
+ * after about 15 minutes, even if the member has long since returned at another address. The peer connections to the
+ * client ports detect silence within seconds and resolve the new address. So if a peer connection is newer than the
+ * last response to Raft, the Raft connection is stalled. When all members restart together, each may also have resolved
+ * the others' old addresses, where a connection attempt takes 30 s to fail.
  *
- * <p>A follower sends nothing to the others over its own connections of Raft's, and learns of none that hangs until it
- * asks for votes. It may be the only one that can be elected, by a member that moved long before (seen: no leader
- * until TCP gave up, with two of three members there). So its connection to one that comes back is made anew while it
- * is not needed, those to all once after its own start; and without a leader all are, however old the others are.
+ * <p>A follower sends nothing over its outgoing Raft connections, so it notices a stalled one only when it requests
+ * votes. It may be the only electable member and need the vote of a member that moved long ago, which would leave a
+ * majority without a leader until TCP times out. A follower therefore reopens its connection to a returning member
+ * while it does not need it, and all connections once after its own start. Without a leader it reopens all of them,
+ * regardless of the age of the peer connections.
  *
- * <p>While terms grow they are left alone: a member takes up a new one after a majority has answered that it would vote for it. An
- * election may take long on a busy machine, and a connection that is given up then costs the next one, too (seen: 25 s).
+ * <p>Connections are left alone while the term increases, because a member starts a new term only after a majority has
+ * responded to its pre-vote. An election can be slow on a busy machine, and closing a connection during it also makes
+ * the next election fail, which can cost 25 s.
  *
- * <p>Ratis sends heartbeats over a connection of their own: they may arrive while the one for entries hangs, and the
- * follower answers and gets nothing (seen: for minutes, until the next leader). So a follower that does not come
- * nearer is connected to anew as well, but once only for each other connection that is made to it, since it may be
- * taking a snapshot in.
+ * <p>Ratis sends heartbeats over a separate connection. They may arrive while the connection for entries is stalled, so
+ * that the follower responds but receives no entries until the next leader change. The leader therefore also reconnects
+ * to a follower that makes no progress. It does so only once per new peer connection, because the follower may be
+ * installing a snapshot.
  *
- * <p>Thread: {@link #look} on {@code timer}; reconnects on an executor, since they may take seconds.
+ * <p>Thread: {@link #look} runs on {@code timer}. Reconnections run on an executor, because they may take seconds.
  */
 public final class HangingConnections {
-    /** Silence that a busy follower does not need. */
+    /** Longer than a busy follower needs to respond. */
     static final Duration SILENCE = Duration.ofSeconds(2);
 
-    /** Standing still that is no stall of a disk: longer than a request of Raft's may take, and than fsync was seen to. */
+    /** Too long without progress to be a disk stall: longer than a Raft request's timeout and than a slow fsync. */
     static final Duration STANDING = Duration.ofSeconds(6);
 
-    /** How long a member must be back before Raft's connection is checked: it mostly connects anew by itself. */
+    /**
+     * How long a member must be reachable before its Raft connection is checked; Ratis usually reconnects by itself.
+     */
     static final Duration SETTLED = Duration.ofSeconds(1);
 
-    /** Until the next try, if one did not help and the member has not come back since. */
+    /** The delay before a retry, if a reconnection did not help and the member has not returned since. */
     static final Duration AGAIN_AFTER = Duration.ofSeconds(10);
 
     private final Leadership leadership;
@@ -65,23 +70,23 @@ public final class HangingConnections {
     private long ledNanos;
     private long term;
 
-    /** The other connections of this member. */
+    /** This member's peer connections to the client ports of the others. */
     public interface Others {
-        /** For how long there has been one to this member; empty: there is none. */
+        /** Returns the age of the connection to a member, or empty if there is none. */
         OptionalLong connectedNanos(Peer peer);
 
-        /** Has one made if there is none, and given up if it is silent. */
+        /** Opens a connection if there is none, and closes it if the member does not respond. */
         void keep(Peer peer);
     }
 
-    /** How far a follower was when it last came nearer. */
+    /** A follower's commit index, and the time at which it last advanced. */
     private record Progress(long commitIndex, long sinceNanos) {}
 
     /**
-     * @param silencesMillis how long each follower, by its id of Raft's, has not answered; empty if this member does
-     *     not lead
-     * @param commits what each member, by its id of Raft's, is known to have committed
-     * @param reconnect gives Raft's connection to a member up; may block for seconds
+     * @param silencesMillis the time since each follower last responded, by Raft id; empty if this member is not the
+     *     leader
+     * @param commits the known commit index of each member, by Raft id
+     * @param reconnect reopens the Raft connection to a member; may block for seconds
      */
     public HangingConnections(
             Leadership leadership,
@@ -101,7 +106,7 @@ public final class HangingConnections {
         this.reconnects = new RaftReconnects(reconnect, executor, ledNanos);
     }
 
-    /** Called every half a second. */
+    /** Called twice a second. */
     public void look() {
         LogStatus status = leadership.status();
         long now = nanoTime.getAsLong();
@@ -111,7 +116,7 @@ public final class HangingConnections {
         reconnects.keepOnly(ids);
         progress.keySet().retainAll(ids);
         if (!status.leaderReady() || silences.isEmpty()) {
-            voters.forEach(others::keep); // A leader that serves asks its followers in any case.
+            voters.forEach(others::keep); // A ready leader polls its followers anyway.
         }
         if (status.term() != term) {
             term = status.term();
@@ -134,9 +139,10 @@ public final class HangingConnections {
 
     private void lookForVotes(List<Peer> voters, Duration without, long now) {
         for (Peer peer : voters) {
-            // One that was made since the member came is rather good: an election may just take long.
-            Duration patience = isBackSince(peer, reconnects.lastNanos(peer), now) ? SILENCE : STANDING;
-            if (without.compareTo(patience) >= 0 && isBack(peer, SETTLED) && mayTry(peer, now)) {
+            // A connection that was opened after the member returned is probably fine, and the election may just be
+            // slow.
+            Duration timeout = isBackSince(peer, reconnects.lastNanos(peer), now) ? SILENCE : STANDING;
+            if (without.compareTo(timeout) >= 0 && isBack(peer, SETTLED) && mayTry(peer, now)) {
                 String why = "no leader has been known for " + without.toMillis() + " ms";
                 long inTerm = term;
                 reconnects.renew(peer, now, why, () -> {
@@ -151,7 +157,7 @@ public final class HangingConnections {
         for (Peer peer : voters) {
             if (isBack(peer, SETTLED) && isBackSince(peer, reconnects.lastNanos(peer), now)) {
                 reconnects.renew(
-                        peer, now, "has come back", () -> silencesMillis.get().isEmpty());
+                        peer, now, "it has returned", () -> silencesMillis.get().isEmpty());
             }
         }
     }
@@ -163,7 +169,7 @@ public final class HangingConnections {
                     && isBack(peer, SETTLED)
                     && isBackSince(peer, now - silent.toNanos(), now)
                     && mayTry(peer, now)) {
-                String why = "has not answered Raft for " + silent.toMillis() + " ms";
+                String why = "it has not responded to Raft for " + silent.toMillis() + " ms";
                 reconnects.renew(
                         peer,
                         now,
@@ -186,7 +192,7 @@ public final class HangingConnections {
             if (standing.compareTo(STANDING) >= 0
                     && isBack(peer, SILENCE)
                     && isBackSince(peer, reconnects.lastNanos(peer), now)) {
-                String why = "answers, but has come no nearer for " + standing.toMillis() + " ms";
+                String why = "it responds but has made no progress for " + standing.toMillis() + " ms";
                 reconnects.renew(peer, now, why, () -> true);
             }
         }
@@ -203,13 +209,13 @@ public final class HangingConnections {
         return Duration.ofMillis(silences.getOrDefault(peer.memberId(), 0L));
     }
 
-    /** Whether there has been another connection to it for at least so long. */
+    /** Returns whether the peer connection to the member has existed for at least this long. */
     private boolean isBack(Peer peer, Duration atLeast) {
         OptionalLong connected = others.connectedNanos(peer);
         return connected.isPresent() && connected.getAsLong() >= atLeast.toNanos();
     }
 
-    /** Whether the other connection to it was made later than that. */
+    /** Returns whether the peer connection to the member was opened after the given time. */
     private boolean isBackSince(Peer peer, long nanos, long now) {
         OptionalLong connected = others.connectedNanos(peer);
         return connected.isPresent() && now - connected.getAsLong() - nanos > 0;

@@ -5,14 +5,14 @@ import io.ratiskv.server.config.CompactionConfig;
 import java.time.Duration;
 
 /**
- * Decides up to which revision history is due to be compacted; 0 = none is.
+ * Computes the revision up to which history should be compacted; 0 means that no compaction is due.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class HistoryRetention {
     /**
-     * Clusters that began with a build of this log format forget history by default. Programs beside older ones were
-     * promised all of it: they may read old revisions, and resume watches from them.
+     * Clusters that were created with this log format or a later one compact history by default. Older clusters
+     * promised to retain all history, so their applications may read old revisions and resume watches from them.
      */
     static final int BOUNDED_SINCE_FORMAT = 4;
 
@@ -22,7 +22,7 @@ final class HistoryRetention {
         this.config = config;
     }
 
-    /** By number and by age, whichever forgets more. */
+    /** Applies retention by count and by age, whichever compacts more. */
     long outlived(ReplicatedState state) {
         int revisions = config.retainRevisions();
         long byNumber = revisions == 0 ? 0 : state.retention().keepingRevisions(revisions);
@@ -36,7 +36,7 @@ final class HistoryRetention {
         return bounded ? CompactionConfig.USUAL_RETAIN_TIME : Duration.ZERO;
     }
 
-    /** While space is short: up to the revision that members need, but no history that is too young. */
+    /** Returns the revision that members need compacted while space is low, limited by the minimum retention time. */
     long underPressure(ReplicatedState state, long revisionNeeded) {
         if (revisionNeeded <= state.compactRevision()) {
             return 0;

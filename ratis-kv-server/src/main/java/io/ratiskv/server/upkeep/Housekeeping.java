@@ -26,28 +26,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forgets history: the leader proposes the compactions that retention asks for, earlier ones as far as a member needs
- * them for space, and every member frees what compaction has made unreachable, in slices, while applying goes on.
+ * Compacts history. The leader proposes the compactions that retention requires, and earlier ones if a member needs
+ * space. Every member then deletes the rows that compaction has made unreachable, in slices, while it continues to
+ * apply entries.
  *
- * <p>Thread: {@code housekeeping}, its own.
+ * <p>Runs on its own thread, {@code housekeeping}.
  */
 public final class Housekeeping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
     private static final long RETENTION_EVERY_MILLIS = 5_000;
     private static final long PRESSED_EVERY_MILLIS = 1_000;
     private static final long SCRUB_EVERY_MILLIS = 200;
-    /** Changes whose leavings go together. Few would have all that waits to be written go into the store one by one. */
+    /**
+     * The number of changes that are cleaned up together. Small slices would force pending writes into the store one by
+     * one.
+     */
     private static final int SLICE_CHANGES = 2_048;
 
     private static final int SLICES_PER_TURN = 24;
 
     /**
-     * Rests so many times as long as it worked, since all members do it at once: writes would feel it in their slowest
-     * answers.
+     * The pause after a slice, as a multiple of its duration. All members clean up at the same time, which would
+     * otherwise raise the tail latency of writes.
      */
     private static final int REST = 2;
 
-    /** However long a slice took: retention, and relief when space runs short, wait on the same thread. */
+    /** The longest pause, because retention and early compaction run on the same thread. */
     private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long COMPACT_DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -59,14 +63,15 @@ public final class Housekeeping implements AutoCloseable {
     private final BooleanSupplier pressed;
     private final LongSupplier revisionNeeded;
     private final FatalFaultHandler faults;
-    // Of thread housekeeping.
+    // Used only by the housekeeping thread.
     private boolean behind;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Threads.named("housekeeping"));
 
     /**
-     * @param pressed whether any member is short of space, as the leader knows
-     * @param revisionNeeded up to which history must be compacted to end that; 0 = rewriting tables is enough
+     * @param pressed whether the leader knows of a member that is low on space
+     * @param revisionNeeded the revision up to which history must be compacted to relieve it; 0 if rewriting tables is
+     *     enough
      */
     public Housekeeping(
             CompactionConfig retention,
@@ -86,10 +91,10 @@ public final class Housekeeping implements AutoCloseable {
     }
 
     public void start() {
-        PeriodicTask.every(thread, SCRUB_EVERY_MILLIS, "free compacted history", this::scrub);
+        PeriodicTask.every(thread, SCRUB_EVERY_MILLIS, "delete compacted history", this::scrub);
         PeriodicTask.every(
                 thread, RETENTION_EVERY_MILLIS, "compact history", () -> proposeCompaction(retention::outlived));
-        PeriodicTask.every(thread, PRESSED_EVERY_MILLIS, "free space", this::relieve);
+        PeriodicTask.every(thread, PRESSED_EVERY_MILLIS, "compact history early", this::relieve);
     }
 
     @Override
@@ -115,12 +120,12 @@ public final class Housekeeping implements AutoCloseable {
         } catch (NotAppendedException | StoreClosedException e) {
             LOG.debug("Nothing to scrub now: {}", e.toString());
         } catch (StoreException e) {
-            faults.halt("The store could not free compacted history. Mend the disk, then start this member again.", e);
+            faults.halt("The store could not free compacted history. Repair the disk, then restart this member.", e);
         }
     }
 
-    // Time must pass, or the last seconds of a cluster that falls idle would never be old enough to be forgotten; and
-    // each member's next snapshot, which gives back what older ones hold on to, must hold an entry more.
+    // Log time must advance, or the last writes before a cluster became idle would never be old enough to compact. Each
+    // member also needs a new entry to take the snapshot that releases the files of older snapshots.
     private void relieve() {
         if (pressed.getAsBoolean() && log.status().leaderReady()) {
             writes.passTime();
@@ -149,7 +154,7 @@ public final class Housekeeping implements AutoCloseable {
         }
     }
 
-    /** Retention is looked at again soon, so that a compaction which did not happen needs no retry of its own. */
+    /** Only logs the outcome. Retention is checked again soon, so a failed compaction needs no retry of its own. */
     private record Outcome(long revision) implements WriteReply {
         @Override
         public void answered(byte[] response) {

@@ -10,27 +10,28 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Has the leader append something when a member lacks entries, does not get them, and nobody writes.
+ * Makes an idle leader append an entry when a follower lacks entries and is not receiving them.
  *
- * <p>Ratis 3.3.0 remembers what a member once had. One that comes back without its log refuses heartbeats as inconsistent,
- * but only the refusal of an entry makes the leader go back to what the member really has
- * ({@code LogAppenderBase.getNextIndexForInconsistency}; RATIS-2523). Without a write it would stay empty for ever.
+ * <p>Ratis 3.3.0 remembers the match index of a follower. A follower that returns without its log rejects heartbeats as
+ * inconsistent, but only a rejected entry makes the leader go back to what the follower really has
+ * ({@code LogAppenderBase.getNextIndexForInconsistency}; RATIS-2523). Without a write, the follower would stay empty
+ * forever.
  *
- * <p>Thread: {@link #look} on {@code timer}; answers on the network's threads.
+ * <p>Thread: {@link #look} runs on {@code timer}; responses are handled on the network threads.
  */
 public final class LaggingMembers {
-    /** The newest entry's commit travels with the next entry or heartbeat: so much behind is not lagging. */
+    /** The commit of the newest entry is sent with the next entry or heartbeat, so this much lag is normal. */
     private static final long USUAL_LAG = 1;
 
     private final Leadership leadership;
     private final Function<Peer, CompletableFuture<Long>> appliedIndexOf;
     private final Runnable idleCommit;
-    // One entry per voter. What each had applied when it was last asked.
+    // The applied index of each voter at the last poll.
     private final Map<String, Long> lastApplied = new ConcurrentHashMap<>();
 
     /**
-     * @param appliedIndexOf asks a member; fails if it does not answer
-     * @param idleCommit has the leader append an empty entry once it is idle
+     * @param appliedIndexOf polls a member; fails if it does not respond
+     * @param idleCommit makes the leader append an empty entry once it is idle
      */
     public LaggingMembers(
             Leadership leadership, Function<Peer, CompletableFuture<Long>> appliedIndexOf, Runnable idleCommit) {
@@ -39,7 +40,10 @@ public final class LaggingMembers {
         this.idleCommit = idleCommit;
     }
 
-    /** Asks every other member, if this one leads; nudges if one lags and has not moved since the last look. */
+    /**
+     * If this member is the leader, polls the others and requests an entry if one lags and has not advanced since the
+     * last poll.
+     */
     public void look() {
         LogStatus status = leadership.status();
         if (!status.leaderReady()) {

@@ -9,28 +9,28 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Ends this member's watches, and consumers that wait for messages, when it has known no leader for long. It may be cut off: then
- * the others go on, and here nothing happens any more, which a watch could not distinguish from a quiet range. Their clients go on
- * elsewhere where they were; no watch can be opened here before there is a leader again.
+ * Terminates this member's watches and waiting consumers when it has had no leader for too long. The member may be
+ * partitioned while the others continue, and a watch cannot distinguish that from a range without changes. The clients
+ * resume on another member at the same position. No watch can be opened here until there is a leader again.
  *
  * <p>Thread: {@code timer}.
  */
 public final class LeaderlessWatches {
     private final Supplier<LogStatus> status;
-    private final Duration patience;
+    private final Duration timeout;
     private final Consumer<Refusal> end;
     private final LongSupplier nanoTime;
     private boolean leaderless;
     private long sinceNanos;
 
     /**
-     * @param patience for how long there may be no leader
-     * @param end ends all that waits for news here
+     * @param timeout how long the member may be without a leader
+     * @param end terminates all watches and waiting consumers
      */
     public LeaderlessWatches(
-            Supplier<LogStatus> status, Duration patience, Consumer<Refusal> end, LongSupplier nanoTime) {
+            Supplier<LogStatus> status, Duration timeout, Consumer<Refusal> end, LongSupplier nanoTime) {
         this.status = status;
-        this.patience = patience;
+        this.timeout = timeout;
         this.end = end;
         this.nanoTime = nanoTime;
     }
@@ -45,10 +45,10 @@ public final class LeaderlessWatches {
             leaderless = true;
             sinceNanos = now;
         }
-        if (now - sinceNanos >= patience.toNanos()) {
+        if (now - sinceNanos >= timeout.toNanos()) {
             end.accept(Refusal.of(
                     ErrorCode.UNAVAILABLE,
-                    "this member has known no leader for " + patience.toMillis() + " ms; ask another one"));
+                    "this member has known no leader for " + timeout.toMillis() + " ms; try another member"));
         }
     }
 }

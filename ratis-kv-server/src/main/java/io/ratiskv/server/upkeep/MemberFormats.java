@@ -15,11 +15,12 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * Has the leader learn which log formats the other members read, so that what is new is proposed only when all of them
- * know it. Asked again and again until the new format is in use: a member may be started with an older version again. Those
- * who are being taken in are members too late for that: {@link io.ratiskv.server.membership.FormatKeeper} asks them.
+ * Polls the other members for the log formats that they support, so that the leader proposes a new format only when all
+ * of them can read it. Polling continues until the new format is in use, because a member may be restarted with an
+ * older version. Members that are being added enter the configuration too late for this;
+ * {@link io.ratiskv.server.membership.FormatKeeper} checks them.
  *
- * <p>Thread: {@link #look} on {@code timer}; answers on the network's threads.
+ * <p>Thread: {@link #look} runs on {@code timer}; responses are handled on the network threads.
  */
 public final class MemberFormats {
     private final Leadership leadership;
@@ -30,9 +31,9 @@ public final class MemberFormats {
     private final int own;
 
     /**
-     * @param formatOf asks a member for the newest format that it reads; fails if it does not answer
-     * @param ofSilent what a member is taken to read that does not answer; 0: the oldest format
-     * @param formats what this member knows
+     * @param formatOf asks a member for the newest format that it supports; fails if it does not respond
+     * @param ofSilent the format to assume for a member that does not respond; 0 means the oldest format
+     * @param formats the formats that this member supports
      */
     public MemberFormats(
             Leadership leadership,
@@ -49,9 +50,10 @@ public final class MemberFormats {
     }
 
     /**
-     * The gate of a member with this state.
+     * Returns the format gate for a member with this state.
      *
-     * @param raised format that the operator has entries have at least; else they have the one that the cluster began with
+     * @param raised the minimum format that the operator has configured; otherwise entries keep the format with which
+     *     the cluster was created
      */
     public static FormatGate gate(LogFormats formats, LiveState live, int raised) {
         return new FormatGate(
@@ -64,11 +66,11 @@ public final class MemberFormats {
         try {
             return format.applyAsInt(live.get());
         } catch (NotAppendedException installing) {
-            return formats.oldest(); // This member does not lead.
+            return formats.oldest(); // This member is not the leader.
         }
     }
 
-    /** Asks every other member, if this one leads and there is something new that could be used. */
+    /** Polls the other members if this member is the leader and a newer format could be used. */
     public void look() {
         if (own == oldest || gate.settled()) {
             return;

@@ -18,30 +18,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has Raft connect anew, to one member after the other, when its connections should be others: after certificates were
- * replaced or another member's was revoked, and while a running cluster is given certificates.
+ * Reopens Raft connections, one member at a time, when their TLS state must change: after certificates were replaced,
+ * after another member's certificate was revoked, and while TLS is being enabled on a running cluster.
  *
- * <p>During that, Raft uses TLS as long as no other member is known to lack it, and plain connections else: members that
- * have certificates take both. Ratis can only use one kind for all. The connections for other questions show which member
- * has TLS, since they try it first.
+ * <p>During that migration, Raft uses TLS unless another member is known to lack it, and plaintext otherwise; members
+ * with certificates accept both. Ratis can use only one kind for all its connections. The peer connections to the
+ * client ports show which members support TLS, because they try it first.
  *
- * <p>A connection that still works is given up only after some seconds of one leader, whom all others answer: it may need every one
- * of them for its majority while a member restarts, and so may its successor (seen: no leader for ten seconds over that).
+ * <p>A working connection is closed only after the same leader has had responses from all members for a few seconds.
+ * While a member restarts, the leader or its successor may need every other connection for a majority, and closing one
+ * can leave the cluster without a leader for ten seconds.
  *
- * <p>Thread: {@link #look} on {@code timer}; to give a connection up may take seconds, and is done on the executor.
+ * <p>Thread: {@link #look} runs on {@code timer}. Reconnections run on the executor, because they may take seconds.
  */
 public final class RaftLinks {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLinks.class);
 
-    /** So many {@link #look}s in a row have to find nothing amiss, before the first connection and between two. */
+    /** The number of consecutive checks that must find the cluster stable before each reconnection. */
     private static final int CALM_LOOKS = 3;
 
     /** Raft's connections to the other members. */
     public interface Raft {
-        /** Whether those made from now on use TLS. */
+        /** Sets whether new connections use TLS. */
         void dialWithTls(boolean with);
 
-        /** Gives the one to this member up, named by its id of Raft's, and makes it anew. May block for seconds. */
+        /** Closes and reopens the connection to the member with this Raft id. May block for seconds. */
         void reconnect(String raftId);
     }
 
@@ -53,7 +54,7 @@ public final class RaftLinks {
     private final Executor executor;
     private final AtomicBoolean reconnecting = new AtomicBoolean();
     private final Queue<Peer> due = new ArrayDeque<>();
-    /** Whether one of those that are due does not work any more, or must not. */
+    /** Whether one of the due connections no longer works, or must no longer be used. */
     private boolean urgent;
 
     private int calmLooks;
@@ -63,8 +64,8 @@ public final class RaftLinks {
     private boolean withTls;
 
     /**
-     * @param secure whether another connection to a member uses TLS; empty: there is none now
-     * @param allAnswer whether this member does not lead, or every other one has answered it just now
+     * @param secure whether the peer connection to a member uses TLS; empty if there is none
+     * @param allAnswer whether this member is not the leader, or all its followers have responded recently
      */
     public RaftLinks(
             Leadership leadership,
@@ -80,7 +81,7 @@ public final class RaftLinks {
         this.allAnswer = allAnswer;
         this.executor = executor;
         this.certificates = tls.certificates().current();
-        // As Raft began, which did not know yet whether permissions are required.
+        // The mode in which Raft started, before it was known whether permissions are required.
         this.withTls = !tls.plaintextIsSet();
     }
 
@@ -111,7 +112,7 @@ public final class RaftLinks {
                     choice
                             ? "Raft uses TLS from now on."
                             : "Raft uses plain connections: not every other member has TLS.");
-            // Connections with TLS go on while another member has none.
+            // Existing TLS connections are kept while another member lacks TLS.
             renew(choice ? others : plain, !choice || !tls.acceptsPlaintext());
         }
     }
@@ -139,7 +140,7 @@ public final class RaftLinks {
         });
     }
 
-    /** Whoever is about to stop has closed its other connections, though it has answered Raft a moment ago. */
+    /** A member that is stopping has already closed its peer connections, even if it has just responded to Raft. */
     private boolean isCalm(List<Peer> others) {
         LogStatus status = leadership.status();
         boolean sameTerm = status.term() == term;

@@ -12,24 +12,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raft's connections that are made anew: one at a time to a member, so no more at once than there are members, and only if the
- * reason still holds in that moment: this member may have become the leader, whose connections are all in use. To give one up
- * may take seconds.
+ * Reopens Raft connections, with at most one reconnection in progress per member. The reason is checked again just
+ * before reconnecting, because this member may have become the leader, which needs all its connections. Closing a
+ * connection may take seconds.
  *
- * <p>Each of several in a row is left alone for twice as long as the one before. On a busy machine a TLS handshake takes seconds,
- * and one that is given up before it is done costs the next one time, too: without this no connection might ever be finished.
+ * <p>Consecutive reconnections back off exponentially. On a busy machine a TLS handshake takes seconds, and aborting
+ * one also delays the next, so without backoff no connection might ever be established.
  *
- * <p>Thread: one; {@link #renew} ends on {@code executor}.
+ * <p>Not thread-safe. {@link #renew} completes on {@code executor}.
  */
 final class RaftReconnects {
     private static final Logger LOG = LoggerFactory.getLogger(RaftReconnects.class);
 
-    /** For how long the first one is left alone. */
+    /** The initial backoff. */
     static final Duration LEAST = Duration.ofSeconds(1);
 
     static final Duration MOST = Duration.ofSeconds(32);
 
-    /** Those that are farther apart are not in a row. */
+    /** The backoff is reset if two reconnections are further apart than this. */
     private static final Duration ROW = MOST.multipliedBy(2);
 
     private final Consumer<String> reconnect;
@@ -37,9 +37,9 @@ final class RaftReconnects {
     private final long begunNanos;
     // One entry for each other member.
     private final Map<String, Renewal> last = new ConcurrentHashMap<>();
-    private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
 
-    /** @param pause for how long it is left alone */
+    /** @param pause the backoff before the next reconnection */
     private record Renewal(long nanos, Duration pause) {
         Renewal next(long now) {
             Duration twice = pause.multipliedBy(2);
@@ -48,31 +48,31 @@ final class RaftReconnects {
         }
     }
 
-    /** @param reconnect gives Raft's connection to a member up, named by its id of Raft's; may block for seconds */
+    /** @param reconnect reopens the Raft connection to the member with the given Raft id; may block for seconds */
     RaftReconnects(Consumer<String> reconnect, Executor executor, long begunNanos) {
         this.reconnect = reconnect;
         this.executor = executor;
         this.begunNanos = begunNanos;
     }
 
-    /** When it was done last for this member; at first, when this member began. */
+    /** Returns the time of the last reconnection to a member, or this member's start time if there was none. */
     long lastNanos(Peer peer) {
         Renewal renewal = last.get(peer.memberId());
         return renewal == null ? begunNanos : renewal.nanos();
     }
 
-    /** Whether it was ever done for this member. */
+    /** Returns whether there has been any reconnection to a member. */
     boolean any(Peer peer) {
         return last.containsKey(peer.memberId());
     }
 
-    /** Makes it anew, unless that is under way, or was done just now. */
+    /** Reconnects, unless a reconnection is in progress or the backoff has not elapsed. */
     void renew(Peer peer, long now, String why, BooleanSupplier stillSo) {
         String id = peer.memberId();
         Renewal before = last.get(id);
         boolean tooSoon =
                 before != null && now - before.nanos() < before.pause().toNanos();
-        if (tooSoon || !underWay.add(id)) {
+        if (tooSoon || !inProgress.add(id)) {
             return;
         }
         try {
@@ -80,20 +80,20 @@ final class RaftReconnects {
                 try {
                     if (stillSo.getAsBoolean()) {
                         last.put(id, before == null ? new Renewal(now, LEAST) : before.next(now));
-                        LOG.info("Member {} is there, and {}: Raft connects to it anew.", id, why);
+                        LOG.info("Reopening the Raft connection to member {}, which is reachable: {}.", id, why);
                         reconnect.accept(id);
                     }
                 } finally {
-                    underWay.remove(id);
+                    inProgress.remove(id);
                 }
             });
         } catch (RuntimeException | Error e) {
-            underWay.remove(id);
+            inProgress.remove(id);
             throw e;
         }
     }
 
-    /** Forgets those who are no members any more. */
+    /** Forgets members that have left the group. */
     void keepOnly(Set<String> ids) {
         last.keySet().retainAll(ids);
     }

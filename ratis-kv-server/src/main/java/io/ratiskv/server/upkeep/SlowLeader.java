@@ -8,17 +8,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands leadership to another member when the cluster waits for this leader's disk. As a follower nobody waits for it.
+ * Transfers leadership to another member when this leader's disk delays the cluster. A slow follower does not delay
+ * writes.
  *
- * <p>Thread: {@link #look} on {@code timer}, the rest on the executor.
+ * <p>Thread: {@link #look} runs on {@code timer}; the transfer runs on the executor.
  */
 public final class SlowLeader {
     private static final Logger LOG = LoggerFactory.getLogger(SlowLeader.class);
 
-    /** Between two tries: disks that are slow in turn do not have a cluster do nothing but change its leader. */
+    /** The minimum time between attempts, so that disks that are slow in turn do not cause constant leader changes. */
     static final Duration PAUSE = Duration.ofMinutes(1);
 
-    /** Hands leadership on; answers whether another member leads now. */
+    /** Transfers leadership, and returns whether another member is now the leader. */
     @FunctionalInterface
     public interface HandingOver {
         boolean toAnother() throws InterruptedException;
@@ -31,8 +32,8 @@ public final class SlowLeader {
     private long triedNanos;
 
     /**
-     * @param holdsUp whether this member leads and its disk holds the others up
-     * @param executor may be blocked for as long as handing over takes
+     * @param holdsUp whether this member is the leader and its disk delays the others
+     * @param executor runs the transfer, and may be blocked until it completes
      */
     public SlowLeader(BooleanSupplier holdsUp, HandingOver handingOver, Executor executor, LongSupplier nanoTime) {
         this.holdsUp = holdsUp;
@@ -44,7 +45,7 @@ public final class SlowLeader {
 
     public void look() {
         long now = nanoTime.getAsLong();
-        // Asked in the pause, too: its next answer is then about the time after it.
+        // Also sampled during the pause, so that the next sample covers only the time since this one.
         if (holdsUp.getAsBoolean() && now - triedNanos >= PAUSE.toNanos()) {
             triedNanos = now;
             executor.execute(this::handOver);
@@ -52,15 +53,14 @@ public final class SlowLeader {
     }
 
     private void handOver() {
-        LOG.warn(
-                "Writes wait for this leader's disk, which is slower than those of the others: another member is to lead."
-                        + " See ratis_log_sync_seconds of this member.");
+        LOG.warn("Writes wait for this leader's disk, which is slower than those of the other members:"
+                + " transferring leadership. See ratis_log_sync_seconds of this member.");
         try {
             if (!handingOver.toAnother()) {
-                LOG.warn("No other member took over; tried again in {} s", PAUSE.toSeconds());
+                LOG.warn("No other member took over; retrying in {} s", PAUSE.toSeconds());
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // The member ends.
+            Thread.currentThread().interrupt(); // The member is stopping.
         }
     }
 }

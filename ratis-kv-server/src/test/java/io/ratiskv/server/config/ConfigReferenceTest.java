@@ -22,7 +22,7 @@ class ConfigReferenceTest {
             Files.writeString(PAGE, expected);
         }
         assertThat(PAGE)
-                .as("docs/configuration.md is stale; write it anew with: %s", REGENERATE)
+                .as("docs/configuration.md is stale; regenerate it with: %s", REGENERATE)
                 .exists()
                 .hasContent(expected);
     }

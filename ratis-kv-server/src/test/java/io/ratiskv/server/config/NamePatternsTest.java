@@ -22,6 +22,6 @@ class NamePatternsTest {
     @Test
     void what_is_no_name_is_refused() {
         assertThatThrownBy(() -> NamePatterns.parse("n1,,n2")).isInstanceOf(InvalidValue.class);
-        assertThatThrownBy(() -> NamePatterns.parse("n 1")).hasMessageContaining("no name");
+        assertThatThrownBy(() -> NamePatterns.parse("n 1")).hasMessageContaining("not a host or member name");
     }
 }

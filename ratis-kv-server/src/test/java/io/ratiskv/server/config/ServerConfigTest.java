@@ -154,7 +154,7 @@ class ServerConfigTest {
         Path file = Files.writeString(directory.resolve("kv.properties"), "read.threads=7\nread.threads=8\n");
 
         assertThat(problemsOf("--config=" + file))
-                .containsExactly("read.threads stands in " + file + " more than once");
+                .containsExactly("read.threads occurs in " + file + " more than once");
     }
 
     @Test
@@ -195,8 +195,8 @@ class ServerConfigTest {
                         problem -> assertThat(problem)
                                 .startsWith("member.data-directory")
                                 .contains("emoji"),
-                        problem -> assertThat(problem).startsWith("cluster.peers has n1 listen for Raft at kv_1:7200"),
-                        problem -> assertThat(problem).startsWith("cluster.peers has n2 listen for Raft at dns:7200"));
+                        problem -> assertThat(problem).startsWith("cluster.peers gives n1 the Raft address kv_1:7200"),
+                        problem -> assertThat(problem).startsWith("cluster.peers gives n2 the Raft address dns:7200"));
     }
 
     @Test

@@ -77,7 +77,7 @@ class SettingsTest {
     @Test
     void the_table_shows_values_as_they_may_be_written() {
         assertThat(resolve("--part.time=120s").table()).isEqualTo("""
-                        setting     value  origin   what it is
+                        setting     value  origin   description
                         part.count  3      default  So many.
                         part.size   1MiB   default  So much.
                         part.time   2m     flag     So long.

@@ -58,7 +58,7 @@ class StartupTest {
         assertThatThrownBy(() -> read(needed - 1, ENOUGH))
                 .isInstanceOf(ConfigProblems.class)
                 .hasMessageContaining(
-                        "the Java heap is 349 MiB, and what may be in it is 349 MiB: the process 64 MiB, twice"
+                        "the Java heap is 349 MiB, but these settings need up to 349 MiB: 64 MiB for the process, twice"
                                 + " proposer.max-pending-bytes, twice raft.log-segment-bytes, 350 bytes for each of"
                                 + " snapshot.every-entries and raft.log-preserved-entries, storage.newest-bytes,"
                                 + " five sixteenths of storage.write-buffer-bytes, watch.recent-bytes and watch.hand-over-bytes. Lower one of these, or give Java at"
@@ -82,7 +82,7 @@ class StartupTest {
         String[] check = {ENOUGH[0], ENOUGH[1], ENOUGH[2], ENOUGH[3], "--check-config"};
         assertThat(read(64L << 20, check).text())
                 .contains(
-                        "The configuration is valid.\nIn a Java like this one it would not start: the Java heap is 64 MiB");
+                        "The configuration is valid.\nWith the heap of this JVM, the member would not start: the Java heap is 64 MiB");
     }
 
     @Test

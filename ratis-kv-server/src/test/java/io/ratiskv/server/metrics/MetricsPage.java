@@ -2,27 +2,28 @@ package io.ratiskv.server.metrics;
 
 import java.util.List;
 
-/** Writes {@code docs/metrics.md} from what is declared. */
+/** Generates {@code docs/metrics.md} from the declared metrics. */
 final class MetricsPage {
     private static final String HEAD = """
             # Metrics of a member
 
-            <!-- Generated from the declarations in io.ratiskv.server.metrics; a test fails when it is stale and says how to
-                 write it anew. -->
+            <!-- Generated from the declarations in io.ratiskv.server.metrics. A test fails when this page is out of date
+                 and explains how to regenerate it. -->
 
-            Each member serves its own at `http://<host>:7300/metrics` (`http.listen`), in Prometheus' text format. Names are
-            `ratiskv_<part>_<what>_<unit>` in base units; `_state` is 1 for yes and 0 for no. A level that cannot be looked up
-            now, such as the store's while a snapshot is installed, is `NaN`. Counters begin at 0 with each process.
+            Each member serves its metrics at `http://<host>:7300/metrics` (`http.listen`) in the Prometheus text format.
+            Names have the form `ratiskv_<subsystem>_<what>_<unit>` and use base units. A `_state` metric is 1 for true and
+            0 for false. A gauge that cannot be sampled is `NaN`, as the store's gauges are while a snapshot is being
+            installed. Counters restart at 0 with each process.
 
-            Histograms have `_bucket`, `_sum` and `_count`. What begins with `ratis_` is kept by Ratis: its summaries have the
-            quantiles 0.5, 0.99 and 1 of about the last five minutes and a `_count`, and can be missing until there is
-            something to tell (a leader's for its followers, for instance).
+            Histograms consist of `_bucket`, `_sum` and `_count` series. Metrics that start with `ratis_` come from Ratis.
+            Its summaries have a `_count` and the quantiles 0.5, 0.99 and 1 over about the last five minutes. They can be
+            absent until there is data; for example, only a leader has metrics about its followers.
 
-            The process itself is described by Micrometer's metrics: `jvm_memory_*`, `jvm_gc_*`, `jvm_threads_*`,
-            `jvm_buffer_*`, `process_cpu_*`, `process_files_*`, `process_uptime_seconds`, `process_start_time_seconds`,
-            `system_cpu_*`, `system_load_average_1m`.
+            Micrometer provides the metrics of the process: `jvm_memory_*`, `jvm_gc_*`, `jvm_threads_*`, `jvm_buffer_*`,
+            `process_cpu_*`, `process_files_*`, `process_uptime_seconds`, `process_start_time_seconds`, `system_cpu_*` and
+            `system_load_average_1m`.
 
-            A dashboard and alerts that use these are in [deploy/monitoring](../deploy/monitoring).
+            [deploy/monitoring](../deploy/monitoring) contains a dashboard and alert rules for these metrics.
             """;
 
     private MetricsPage() {}
@@ -37,7 +38,7 @@ final class MetricsPage {
                 section = subsystem;
                 page.append("\n## ")
                         .append(subsystem)
-                        .append("\n\n| metric | kind | labels | what it is |\n|---|---|---|---|\n");
+                        .append("\n\n| metric | kind | labels | description |\n|---|---|---|---|\n");
             }
             page.append("| `%s` | %s | %s | %s |%n"
                     .formatted(

@@ -141,7 +141,7 @@ class ServerMetricsTest {
             Files.writeString(PAGE, expected);
         }
         assertThat(PAGE)
-                .as("docs/metrics.md is stale; write it anew with: %s", REGENERATE)
+                .as("docs/metrics.md is stale; regenerate it with: %s", REGENERATE)
                 .exists()
                 .hasContent(expected);
     }

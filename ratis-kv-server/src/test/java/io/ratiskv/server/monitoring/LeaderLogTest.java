@@ -51,8 +51,8 @@ class LeaderLogTest {
                 .containsExactly(
                         "n2 leads term 1.",
                         "n1 leads term 2.",
-                        "This member has known no leader for 4 s: it does not reach a majority, or none runs.",
-                        "This member has known no leader for 64 s: it does not reach a majority, or none runs.",
+                        "This member has known no leader for 4 s: a majority of the members is unreachable or not running.",
+                        "This member has known no leader for 64 s: a majority of the members is unreachable or not running.",
                         "n1 leads term 3.");
     }
 

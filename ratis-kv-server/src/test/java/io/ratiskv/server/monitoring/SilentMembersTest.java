@@ -28,10 +28,10 @@ class SilentMembersTest {
         passes(Duration.ofMinutes(5));
         assertThat(lines())
                 .containsExactly(
-                        "Member n2 has not answered this leader for 2 s; 2 of 3 members do.",
-                        "Member n2 has not answered this leader for 62 s; 2 of 3 members do.",
-                        "Member n2 has not answered this leader for 122 s; 2 of 3 members do.",
-                        "Member n2 answers this leader again, after 150 s.");
+                        "Member n2 has not responded to this leader for 2 s; 2 of 3 members are responding.",
+                        "Member n2 has not responded to this leader for 62 s; 2 of 3 members are responding.",
+                        "Member n2 has not responded to this leader for 122 s; 2 of 3 members are responding.",
+                        "Member n2 is responding to this leader again, after 150 s.");
     }
 
     @Test

@@ -33,7 +33,7 @@ class SlowLogTest {
         assertThat(written())
                 .containsExactly(
                         "slow write: 665 ms = queue 100 + log 550 (own fsync after 300, then a majority 250) + apply"
-                                + " 10 + answer 5; the oldest of 3 in its entry, request 7 of shop at 10.0.0.1:5, member"
+                                + " 10 + response 5; the oldest of 3 in its entry, request 7 of shop at 10.0.0.1:5, member"
                                 + " n1, term 4, trace " + TRACE);
         assertThat(fields()).contains("member=\"n1\"", "term=\"4\"", "request_id=\"7\"", "fsync_ms=\"300\"");
         assertThat(counted).hasValue(1);
@@ -58,8 +58,7 @@ class SlowLogTest {
     @Test
     void a_slow_read_says_whether_it_waited_or_read() {
         slow.answered("read", ms(800), ms(750), origin());
-        assertThat(written().get(0))
-                .startsWith("slow read: 800 ms = until it was fresh enough 750 + read 50; request 7");
+        assertThat(written().get(0)).startsWith("slow read: 800 ms = waiting for fresh state 750 + read 50; request 7");
         assertThat(fields()).contains("kind=\"read\"", "total_ms=\"800\"", "fresh_ms=\"750\"", "read_ms=\"50\"");
     }
 
@@ -84,7 +83,7 @@ class SlowLogTest {
         slow.answered("read", ms(801), ms(750), origin());
         assertThat(counted).hasValue(1_001);
         assertThat(written()).hasSize(7);
-        assertThat(written().get(5)).isEqualTo("995 more slow requests were not written down");
+        assertThat(written().get(5)).isEqualTo("995 more slow requests were not logged");
         assertThat(written().get(6)).startsWith("slow read: 801 ms");
     }
 
@@ -93,8 +92,8 @@ class SlowLogTest {
         slow.settled(new SettledEntry(
                 1, 100, ms(1_000), ms(1_100), new EntryStages(), RequestOrigin.UNKNOWN, ms(2_000), false));
         assertThat(written().get(0))
-                .endsWith("the oldest of 1 in its entry, of this member itself, member n1, term 4;"
-                        + " it was not applied, or that is not known");
+                .endsWith("the oldest of 1 in its entry, internal request, member n1, term 4;"
+                        + " it was not applied, or its outcome is unknown");
     }
 
     @Test
@@ -112,7 +111,7 @@ class SlowLogTest {
         slow.flushed(ms(700), 1 << 20, () -> "shop at 10.0.0.1:5");
         assertThat(written())
                 .containsExactly(
-                        "slow flush: 1048576 bytes of answers waited 700 ms for shop at 10.0.0.1:5 to take them");
+                        "slow flush: 1048576 bytes of responses waited 700 ms for shop at 10.0.0.1:5 to read them");
         assertThat(fields()).contains("kind=\"flush\"", "client=\"shop at 10.0.0.1:5\"");
         assertThat(counted).hasValue(0);
     }

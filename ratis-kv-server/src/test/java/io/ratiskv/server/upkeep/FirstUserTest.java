@@ -61,7 +61,7 @@ class FirstUserTest {
         gate.everybodyReads(oldest, gate.changes());
         look();
         assertThat(log.proposals()).isEmpty();
-        assertThat(warnings()).singleElement().asString().contains("until all members have answered");
+        assertThat(warnings()).singleElement().asString().contains("until all members have responded");
 
         gate.everybodyReads(LogFormats.OURS.newest(), gate.changes());
         look();
