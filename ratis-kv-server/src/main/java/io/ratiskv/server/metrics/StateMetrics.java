@@ -37,7 +37,7 @@ public final class StateMetrics {
         compactedRevision = meters.gauge(
                 "mvcc", "compacted", Unit.REVISION, "Oldest readable revision; 0 if nothing was compacted.");
         liveKeys = meters.gauge("mvcc", "live", Unit.KEYS, "Keys that currently exist.");
-        liveLeases = meters.gauge("lease", "live", Unit.LEASES, "Active leases.");
+        liveLeases = meters.gauge("lease", "live", Unit.LEASES, "Leases that have not expired or been revoked.");
         expiredLeases = meters.sampledCount(
                 "lease", "expired", Unit.LEASES, "Leases that expired since this store was opened.");
         leaseLateness = meters.gauge(

@@ -14,7 +14,7 @@ public final class WatchMetrics {
     public final SampledCounter fallsBehind;
 
     WatchMetrics(Meters meters) {
-        openWatches = meters.gauge(SUBSYSTEM, "open", Unit.WATCHES, "Open watches.");
+        openWatches = meters.gauge(SUBSYSTEM, "open", Unit.WATCHES, "Open watches on this member.");
         interests = meters.gauge(
                 SUBSYSTEM,
                 "distinct",

@@ -19,10 +19,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Closes connections whose peer would no longer be accepted: a certificate of its chain has expired or was revoked, or its
- * authority is no longer trusted. Every listener registers its connections here, whatever their protocol.
+ * Closes connections whose peer would no longer be accepted, because a certificate in its chain has expired or was
+ * revoked, or its CA is no longer trusted. Every listener registers its connections here, regardless of protocol.
  *
- * <p>Thread: any; {@link #look} one at a time.
+ * <p>Thread-safe, but {@link #look} must not be called concurrently.
  */
 public final class CertificateCheck {
     private final Supplier<CertificateSet> current;
@@ -62,18 +62,19 @@ public final class CertificateCheck {
     }
 
     /**
-     * Checks a caller's certificate after its handshake, and watches its connection until {@link #closed}.
+     * Checks a peer's certificate after the handshake, and monitors its connection until {@link #closed} is called.
      *
-     * @param connection names it
-     * @param shown what its other side has shown
-     * @param close ends the connection
-     * @return who signed it; empty if it is not accepted, and not watched
+     * @param connection the key that identifies the connection
+     * @param shown the chain that the peer presented
+     * @param close closes the connection
+     * @return the CA that signed the certificate; empty if it is rejected, in which case the connection is not
+     *     monitored
      */
     public Optional<Authority> admit(Object connection, X509Certificate[] shown, Runnable close) {
         return admit(connection, new Peer(List.of(shown), false), close);
     }
 
-    /** As {@link #admit}, for a member that this one has connected to. That may be one that is about to be added. */
+    /** Like {@link #admit}, for an outgoing connection to a member, which may be one that is about to be added. */
     public boolean admitDialed(Object connection, X509Certificate[] shown, Runnable close) {
         return admit(connection, new Peer(List.of(shown), true), close).isPresent();
     }
@@ -90,7 +91,8 @@ public final class CertificateCheck {
                 return Optional.empty();
             }
             connections.put(connection, new Watched(peer, verdict.get(), close));
-            // Otherwise the files were replaced meanwhile, and all connections may have been looked at.
+            // Retry if the files or revocations changed concurrently, because that check may have missed this
+            // connection.
             if (set == current.get() && refused == revoked) {
                 return verdict.map(Verdict::signer);
             }
@@ -127,8 +129,8 @@ public final class CertificateCheck {
     }
 
     /**
-     * A member ignores {@code kvctl cert revoke} for the authorities of its own chain. It would shut out every member and
-     * administrator, and so could never be undone.
+     * A member ignores {@code kvctl cert revoke} for the CAs of its own chain. Such a revocation would lock out every
+     * member and administrator, and so could never be undone.
      */
     private static boolean isOwnAuthority(CertificateSet set, X509Certificate certificate) {
         return set.ownPath().indexOf(certificate) > 0;
@@ -146,9 +148,9 @@ public final class CertificateCheck {
     }
 
     /**
-     * From now on these certificates are refused, and connections with one of them in their chain are closed.
+     * Rejects these certificates from now on, and closes the connections that have one of them in their chain.
      *
-     * @param newlyRevoked is given their {@link CertificateFingerprint}
+     * @param newlyRevoked tests a {@link CertificateFingerprint}
      */
     public void refuse(Predicate<byte[]> newlyRevoked) {
         revoked = newlyRevoked;
@@ -167,14 +169,15 @@ public final class CertificateCheck {
     }
 
     /**
-     * Whether a certificate in the chain of a member that this one connects to, by whatever protocol, is revoked. Otherwise it
-     * is remembered: {@link #revokedMembers} counts when it is revoked later.
+     * Returns whether a certificate in the chain of a member to which this one connects is revoked. If not, it is
+     * remembered, so that {@link #revokedMembers} counts a later revocation.
      */
     public boolean isRevoked(X509Certificate member) {
         if (isOwnAuthority(current.get(), member)) {
             return false;
         }
-        members.add(member); // First: a concurrent revocation finds it, or this finds the revocation.
+        members.add(member); // Added first, so that either a concurrent revocation sees it or this check sees the
+        // revocation.
         boolean refused = revoked.test(CertificateFingerprint.of(member));
         if (refused) {
             members.remove(member);
@@ -182,7 +185,7 @@ public final class CertificateCheck {
         return refused;
     }
 
-    /** Grows when a certificate is revoked that another member has shown to this one. */
+    /** Returns a counter that increases when a certificate that another member presented is revoked. */
     public int revokedMembers() {
         return revokedMembers.get();
     }
@@ -192,8 +195,9 @@ public final class CertificateCheck {
     }
 
     /**
-     * Checks all connections after the own files have changed. Otherwise it checks those with an expiry in their chain, and
-     * those of members, since the rule for their names changes when this member is added to a cluster.
+     * Rechecks all connections if this member's files have changed. Otherwise it rechecks connections with an expired
+     * certificate, and those of members, because the rule for their names changes when this member is added to a
+     * cluster.
      */
     void look() {
         Instant now = Instant.now();
@@ -205,7 +209,7 @@ public final class CertificateCheck {
             List<X509Certificate> known = List.copyOf(members);
             forgetMembers(member -> set.revocations().revoking(member, known).isPresent());
         }
-        // Many connections show the same certificate.
+        // Many connections present the same certificate.
         Map<Peer, Optional<Verdict>> verdicts = new HashMap<>();
         connections.forEach((connection, watched) -> {
             Verdict before = watched.verdict;

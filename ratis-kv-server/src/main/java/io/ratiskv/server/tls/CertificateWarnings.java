@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Finds faults of the certificate files in use, and reports each when it appears and then once an hour. Not thread-safe. */
+/**
+ * Detects problems with the certificate files in use, and reports each when it appears and then once an hour. Not
+ * thread-safe.
+ */
 final class CertificateWarnings {
     static final Duration REPEAT = Duration.ofHours(1);
 

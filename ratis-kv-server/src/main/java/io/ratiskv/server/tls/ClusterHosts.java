@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * <p>Thread: any.
  */
 public final class ClusterHosts implements MemberNames {
-    /** Beyond this number the hosts that were reported longest ago are forgotten. */
+    /** The maximum number of hosts; the least recently reported are evicted. */
     private static final int HOSTS_MAX = 256;
 
     private final Optional<Predicate<X509Certificate>> configured;
@@ -84,7 +84,10 @@ public final class ClusterHosts implements MemberNames {
         waitsToBeAdded = waits;
     }
 
-    /** Whether a caller was refused for its name alone since the last call. It may be a member that was added recently. */
+    /**
+     * Returns whether a peer was rejected only because of its name since the last call. It may be a recently added
+     * member.
+     */
     public boolean takeUnknownCaller() {
         return unknownCaller.getAndSet(false);
     }

@@ -8,25 +8,30 @@ import java.util.Objects;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Why a connection was refused before anybody was known at its other end. The reasons are few, whatever strangers send. */
+/**
+ * The reasons for rejecting a connection before its peer is authenticated. The set is fixed, so that a peer cannot
+ * create new metric labels.
+ */
 public enum HandshakeFailure {
-    /** The other side's certificate is missing where one is needed, not trusted, or not valid now. */
+    /** The peer's certificate is required but missing, untrusted, or not currently valid. */
     CERTIFICATE,
-    /** Its certificate was revoked. */
+    /** The peer's certificate was revoked. */
     REVOKED,
-    /** The other side has ended it with an alert: mostly it does not trust this member's certificate. */
+    /** The peer aborted with an alert, usually because it does not trust this member's certificate. */
     ALERT,
-    /** It does not speak TLS 1.3. */
+    /** The peer does not use TLS 1.3. */
     PROTOCOL,
-    /** It left, or took too long. */
+    /** The peer disconnected or timed out. */
     UNFINISHED;
 
-    /** For labels. */
+    /** Returns the value of the metric label. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** For the log. BoringSSL's own message does not say what is wrong with a certificate. */
+    /**
+     * Describes a handshake failure for the log. BoringSSL's own message does not say what is wrong with a certificate.
+     */
     public static String text(Throwable cause) {
         RefusedCertificateException own = refusalIn(cause);
         if (own != null) {
@@ -39,7 +44,7 @@ public enum HandshakeFailure {
         return Objects.requireNonNullElse(reason.getMessage(), reason.getClass().getSimpleName());
     }
 
-    /** @param cause as the handshake ended. Java, BoringSSL and Netty tell some reasons by their messages alone. */
+    /** Classifies a handshake failure. The JDK, BoringSSL and Netty distinguish some causes only by their messages. */
     public static HandshakeFailure of(Throwable cause) {
         if (!(cause instanceof SSLException)) {
             return UNFINISHED;
@@ -52,11 +57,11 @@ public enum HandshakeFailure {
         if (message.contains("Received fatal alert") || message.contains("_ALERT_")) {
             return ALERT;
         }
-        // Whoever gives up in the middle says so unencrypted, which Java takes for a broken fragment.
+        // A peer that aborts mid-handshake sends an unencrypted alert, which the JDK reports as a bad fragment.
         if (message.contains("timed out") || message.contains("Insufficient buffer remaining for AEAD")) {
             return UNFINISHED;
         }
-        if (message.contains("failure when writing")) { // Its caller has reset the connection.
+        if (message.contains("failure when writing")) { // The peer has reset the connection.
             return UNFINISHED;
         }
         return cause.getCause() instanceof CertificateException

@@ -20,12 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificates of this member while it runs.
+ * Holds the certificates of a running member, and reloads them when their files change.
  *
- * <p>Thread: any; {@link #look} one at a time, and it reads files.
+ * <p>Thread-safe, but {@link #look} reads files and must not be called concurrently.
  */
 public final class MemberTls {
-    /** Of a caller's chain in BoringSSL, as in Java's TLS. The library passes ten certificates at most on to be checked. */
+    /**
+     * The maximum size of a peer's chain in BoringSSL, the same as in the JDK. BoringSSL passes at most ten
+     * certificates on for verification.
+     */
     public static final int CHAIN_BYTES_MAX = 32 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
@@ -53,10 +56,10 @@ public final class MemberTls {
     }
 
     /**
-     * Reads the files.
+     * Reads the certificate files.
      *
-     * @param acceptsPlaintext whether connections without TLS are served as well
-     * @throws BadCertificatesException naming what is wrong, and how it is mended
+     * @param acceptsPlaintext whether connections without TLS are also accepted
+     * @throws BadCertificatesException with a message that names the problem and its remedy
      */
     public static MemberTls open(Path directory, MemberNames memberNames, UserNames userNames, boolean acceptsPlaintext)
             throws BadCertificatesException {
@@ -84,7 +87,7 @@ public final class MemberTls {
         return certificates;
     }
 
-    /** Makes all ports use the JDK's TLS alone. Must be called before they are opened. */
+    /** Restricts all ports to the JDK's TLS. Must be called before they are opened. */
     public void disableNativeTls() {
         nativeTls = new NativeTlsLoader(false);
     }
@@ -93,20 +96,25 @@ public final class MemberTls {
         return nativeTls;
     }
 
-    /** Whether connections without TLS are served: as it is set, until the cluster requires permissions. */
+    /**
+     * Returns whether connections without TLS are accepted. They are if so configured, until the cluster requires
+     * permissions.
+     */
     public boolean acceptsPlaintext() {
         return plaintextIsSet && !required;
     }
 
     /**
-     * Whether connections without TLS are served until the cluster requires permissions. That may be known only after Raft
-     * has begun to dial.
+     * Returns whether plaintext is configured. Whether the cluster requires permissions, which overrides this, may be
+     * known only after Raft has started to connect.
      */
     public boolean plaintextIsSet() {
         return plaintextIsSet;
     }
 
-    /** Whether the cluster requires permissions. From then on no plain connection is accepted, and those open are closed. */
+    /**
+     * Sets whether the cluster requires permissions. If so, plaintext connections are closed and no longer accepted.
+     */
     public void require(boolean permissions) {
         required = permissions;
         if (permissions) {
@@ -115,14 +123,14 @@ public final class MemberTls {
     }
 
     /**
-     * Lets a connection without TLS in, until {@link #closed}, if that is still done.
+     * Admits a plaintext connection if these are still accepted, and tracks it until {@link #closed} is called.
      *
-     * @param connection names it
-     * @param close ends it
+     * @param connection the key that identifies the connection
+     * @param close closes the connection
      */
     public boolean admitPlain(Object connection, Runnable close) {
         plainConnections.put(connection, close);
-        // Looked at afterwards: whoever requires TLS meanwhile finds the connection, or this finds that out.
+        // Checked after registering, so that either a concurrent require() sees the connection or this check sees it.
         if (!acceptsPlaintext()) {
             plainConnections.remove(connection);
             return false;
@@ -130,28 +138,28 @@ public final class MemberTls {
         return true;
     }
 
-    /** From now on this is called for each connection that is refused; on any thread, and must not block. */
+    /** Sets the listener for rejected connections. It is called on any thread and must not block. */
     public void whenRefused(Consumer<HandshakeFailure> listener) {
         refusals = listener;
     }
 
     /**
-     * A connection to one of this member's ports was refused.
+     * Counts and logs a rejected connection to one of this member's ports.
      *
-     * @param address of its other side
-     * @param why for people
+     * @param address the peer's address
+     * @param why the explanation for the log
      */
     public void refused(HandshakeFailure reason, String address, String why) {
         refusals.accept(reason);
         refusalLog.refused(reason.word(), address, why);
     }
 
-    /** For those who are refused after their handshake, or have none, and are still unknown. */
+    /** Returns the log for unauthenticated peers that are rejected after their handshake, or without one. */
     public RefusalLog refusalLog() {
         return refusalLog;
     }
 
-    /** This connection without TLS has ended. */
+    /** Stops tracking a closed plaintext connection. */
     public void closed(Object connection) {
         plainConnections.remove(connection);
     }
@@ -166,7 +174,10 @@ public final class MemberTls {
         return check;
     }
 
-    /** How long the certificates of this file are still valid, as in {@link CertificateSet#ends}; NaN if there are none. */
+    /**
+     * Returns the time until the certificates in a file expire, as in {@link CertificateSet#ends}; NaN if there are
+     * none.
+     */
     public double remainingSeconds(CertificateFile file) {
         Instant end = certificates.current().ends().get(file);
         return end == null ? Double.NaN : secondsUntil(end);
@@ -186,11 +197,12 @@ public final class MemberTls {
         return Duration.between(Instant.now(), time).toMillis() / 1000.0;
     }
 
-    /** Takes files that were replaced, and closes connections that would not be accepted any more. */
+    /** Reloads replaced files, and closes connections that would no longer be accepted. */
     public void look() {
         certificates.look(
                 MemberTls::log,
-                problem -> LOG.error("The replaced certificate files cannot be used, those before stay: {}", problem));
+                problem -> LOG.error(
+                        "The replaced certificate files cannot be used; the previous ones remain in use: {}", problem));
         check.look();
         logWarnings();
     }

@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a port uses BoringSSL beside the JDK's TLS, and logs the decision. The native library is not loaded unless
- * it is enabled and the process uses glibc; if it fails, the port falls back to the JDK's TLS.
+ * Decides whether a port uses BoringSSL in addition to the JDK's TLS, and logs the decision. The native library is
+ * loaded only if it is enabled and the process uses glibc. If loading fails, the port falls back to the JDK's TLS.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class NativeTlsLoader {
     private static final Logger LOG = LoggerFactory.getLogger(NativeTlsLoader.class);
@@ -42,9 +42,9 @@ public final class NativeTlsLoader {
     }
 
     /**
-     * Returns what the factory creates, or empty if the port must use the JDK's TLS alone.
+     * Returns what the factory creates, or empty if the port must use only the JDK's TLS.
      *
-     * @param port its name in the log
+     * @param port the name of the port in the log
      */
     public <T> Optional<T> load(String port, Factory<T> factory) {
         if (!isEnabled) {

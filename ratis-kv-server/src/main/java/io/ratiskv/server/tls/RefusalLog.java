@@ -8,17 +8,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs who is refused before this member knows who they are: for each reason a line at once, then one in ten seconds at most,
- * which counts those without a line. Strangers can have themselves refused as often as they like.
+ * Logs connections that are rejected before authentication. Any client can cause these without limit, so logging is
+ * rate-limited per reason: the first line is written immediately, and then at most one every ten seconds, with the
+ * number of suppressed lines.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class RefusalLog {
     static final Duration AGAIN_AFTER = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
 
-    /** Strangers may have written a part of it. */
+    /** Explanations are truncated to this length, because they may contain text from the client. */
     private static final int WHY_MAX = 200;
 
     private final LongSupplier nanoTime;
@@ -31,11 +32,11 @@ public final class RefusalLog {
     }
 
     /**
-     * A connection was refused.
+     * Logs a rejected connection.
      *
-     * @param reason one of few
-     * @param address of its other side
-     * @param why for people
+     * @param reason one of a small, fixed set
+     * @param address the peer's address
+     * @param why the explanation for the log
      */
     public void refused(String reason, String address, String why) {
         long now = nanoTime.getAsLong();

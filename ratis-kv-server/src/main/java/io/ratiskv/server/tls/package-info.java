@@ -1,9 +1,10 @@
 /**
- * This member's certificates while it runs, and the check of connections that were made with them. Read
- * {@link MemberTls} first.
+ * Holds this member's certificates and checks the connections that use them, for every port and independently of Netty.
+ * Start with {@link MemberTls}.
  *
- * <p>Invariant: a connection stays open only as long as the other side's certificate would be accepted anew.
- * <p>Never here: sockets ({@code transport}, {@code raft}); what somebody may do ({@code access}).
+ * <p>Invariant: a connection stays open only as long as a new handshake with the peer's certificate would succeed.
+ *
+ * <p>Not here: sockets ({@code transport.tls}, {@code raft}) and authorization ({@code access}).
  */
 @NullMarked
 package io.ratiskv.server.tls;

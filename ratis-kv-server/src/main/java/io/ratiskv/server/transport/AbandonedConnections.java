@@ -9,10 +9,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Closes accepted connections whose callers have given up while they waited in the operating system. Their first message
- * is still there, and would be answered with the costlier half of a handshake. Only Linux tells it this early.
+ * Closes accepted connections whose clients disconnected while waiting in the accept queue. Their first message is
+ * still buffered, and responding to it would cost the expensive half of a TLS handshake. Only Linux reports the
+ * disconnection this early.
  *
- * <p>Thread: the listening channel's loop.
+ * <p>Thread: the listening channel's event loop.
  */
 final class AbandonedConnections extends ChannelInboundHandlerAdapter {
     /** Linux's TCP_ESTABLISHED. */
@@ -22,8 +23,9 @@ final class AbandonedConnections extends ChannelInboundHandlerAdapter {
     private final Consumer<Channel> abandoned;
 
     /**
-     * @param crowded whether callers may have had to wait; otherwise all pass, also probes that only connect
-     * @param abandoned gets each before it is closed
+     * @param crowded whether clients may have had to wait; if not, all connections pass, including probes that only
+     *     connect
+     * @param abandoned receives each abandoned connection before it is closed
      */
     AbandonedConnections(BooleanSupplier crowded, Consumer<Channel> abandoned) {
         this.crowded = crowded;
@@ -34,7 +36,7 @@ final class AbandonedConnections extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object accepted) {
         if (accepted instanceof EpollSocketChannel connection && crowded.getAsBoolean() && hasLeft(connection)) {
             abandoned.accept(connection);
-            connection.unsafe().closeForcibly(); // It has no loop yet.
+            connection.unsafe().closeForcibly(); // The channel has no event loop yet.
         } else {
             ctx.fireChannelRead(accepted);
         }

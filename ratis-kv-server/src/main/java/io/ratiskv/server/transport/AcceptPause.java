@@ -6,23 +6,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /**
- * Backpressure at the listening socket: accepts no connections while handshakes of many machines wait for their turn, here or
- * at their callers. Further callers wait in the operating system, which costs neither side anything. Refused ones would be back at once, each
- * with a new handshake, and take the processors from those who are nearly through.
+ * Applies backpressure at the listening socket: it stops accepting connections while handshakes from many hosts are
+ * pending, here or on the clients. Further clients wait in the accept queue, which costs neither side anything.
+ * Rejected clients would retry immediately with a new handshake, and take CPU time from the handshakes that are almost
+ * complete.
  *
- * <p>Thread: the listening channel's loop.
+ * <p>Thread: the listening channel's event loop.
  */
 final class AcceptPause extends ChannelInboundHandlerAdapter {
-    /** For the listening socket: a few tenths of a second of handshakes. In a longer line callers give up before their turn. */
+    /** The listen backlog, worth a few hundred milliseconds of handshakes. In a longer queue, clients time out. */
     static final int BACKLOG = 64;
 
-    /** Work until the next look. With 64, so many were under way that more gave up before they were through. */
+    /** Enough queued handshakes to last until the next check. With 64, more clients time out before they finish. */
     static final int HANDSHAKES_MIN = 4;
 
-    /** Callers that have just come and not yet logged in. Their machines are busy: with 1,000, most gave up and began again. */
+    /**
+     * The number of recent unauthenticated connections at which accepting pauses. Their hosts are busy, and with 1,000
+     * most of them time out and retry.
+     */
     static final int RECENT_MIN = 256;
 
-    /** Fewer machines must not hold up all others, for whom {@link Strangers} finds a place. */
+    /**
+     * With fewer hosts, accepting never pauses, so that they cannot block all others, for which {@link Strangers} makes
+     * room.
+     */
     static final int ADDRESSES_MIN = 128;
 
     private static final long LOOK_MILLIS = 5;
@@ -32,9 +39,9 @@ final class AcceptPause extends ChannelInboundHandlerAdapter {
     private final IntSupplier addresses;
 
     /**
-     * @param handshakes how many wait for their turn
+     * @param handshakes the number of queued handshakes
      * @param recent see {@link Strangers#recent}
-     * @param addresses from how many there are connections that have not logged in
+     * @param addresses the number of addresses with unauthenticated connections
      */
     AcceptPause(IntSupplier handshakes, IntSupplier recent, IntSupplier addresses) {
         this.recent = recent;

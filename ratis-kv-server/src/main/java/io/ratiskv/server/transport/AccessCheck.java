@@ -9,13 +9,14 @@ import io.ratiskv.server.consensus.Refusal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Whether callers may have what they ask for, by the state that is live. Thread: any. */
+/** Checks requests against the permissions of the live state. Thread-safe. */
 public interface AccessCheck {
-    /** As new as everything that can be read. Never waits. */
+    /** Returns permissions that are at least as new as any readable state. Never blocks. */
     Permissions permissions();
 
     /**
-     * Why a caller may not have the answer to a request, if so; see {@link io.ratiskv.server.apply.AccessAnswers#refusal}.
+     * Returns why a caller may not see the response to a request, or null; see
+     * {@link io.ratiskv.server.apply.AccessAnswers#refusal}.
      */
     @Nullable
     Refusal refusal(Caller caller, Request request);
@@ -32,12 +33,12 @@ public interface AccessCheck {
     /** The newest applied revision; 0 while a snapshot is being installed. Never waits. */
     long revision();
 
-    /** Names of members that do not use TLS with this one: they would be cut off if everybody had to. */
+    /** Returns the members that do not use TLS with this one, and would be cut off if TLS were required. */
     List<String> membersWithoutTls();
 
-    /** Whether this member shows the certificate with this fingerprint to others. */
+    /** Returns whether this member presents the certificate with this fingerprint. */
     boolean isOwnCertificate(byte[] fingerprint);
 
-    /** Whether the cluster is so new that nobody may write, members neither: its first user is being made. */
+    /** Returns whether the cluster is still creating its first user. Until then, not even members may write. */
     boolean isBeginning();
 }

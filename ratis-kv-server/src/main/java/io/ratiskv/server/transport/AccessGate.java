@@ -25,10 +25,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees to it that callers get only what they may have. Reads are checked after they were made, and writes when they are
- * applied: this puts the user's id on them, and keeps what is forbidden anyway from filling the log.
+ * Enforces permissions on requests. A read is checked after it has been executed, and a write when it is applied. For
+ * writes, this class attaches the user's id and keeps commands that are certain to be denied from filling the log.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; never blocks.
  */
 final class AccessGate {
     private static final int REPORTED_MAX = 100;
@@ -46,7 +46,10 @@ final class AccessGate {
         this.limits = limits;
     }
 
-    /** Why the caller may not have the answer, by permissions as new as the state that was read; null: it may. */
+    /**
+     * Returns why the caller may not see the response, or null. The permissions are at least as new as the state that
+     * was read.
+     */
     @Nullable
     Refusal refusal(Request request, PendingReply reply) {
         Refusal refusal = access.refusal(reply.caller(), request);
@@ -56,7 +59,7 @@ final class AccessGate {
         return refusal;
     }
 
-    /** A watch is opened; the hub sees to it that it is allowed. */
+    /** Records a new watch for the dry run. The watch hub checks its permissions. */
     void watches(Request watch, PendingReply reply) {
         served(watch, reply);
     }
@@ -68,11 +71,11 @@ final class AccessGate {
         }
     }
 
-    /** What the caller asks about permissions. */
+    /** Responds to a query about permissions. */
     AccessQueryResponse answer(AccessQueryRequest request, PendingReply reply) {
         AccessQueryResponse answer = access.answer(request, reply.caller());
         Permissions now = access.permissions();
-        // It names users and keys.
+        // The dry run's report names users and keys, so only observers receive it.
         if (!answer.hasStatus() || !DryRun.isOn(now) || !now.isObserver(reply.caller())) {
             return answer;
         }
@@ -83,7 +86,7 @@ final class AccessGate {
                 .build();
     }
 
-    /** They may have been opened days ago, and their clients ask for nothing else. */
+    /** Adds open watches to the dry run. They may have been opened days ago by clients that send nothing else. */
     private void lookAtOpenWatches(Permissions now, long nowNanos) {
         for (Connection connection : connections) {
             for (WatchRequest watch : connection.watches().requests()) {
@@ -97,8 +100,8 @@ final class AccessGate {
     }
 
     /**
-     * Runs something that does not read the replicated state, if the caller may ask for it. Who may not as far as this member
-     * knows is looked at again once it knows everything that was acknowledged.
+     * Runs an action that does not read the replicated state, if the caller is permitted. A denial is checked again
+     * after a read barrier, because this member's permissions may be stale.
      */
     void ifAllowed(Request request, PendingReply reply, long deadlineNanos, Runnable run) {
         if (refusal(request, reply) == null) {
@@ -119,22 +122,22 @@ final class AccessGate {
                 reply::refused);
     }
 
-    /** Whether this leader does not know all users yet: its first entry is still to be applied. */
+    /** Returns whether this leader may not know all users yet, because it has not applied its first entry. */
     boolean mustWait(LogStatus status, PendingReply reply) {
         return !status.leaderReady()
                 && (!reply.caller().equals(Caller.NOBODY)
                         || access.permissions().areUsed());
     }
 
-    /** Why a write is not taken from this caller, whatever it is; null: it is. */
+    /** Returns why no write of this kind is accepted from the caller at the moment, or null. */
     @Nullable
     Refusal refuseWrite(Request request, PendingReply reply) {
         Caller caller = reply.caller();
         if (request.hasAccess() && caller.equals(Caller.NOBODY)) {
             return new Refusal(
                     ErrorCode.UNAUTHENTICATED,
-                    "users and roles are administered over TLS alone, by who proves who they are: give this cluster"
-                            + " certificates, and use a member's for the first user",
+                    "users and roles can be administered only by an authenticated client over TLS: give this"
+                            + " cluster certificates, and use a member's certificate to add the first user",
                     "tls",
                     0,
                     0,
@@ -143,21 +146,21 @@ final class AccessGate {
                     null,
                     null);
         }
-        // A member's certificate writes no earlier: the first user is made only while nothing is stored.
+        // This also applies to member certificates, because the first user is created only while the store is empty.
         return access.isBeginning()
-                ? Refusal.of(ErrorCode.UNAVAILABLE, "the cluster is new: its first user is being made")
+                ? Refusal.of(ErrorCode.UNAVAILABLE, "the cluster is new: its first user is being created")
                         .retryAfter(limits.retryAfter())
                 : null;
     }
 
-    /** Who would be cut off if permissions were required from now on, as far as this leader knows. */
+    /** Returns an error if this leader knows that the change would cut off members or clients, and null otherwise. */
     private @Nullable Error notReady(AccessRequest change, Permissions now, PendingReply reply) {
         if (change.hasRevokeCertificate()
                 && access.isOwnCertificate(
                         change.getRevokeCertificate().getFingerprint().toByteArray())) {
-            return notReady("the leader uses this certificate itself; if all members do, none could reach another any"
-                    + " more. Give the members new certificates first, then revoke the old one. If no other member has"
-                    + " it, have another one lead: kvctl member move-leader");
+            return notReady("the leader uses this certificate itself; if all members do, they could no longer reach"
+                    + " each other. Give the members new certificates first, then revoke the old one. If no"
+                    + " other member uses it, transfer leadership: kvctl member move-leader");
         }
         if (!change.hasMode() || change.getMode() != AccessMode.REQUIRED || change.getForce() || now.areRequired()) {
             return null;
@@ -182,7 +185,7 @@ final class AccessGate {
                 .build();
     }
 
-    /** The id that goes into the log with a write. */
+    /** Returns the user id that is stored in the log with a write. */
     long userOf(Request request, PendingReply reply) {
         Permissions now = access.permissions();
         return now.areUsed() || request.hasAccess() ? now.idOf(reply.caller()) : Permissions.NOBODY;
@@ -204,7 +207,7 @@ final class AccessGate {
         return denied != null ? denied : notReady(command.getAccess(), now, reply);
     }
 
-    /** Stands in for the rules that are checked at apply time from {@link LogFormat#OWNED_GRANTS} on. */
+    /** Substitutes for the rules that are checked at apply time from {@link LogFormat#OWNED_GRANTS} on. */
     private @Nullable Error denialOfOlderFormat(Command command, Permissions now) {
         boolean concerned = command.getFencesCount() > 0 || command.hasProtect() || command.hasAccess();
         if (!concerned || access.logFormat() >= LogFormat.OWNED_GRANTS) {
@@ -235,10 +238,11 @@ final class AccessGate {
     }
 
     /**
-     * The command as it is proposed. What is not to be done has no body any more: only whether it was done before is still
-     * to be found out. Null: it is refused, because it has no id by which it could have been done before.
+     * Returns the command to propose. A denied command is proposed without its body, so that a retry of a write that
+     * was already applied still receives the stored response. Returns null if the request was rejected immediately, for
+     * example because it has no write id and so cannot be a retry.
      *
-     * @param command valid by itself
+     * @param command a command that has passed validation
      */
     @Nullable
     Command admit(Command command, PendingReply reply) {
@@ -254,19 +258,20 @@ final class AccessGate {
                             .build()
                     : command;
         }
-        // Before access is used nothing like it can have been done, and older builds still read the log.
+        // Before access control is used, this cannot be a retry of a permitted write, and older builds may still read
+        // the log.
         if (!command.hasWriteId() || !now.areUsed()) {
             reply.refused(denied);
             return null;
         }
         if (command.getUser() == Permissions.NOBODY && now.areRequired()) {
-            // What applying it would answer: no session is nobody's then.
+            // This is what applying it would return: anonymous callers have no sessions once permissions are required.
             reply.refused(new Refusal(ErrorCode.SESSION_NOT_FOUND, denied.getMessage(), "", 0, 0, 0, 0, null, null));
             return null;
         }
         if (!reply.connection().mayLogDenial()) {
             reply.refused(Refusal.overloaded(
-                    "this connection sends more forbidden writes than the log takes",
+                    "this connection sends too many forbidden writes",
                     LoggedDenials.PER_SECOND_MAX,
                     limits.retryAfter()));
             return null;

@@ -18,7 +18,7 @@ public final class AddressProof {
 
     private AddressProof() {}
 
-    /** Returns an empty text while the cluster has no secret, which is before any user has a password. */
+    /** Returns a proof, or an empty string while the cluster has no secret, which is before any user has a password. */
     public static String issue(ByteString loginSecret, String member, String address) {
         if (loginSecret.isEmpty()) {
             return "";

@@ -5,23 +5,26 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds the heap that pending answers of all connections take together. The fuller it is, the less one connection may
- * have pending before its reads wait; when it is full, all reads wait until answers have been sent.
+ * Limits the heap that the pending responses of all connections use together. The fuller the budget is, the less each
+ * connection may have pending before its reads wait. When it is full, all reads wait until responses have been sent.
  *
- * <p>Answers that exist already are counted in any case: of writes, and of the few reads that ran when it became full.
+ * <p>Responses that already exist are always accepted and counted: those of writes, and of the few reads that were
+ * running when the budget became full.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class AnswerBudget {
-    /** A connection may have so much pending until all is taken: with less, its socket would run dry between answers. */
+    /**
+     * The smallest share of a connection until the budget is full. With less, its socket would idle between responses.
+     */
     static final long CONNECTION_BYTES_MIN = 64 * 1024;
 
-    /** About the largest page of a range: for each that is free, one connection goes on. */
+    /** About the size of the largest page of a range. One connection resumes for each page that is free. */
     private static final long PAGE_BYTES = 1024 * 1024;
 
     private final long bytesMax;
     private final AtomicLong held = new AtomicLong();
-    // Connections whose reads wait for others' answers to be sent, in order of arrival.
+    // Connections whose reads wait for the responses of others to be sent, in order of arrival.
     private final Queue<ReplyWriter> waiting = new ConcurrentLinkedQueue<>();
 
     AnswerBudget(long bytesMax) {
@@ -36,12 +39,12 @@ final class AnswerBudget {
         return held.get();
     }
 
-    /** Counts an answer. */
+    /** Counts a pending response. */
     void hold(int bytes) {
         held.addAndGet(bytes);
     }
 
-    /** An answer has been sent, or dropped. */
+    /** Releases a response that was sent or dropped. */
     void release(int bytes) {
         if (bytes > 0) {
             held.addAndGet(-bytes);
@@ -53,15 +56,15 @@ final class AnswerBudget {
         return held.get() >= bytesMax;
     }
 
-    /** From here on connections are slowed down earlier than by their own bound. */
+    /** Returns whether connections are throttled before they reach their own limit. */
     boolean isHalfFull() {
         return held.get() >= bytesMax / 2;
     }
 
     /**
-     * Bytes that one connection may have pending before it is slowed down.
+     * Returns how many bytes one connection may have pending before it is throttled.
      *
-     * @param most while at least half is free; from there on it falls evenly
+     * @param most the limit while at least half of the budget is free; beyond that it decreases linearly
      */
     long connectionBytesMax(long most) {
         long free = Math.max(0, bytesMax - held.get());
@@ -71,17 +74,17 @@ final class AnswerBudget {
         return CONNECTION_BYTES_MIN + (long) ((most - CONNECTION_BYTES_MIN) * (2.0 * free / bytesMax));
     }
 
-    /** Has {@link ReplyWriter#memoryIsFree} called once this is not full. */
+    /** Calls {@link ReplyWriter#memoryIsFree} once the budget is no longer full. */
     void await(ReplyWriter writer) {
         waiting.add(writer);
-        resumeWaiting(); // It may have been emptied before the writer was in the queue.
+        resumeWaiting(); // Memory may have been released before the writer was queued.
     }
 
     boolean hasWaiting() {
         return !waiting.isEmpty();
     }
 
-    /** Lets as many connections go on as there are free pages, at least one if anything is free. */
+    /** Resumes one connection per free page, and at least one if any memory is free. */
     void resumeWaiting() {
         long free = bytesMax - held.get();
         ReplyWriter next;

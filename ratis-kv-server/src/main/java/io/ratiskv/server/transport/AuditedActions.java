@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** What a request did, for the audit log: of a transaction each write of the branch that ran. */
+/** Derives the audit log's actions from a request. A transaction yields one action per write in the branch that ran. */
 final class AuditedActions {
     private final List<Action> actions = new ArrayList<>();
 
@@ -91,7 +91,7 @@ final class AuditedActions {
                         operation.getSend().getQueue() + operation.getSend().getTopic(),
                         "");
             case RANGE, SETTLE, OPERATION_NOT_SET -> {
-                // Changes no key and no queue's messages but the consumer's own.
+                // These change no keys, and no messages except the consumer's own.
             }
         }
     }

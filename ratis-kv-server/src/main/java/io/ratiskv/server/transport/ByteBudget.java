@@ -2,7 +2,7 @@ package io.ratiskv.server.transport;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Bounds bytes over all connections. Thread: any. */
+/** A byte limit that all connections share. Thread-safe. */
 final class ByteBudget {
     private final long bytesMax;
     private final AtomicLong held = new AtomicLong();
@@ -15,7 +15,7 @@ final class ByteBudget {
         return bytesMax;
     }
 
-    /** Takes so many bytes, or none if there are fewer. */
+    /** Reserves the bytes and returns true, or reserves nothing if too few are available. */
     boolean reserve(int bytes) {
         if (held.addAndGet(bytes) > bytesMax) {
             held.addAndGet(-bytes);
@@ -24,7 +24,7 @@ final class ByteBudget {
         return true;
     }
 
-    /** Gives back what was reserved. */
+    /** Releases reserved bytes. */
     void release(int bytes) {
         held.addAndGet(-bytes);
     }

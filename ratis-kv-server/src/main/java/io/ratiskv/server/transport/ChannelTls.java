@@ -18,10 +18,9 @@ import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * Puts TLS on the connections of this package, accepted ones and those to other members, and finds out who is at the other
- * end.
+ * Adds TLS to Netty channels, both accepted ones and those to other members, and identifies their peers.
  *
- * <p>Thread: net loops, and {@link HandshakeSteps}.
+ * <p>Thread: the network threads, and that of {@link HandshakeSteps}.
  */
 public final class ChannelTls implements AutoCloseable {
     private final MemberTls tls;
@@ -34,26 +33,28 @@ public final class ChannelTls implements AutoCloseable {
         this.faster = NativeTls.load(tls);
     }
 
-    /** Whether connections without TLS are served, and made where the other member knows no other. */
+    /** Returns whether plaintext connections are accepted, and are opened to members that lack TLS. */
     boolean acceptsPlaintext() {
         return tls.acceptsPlaintext();
     }
 
-    /** For a connection that was accepted. */
+    /** Returns the TLS handler for an accepted connection. */
     SslHandler accepted(Channel channel) {
         return counted(channel, new SslHandler(tls.certificates().engineFrom(Callers.ANYBODY), steps.of(channel)));
     }
 
-    /** The same, by {@link NativeTls} if that can serve a caller that began with these bytes. */
+    /**
+     * Returns the TLS handler for an accepted connection, using {@link NativeTls} if the client's first bytes allow it.
+     */
     SslHandler accepted(Channel channel, ByteBuf firstBytes) {
         return faster.filter(library -> library.serves(firstBytes))
                 .map(library -> counted(channel, library.handler(channel.alloc(), steps.of(channel))))
                 .orElseGet(() -> accepted(channel));
     }
 
-    /** Reports it if its handshake fails. */
+    /** Counts and logs a failure of the handler's handshake. */
     private SslHandler counted(Channel channel, SslHandler handler) {
-        String address = address(channel); // Nobody knows it any more once it is closed.
+        String address = address(channel); // The address is unavailable once the channel is closed.
         handler.handshakeFuture().addListener(done -> {
             if (!done.isSuccess()) {
                 tls.refused(
@@ -63,29 +64,29 @@ public final class ChannelTls implements AutoCloseable {
         return handler;
     }
 
-    /** Its caller has left before a handshake could begin. */
+    /** Records a client that disconnected before its handshake could start. */
     void abandoned(Channel channel) {
-        tls.refused(HandshakeFailure.UNFINISHED, address(channel), "it gave up while others were served");
+        tls.refused(HandshakeFailure.UNFINISHED, address(channel), "it disconnected while waiting to be accepted");
     }
 
     int handshakesWaiting() {
         return steps.waiting();
     }
 
-    /** For a connection to the member at this host. */
+    /** Returns the TLS handler for a connection to the member at this host. */
     SslHandler to(Channel channel, String host, int port) {
         return new SslHandler(tls.certificates().engineTo(host, port), steps.of(channel));
     }
 
     /**
-     * Who is at the other end, after the handshake. The connection is closed once their certificate is not accepted any
-     * more.
+     * Identifies the peer after the handshake. The connection is closed as soon as the peer's certificate is no longer
+     * accepted.
      */
     Caller callerOf(Channel channel, SslHandler handler) {
         return callerOf(channel, handler, channel::close);
     }
 
-    /** @param refused run in place of closing it at once, if their certificate is not accepted now */
+    /** @param refused runs instead of closing the connection if the certificate is already rejected */
     Caller callerOf(Channel channel, SslHandler handler, Runnable refused) {
         X509Certificate[] shown = shown(handler);
         if (shown.length == 0) {
@@ -126,23 +127,23 @@ public final class ChannelTls implements AutoCloseable {
         }
     }
 
-    /** For those who are refused after their handshake, or have none, and are still unknown. */
+    /** Returns the log for unauthenticated peers that are rejected after their handshake, or without one. */
     RefusalLog refusalLog() {
         return tls.refusalLog();
     }
 
-    /** As logs have it. */
+    /** Formats the peer's address for the log. */
     static String address(Channel channel) {
         return String.valueOf(channel.remoteAddress());
     }
 
-    /** From here on others may do what they may, and nobody uses a certificate that was revoked by then. */
+    /** Applies new permissions, and closes the connections whose certificates they revoke. */
     public void accessChanged(Permissions now) {
         permissions = now;
         tls.check().refuse(now::isRevoked);
     }
 
-    /** Whether whoever has shown this certificate may do nothing at all. */
+    /** Returns whether the caller is denied all access. */
     boolean shutOut(Caller caller) {
         return permissions.shutOut(caller);
     }
@@ -152,7 +153,7 @@ public final class ChannelTls implements AutoCloseable {
         return AddressProof.issuer(permissions.loginSecret(), proof, address);
     }
 
-    /** Whether somebody may see figures of this member. */
+    /** Returns whether the caller may see this member's metrics. */
     boolean mayObserve(Caller caller) {
         return permissions.mayObserve(caller);
     }

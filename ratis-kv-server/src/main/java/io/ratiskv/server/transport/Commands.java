@@ -3,7 +3,7 @@ package io.ratiskv.server.transport;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.server.command.Command;
 
-/** A write request as the command that is replicated: the same messages, shared, in another envelope. */
+/** Converts a write request into the command that is replicated. The command shares the request's messages. */
 final class Commands {
     private Commands() {}
 
@@ -53,7 +53,7 @@ final class Commands {
         };
     }
 
-    /** @param user whose it is, as the log names them */
+    /** @param user the id of the user in the log */
     static Command of(Request request, long user) {
         Command.Builder command = Command.newBuilder().setUser(user);
         if (request.hasWriteId()) {
@@ -105,7 +105,7 @@ final class Commands {
                     ACCESS_QUERY,
                     LOGIN,
                     CANCEL,
-                    BODY_NOT_SET -> throw new IllegalArgumentException(request.getBodyCase() + " is no write");
+                    BODY_NOT_SET -> throw new IllegalArgumentException(request.getBodyCase() + " is not a write");
         };
     }
 }

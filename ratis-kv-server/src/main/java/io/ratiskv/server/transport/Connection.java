@@ -32,15 +32,15 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * One client's connection: introduces itself first, then sends requests, many at a time, and gets each answered once, in
- * any order.
+ * Handles one client connection. The client first sends a hello, and then any number of concurrent requests. Each
+ * request receives exactly one final response, in any order.
  *
- * <p>Thread: the channel's loop; {@link #reply} and {@link #requests} any.
+ * <p>Thread: the channel's event loop; {@link #reply} and {@link #requests} are thread-safe.
  */
 final class Connection extends ChannelInboundHandlerAdapter implements FrameReader.Sink {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-    // How long a client that is let go may take to read why.
+    // How long a rejected client has to read the reason before its connection is closed.
     private static final long LINGER_MS = 1_000;
 
     private static final byte[] CANCEL_RESPONSE = Response.newBuilder()
@@ -92,12 +92,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         return clientName;
     }
 
-    /** Who is at the other end; known before the first request. */
+    /** Returns the identity of the client, which is known before its first request. */
     Caller caller() {
         return caller.now();
     }
 
-    /** As the audit log names them. */
+    /** Returns the client as the audit log names it. */
     Actor actor() {
         return caller.actor();
     }
@@ -106,7 +106,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         return frontEnd.audit();
     }
 
-    /** {@code host:port} of the other side. */
+    /** Returns the client's {@code host:port}. */
     String remote() {
         ChannelHandlerContext ctx = context;
         return ctx != null && ctx.channel().remoteAddress() instanceof InetSocketAddress remote
@@ -114,7 +114,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
                 : "?";
     }
 
-    /** Of the machine at the other side. */
+    /** Returns the client's IP address. */
     String address() {
         String remote = remote();
         return remote.substring(0, Math.max(0, remote.lastIndexOf(':')));
@@ -124,7 +124,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         writer().send(requestId, answer);
     }
 
-    /** Of its requests, within this member's own limit. */
+    /** Limits the size of request frames, within this member's own limit. */
     void limitFrames(int bytesMax) {
         frames.limit(Math.min(bytesMax, limits.request().frameBytesMax()));
     }
@@ -140,7 +140,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         }
     }
 
-    /** Gives the connection a slot of this caller. Otherwise returns false, and ends the connection with the reason. */
+    /**
+     * Assigns the connection one of this caller's slots. If there is none, returns false and closes the connection with
+     * the reason.
+     */
     boolean takeSlot(Caller known, long requestId) {
         ChannelHandlerContext ctx = context;
         if (closing || ctx == null || !ctx.channel().isActive()) {
@@ -162,8 +165,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     }
 
     /**
-     * Closes it if its caller may do nothing any more. Who uses TLS, or is yet to greet, may still log in; who has shown a
-     * certificate may be a user now.
+     * Closes the connection if its caller has lost all access. An anonymous connection that uses TLS or has not sent
+     * its hello stays open, because it may still log in. A certificate that named an unknown user is checked again.
      */
     void accessChanged(Permissions now) {
         if (!caller().isUser() && (!greeted || caller.isEncrypted())) {
@@ -200,7 +203,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             refuseAndClose(0, refusal);
             return;
         }
-        notWelcome = refusal; // Whoever uses TLS could not read it yet.
+        notWelcome = refusal; // Deferred until the hello, because a TLS client could not read it yet.
         ctx.executor()
                 .schedule(
                         () -> {
@@ -247,7 +250,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             Runnable refused = () -> notWelcome = ConnectionCaller.CERTIFICATE_REFUSED;
             caller.secured(tls.callerOf(ctx.channel(), handler, refused));
         }
-        // Nothing has arrived for frameTimeout. That is fine between requests, until it has been so for idleTimeout.
+        // Nothing has arrived for the frame timeout. Between requests that is allowed, until the idle timeout.
         if (event instanceof IdleStateEvent) {
             boolean stuck = frames.inFrame() && ctx.channel().config().isAutoRead();
             silentNanos += limits.timeouts().frame().toNanos();
@@ -264,9 +267,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof DecoderException && cause.getCause() instanceof SSLException broken) {
-            // Handshakes that fail are logged where they are counted.
+            // Failed handshakes are logged where they are counted.
             LOG.atLevel(caller.isEncrypted() ? Level.INFO : Level.DEBUG)
-                    .log("TLS with {} ({}) broke: {}", ctx.channel().remoteAddress(), clientName, broken.getMessage());
+                    .log("TLS with {} ({}) failed: {}", ctx.channel().remoteAddress(), clientName, broken.getMessage());
         } else if (cause instanceof IOException || cause.getCause() instanceof RejectedExecutionException) {
             LOG.debug("connection {} ({}) broke: {}", ctx.channel().remoteAddress(), clientName, cause.toString());
         } else {
@@ -342,7 +345,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             return;
         }
         if (request.hasCancel()) {
-            // Needs no place among the open requests: it is how a client frees one.
+            // A cancellation does not count as a request in flight, because it is how a client frees a slot.
             requests.cancel(request.getCancel().getRequestId());
             reply(request.getRequestId(), CANCEL_RESPONSE);
             return;
@@ -399,13 +402,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         refuseAndClose(requestId, refusal);
     }
 
-    // The answers already given go out first, then this one, then the end. Closing while bytes from the other side are
-    // unread would make TCP throw our last answer away: so only our side is closed, and the rest is read and dropped.
+    // Sends the queued responses, then this refusal, and then closes. Closing a socket with unread input would make TCP
+    // discard the last response, so only the output is shut down, and further input is read and dropped.
     private void refuseAndClose(long requestId, Refusal refusal) {
         refuseAndClose(requestId, refusal, Duration.ZERO);
     }
 
-    /** @param after nothing more is taken meanwhile */
+    /** @param after the delay before the refusal is sent, during which no further requests are accepted */
     void refuseAndClose(long requestId, Refusal refusal, Duration after) {
         ChannelHandlerContext ctx = context;
         if (ctx == null) {

@@ -16,11 +16,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is at the other end of a connection. On a secured member it begins as a stranger's, of which there may be few,
- * until a certificate or a password says whose it is; then it is theirs until it ends. Only a member may turn its own
- * into that of a user for whom it speaks from then on.
+ * Authenticates a connection. On a secured member, a connection is anonymous, and subject to tight limits, until a
+ * certificate or a password identifies its user. The identity then lasts until the connection closes. The only
+ * exception is that a member may switch its own connection to a user on whose behalf it acts.
  *
- * <p>Thread: the channel's loop; {@link #now} and {@link #isEncrypted} any.
+ * <p>Thread: the channel's event loop; {@link #now} and {@link #isEncrypted} are thread-safe.
  */
 final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     static final Refusal WITHOUT_TLS = refusal(
@@ -31,24 +31,26 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
 
     static final Refusal CERTIFICATE_REFUSED = refusal(
             "certificate",
-            "this certificate was revoked, or its authority is trusted no more: get a new one from whoever runs the cluster");
+            "this certificate was revoked, or its CA is no longer trusted: ask the cluster's operator"
+                    + " for a new one");
 
     static final Refusal UNKNOWN = refusal(
             "login",
-            "this member does not know who asks: log in, or give the client a certificate that names a user (security.user-name;"
-                    + " by default exactly one common name), signed by an authority in the members' clients-ca.crt");
+            "the connection is not authenticated: log in, or give the client a certificate that names"
+                    + " a user (security.user-name; by default exactly one common name), signed by an authority"
+                    + " in the members' clients-ca.crt");
 
-    /** Why strangers are refused who have not said anything yet. */
+    /** The logged reason for closing a connection because too many are unauthenticated. */
     private static final String PLACE = "place";
 
-    /** Clients wait for two seconds. */
+    /** The timeout of the read barrier during a login. Clients time out after two seconds. */
     private static final Duration FRESH_MAX = Duration.ofMillis(500);
 
     private final Connection connection;
     private final FrontEnd frontEnd;
     private volatile Caller now = Caller.NOBODY;
     private volatile String via = "";
-    /** Of the browser that a console has logged in for; empty for all other connections. */
+    /** The address of the browser for which a console has logged in; empty for all other connections. */
     private volatile String forwardedAddress = "";
 
     private volatile boolean encrypted;
@@ -69,12 +71,12 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         return encrypted;
     }
 
-    /** Whether it is still to be found out who it is, and must be soon. */
+    /** Returns whether the connection has yet to authenticate. */
     boolean isStranger() {
         return stranger;
     }
 
-    /** As the audit log names them. */
+    /** Returns the client as the audit log names it. */
     Actor actor() {
         return new Actor(now.isMember(), now.name(), clientAddress(), via);
     }
@@ -88,14 +90,14 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         return address;
     }
 
-    /** To make place for another one. */
+    /** Closes the connection to make room for another. */
     @Override
     public void close() {
-        logRefusal(PLACE, "it has not logged in, and others want its place");
+        logRefusal(PLACE, "it has not logged in, and its slot is needed for another connection");
         connection.close();
     }
 
-    /** Has the log say that whoever is there is not let in. */
+    /** Logs that the connection is rejected. */
     private void logRefusal(String reason, String why) {
         ChannelTls tls = frontEnd.tls();
         if (tls != null) {
@@ -103,7 +105,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         }
     }
 
-    /** A stranger is refused, and the connection ends. */
+    /** Logs a refusal if the connection is unauthenticated. */
     void refused(Refusal refusal) {
         if (stranger) {
             logRefusal(
@@ -111,22 +113,22 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         }
     }
 
-    /** Ends the connection unless it is known by now who is there. */
+    /** Closes the connection unless it has authenticated by now. */
     void endIfStranger() {
         if (stranger) {
-            logRefusal("time", "it has not logged in soon enough");
+            logRefusal("time", "it has not logged in within the timeout");
             connection.close();
         }
     }
 
-    /** Whether there is a place for this connection. */
+    /** Registers a new connection, and returns false if too many are unauthenticated. */
     boolean enter() {
         address = connection.address();
         stranger = frontEnd.isSecured();
         if (stranger && !frontEnd.strangers().enter(this)) {
             stranger = false;
             frontEnd.observer().refused(ErrorCode.OVERLOADED);
-            logRefusal(PLACE, "too many connections from there have not logged in");
+            logRefusal(PLACE, "too many connections from this address have not logged in");
             return false;
         }
         if (stranger) {
@@ -135,7 +137,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         return true;
     }
 
-    /** The connection is gone, or no stranger's any more. */
+    /** Stops counting the connection as unauthenticated, because it has authenticated or closed. */
     void leave() {
         if (stranger) {
             stranger = false;
@@ -143,15 +145,17 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         }
     }
 
-    /** The connection uses TLS. */
+    /** Records a completed TLS handshake, and authenticates the connection if its certificate identifies a caller. */
     void secured(Caller shown) {
         encrypted = true;
         if (shown.equals(Caller.NOBODY)) {
             return;
         }
-        now = shown; // First: whoever makes it a user meanwhile finds it, or this finds that out.
+        now = shown; // Set first, so that either a concurrent change of permissions sees it or the check below sees
+        // the change.
         if (isShutOut()) {
-            // It is answered why, and has no more time and places than a stranger.
+            // Its requests are denied with the reason, and it keeps the limits and the timeout of an unauthenticated
+            // connection.
             frontEnd.audit().notLoggedIn(connection.address(), shown.name(), true, ErrorCode.PERMISSION_DENIED);
             return;
         }
@@ -163,14 +167,17 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         return tls != null && tls.shutOut(now);
     }
 
-    /** Permissions have changed: who has shown a certificate may have become a user. */
+    /** Authenticates the connection if a change of permissions has made its certificate's name a user. */
     void lookAgain() {
         if (stranger && now.isUser() && !isShutOut()) {
             opened(now, 0);
         }
     }
 
-    /** A step of a login by password; or a member speaks for a user, and could do everything itself. */
+    /**
+     * Handles one step of a password login, or a member's request to act on behalf of a user. The latter needs no
+     * proof, because a member has full access anyway.
+     */
     void login(Request request, @Nullable SslHandler tls) {
         String user = request.getLogin().getOnBehalfOf();
         if (now.isMember() && !user.isEmpty()) {
@@ -189,7 +196,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         if (!now.equals(Caller.NOBODY)) {
             shut(
                     request.getRequestId(),
-                    refusal("login", "this connection is that of " + now + " already"),
+                    refusal("login", "this connection is already authenticated as " + now),
                     Duration.ZERO);
             return;
         }

@@ -1,18 +1,18 @@
 package io.ratiskv.server.transport;
 
 /**
- * What all client connections hold together.
+ * Holds the memory budgets that all client connections share.
  *
- * @param frames large requests that are arriving, on the heap; further ones are refused
- * @param answers that are pending, on the heap; while they take too much, reads wait
- * @param buffers answers on their way into sockets, in direct memory. While there are none left, answers go out in slices of
- *     {@link #SLICE_BYTES}, of which each connection may have one
+ * @param frames the heap for large requests that are being received; further ones are rejected
+ * @param answers the heap for pending responses; reads wait while it is exhausted
+ * @param buffers the direct memory for responses that are being written to sockets. While it is exhausted, responses
+ *     are sent in slices of {@link #SLICE_BYTES}, one per connection at a time
  */
 record ConnectionMemory(ByteBudget frames, AnswerBudget answers, ByteBudget buffers) {
     /** Frames up to this size are not counted: the number of connections bounds them. */
     static final int FREE_FRAME_BYTES = 16 * 1024;
 
-    /** So many for each of ten thousand connections are 80 MiB. */
+    /** One slice for each of 10,000 connections takes 80 MiB. */
     static final int SLICE_BYTES = 8 * 1024;
 
     static ConnectionMemory of(FrontEndLimits limits) {

@@ -10,14 +10,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the connections that are served. The {@link Reserve} applies to users, and administrators and members get a few
- * slots beyond the limit. On a secured member, connections that have not authenticated yet need no slot: {@link Strangers}
- * limits those.
+ * Limits the number of connections. The {@link Reserve} applies to users, and administrators and members get a few
+ * slots beyond the limit. On a secured member, unauthenticated connections need no slot; {@link Strangers} limits
+ * those.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class ConnectionSlots {
-    /** For each administrator and member: enough for kvctl and a console beside a client that was refused before. */
+    /**
+     * The extra slots of each administrator and member: enough for kvctl and a console in addition to a client that was
+     * rejected earlier.
+     */
     static final int BEYOND_LIMIT_MAX = 16;
 
     private final int limit;
@@ -33,7 +36,9 @@ final class ConnectionSlots {
         this.retryAfter = retryAfter;
     }
 
-    /** Gives the connection a slot in place of any that it has, and returns null; or returns why it has none now. */
+    /**
+     * Assigns the connection a slot, replacing any that it has, and returns null; or returns why no slot is available.
+     */
     synchronized @Nullable Refusal take(Object connection, Caller caller, Permissions permissions) {
         release(connection);
         long user = permissions.idOf(caller);

@@ -7,7 +7,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** One connection as its watches use it; counts those that are open. Thread: any. */
+/** Connects the watches of one connection to its writer, and tracks the open ones. Thread-safe. */
 final class ConnectionWatches implements WatchLink {
     private final Connection connection;
     /** By request id. */
@@ -29,7 +29,7 @@ final class ConnectionWatches implements WatchLink {
         open.remove(id);
     }
 
-    /** What is watched now. */
+    /** Returns the requests of the open watches. */
     Collection<WatchRequest> requests() {
         return open.values();
     }

@@ -7,12 +7,12 @@ import io.ratiskv.server.consensus.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the requests of connections.
+ * Handles the requests of all connections.
  *
- * <p>Thread: net loops; never blocks.
+ * <p>Thread: the network threads; never blocks.
  */
 interface Dispatcher {
-    /** Why this client is refused; null: it is welcome. */
+    /** Returns why this client is rejected, or null if it is accepted. */
     @Nullable
     Refusal refuseHello(Hello hello);
 
@@ -20,13 +20,13 @@ interface Dispatcher {
 
     void dispatch(Request request, PendingReply reply);
 
-    /** What proves the passwords of users; null: this member does not know them yet. */
+    /** Returns the users' password verifiers, or null if this member does not know them yet. */
     @Nullable
     UserPasswords passwords();
 
-    /** A connection was closed. */
+    /** Releases the state of a closed connection. */
     void closed(Connection connection);
 
-    /** From now on only what was accepted before is answered. */
+    /** Rejects new requests from now on. Requests that were already accepted still complete. */
     void drain();
 }

@@ -15,13 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts what would be refused if permissions were required, as long as there are users and they are not: who looks here
- * first cuts nobody off. Forgets what was not seen for ten minutes, and all of it when the permissions change.
+ * Counts the requests that would be denied if permissions were required. It is active while users exist but permissions
+ * are not yet required, so that an operator can check the effect before cutting off any client. An entry expires after
+ * ten minutes without a request, and all entries are cleared when the permissions change.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class DryRun {
-    /** Further ones are not counted. */
+    /** The maximum number of distinct denials; further ones are not counted. */
     private static final int KINDS_MAX = 1_000;
 
     private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -31,7 +32,7 @@ final class DryRun {
     private volatile Permissions counted = Permissions.UNUSED;
     private volatile long cleanedNanos;
 
-    /** @param place the missing key up to its last slash: grants are mostly of what begins so */
+    /** @param place the denied key up to its last slash, because grants usually cover such prefixes */
     private record Kind(String user, String verb, ByteString place) {}
 
     private static final class Seen {
@@ -56,7 +57,7 @@ final class DryRun {
         return now.areUsed() && !now.areRequired();
     }
 
-    /** A request of this caller is served that may need more than it was granted. */
+    /** Counts a request that was served, if it needs more than the caller was granted. */
     void look(Permissions now, Caller caller, Needs needs, long nowNanos) {
         if (caller.isMember()) {
             return;
@@ -91,7 +92,7 @@ final class DryRun {
         return end == 0 ? key : key.substring(0, end);
     }
 
-    /** For people. */
+    /** Describes a denial for an error message. */
     static String text(WouldBeDenied denial) {
         String user = denial.getUser().isEmpty() ? "clients without login" : "user " + denial.getUser();
         return denial.getRequests() + " requests of " + user + " would have been denied: "
@@ -99,7 +100,7 @@ final class DryRun {
                 + (denial.getKey().isEmpty() ? "" : " " + TextFormat.escapeBytes(denial.getKey()));
     }
 
-    /** The most frequent first. */
+    /** Returns the denials, most frequent first. */
     List<WouldBeDenied> report(int limit, long nowNanos) {
         return denials.entrySet().stream()
                 .filter(denial -> !denial.getValue().isOld(nowNanos))

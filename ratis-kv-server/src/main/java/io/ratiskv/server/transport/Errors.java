@@ -7,7 +7,7 @@ import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.consensus.Refusal;
 
-/** Turns refusals into the wire's errors. */
+/** Converts refusals into protocol errors. */
 final class Errors {
     private Errors() {}
 
@@ -37,7 +37,7 @@ final class Errors {
         return error.build();
     }
 
-    /** Who leads, as far as is known; empty if not. */
+    /** Returns a hint at the leader, which is empty if no leader is known. */
     static LeaderHint leader(LogStatus status) {
         LeaderHint.Builder hint = LeaderHint.newBuilder();
         String id = MemberId.nameOf(status.leaderId());

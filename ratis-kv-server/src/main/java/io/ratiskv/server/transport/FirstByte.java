@@ -5,8 +5,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
 /**
- * Tells by the first byte of an accepted connection whether it uses TLS, and leaves. A frame begins with its length, whose
- * first byte is 0.
+ * Detects from the first byte of an accepted connection whether it uses TLS, and then removes itself from the pipeline.
+ * A plaintext frame starts with its length, whose first byte is 0.
  */
 final class FirstByte extends ChannelInboundHandlerAdapter {
     private static final int TLS_HANDSHAKE = 0x16;

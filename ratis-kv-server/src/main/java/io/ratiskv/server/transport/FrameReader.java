@@ -5,13 +5,13 @@ import io.ratiskv.protocol.Protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a connection's bytes into frames: one copy, into an array that the decoded message then shares. Frames that are
- * too large are skipped without being stored.
+ * Splits a connection's bytes into frames. Each frame is copied once, into an array that the decoded message then
+ * shares. Oversized frames are skipped without being stored.
  *
- * <p>Thread: the channel's loop.
+ * <p>Thread: the channel's event loop.
  */
 final class FrameReader {
-    /** What comes out, in order of arrival. */
+    /** Receives the frames in order of arrival. */
     interface Sink {
         /** A whole frame, without its length. */
         void frame(byte[] body);
@@ -19,7 +19,7 @@ final class FrameReader {
         /** A frame of {@code length} bytes is being skipped. {@code requestId} is 0 if it could not be read. */
         void skipped(long requestId, int length, Reason reason);
 
-        /** These are no frames: nothing after this can be understood. */
+        /** The input is not framed correctly, so nothing after it can be decoded. */
         void garbage(int length);
     }
 
@@ -53,17 +53,17 @@ final class FrameReader {
         return frameBytesMax;
     }
 
-    /** Of frames that begin from now on. */
+    /** Sets the size limit for subsequent frames. */
     void limit(int newFrameBytesMax) {
         frameBytesMax = newFrameBytesMax;
     }
 
-    /** Whether a frame has begun and not ended. */
+    /** Returns whether a frame has been received partially. */
     boolean inFrame() {
         return lengthBytesRead > 0;
     }
 
-    /** Takes all of {@code in}; does not release it. */
+    /** Consumes all of {@code in}, but does not release it. */
     void read(ByteBuf in) {
         while (!ended && in.isReadable()) {
             if (lengthBytesRead < Protocol.LENGTH_BYTES) {
@@ -79,7 +79,7 @@ final class FrameReader {
         }
     }
 
-    /** Nothing more comes, or is wanted. */
+    /** Stops reading and releases any partial frame. */
     void end() {
         ended = true;
         if (body != null) {
@@ -102,7 +102,7 @@ final class FrameReader {
     private void begin() {
         read = 0;
         if (length <= 0 || length > Protocol.FRAME_BYTES_MAX) {
-            // No build sends this: another protocol, or bytes out of step.
+            // No build sends this length: the peer uses another protocol, or the stream is out of sync.
             ended = true;
             sink.garbage(length);
         } else if (length > frameBytesMax) {

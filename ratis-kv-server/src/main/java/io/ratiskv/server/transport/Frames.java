@@ -11,9 +11,12 @@ import io.ratiskv.protocol.Protocol;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 
-/** The bytes of a frame: decoded without a copy, and encoded around answers that are encoded already. */
+/**
+ * Encodes and decodes frames. Requests are decoded without copying, and responses that are already encoded are only
+ * given a header.
+ */
 final class Frames {
-    /** Field 1, varint: how every Request and Response with an id begins. */
+    /** The tag of field 1 as a varint, with which every Request and Response that has an id starts. */
     static final byte REQUEST_ID_TAG = 8;
 
     /** Length, tag and id. */
@@ -24,8 +27,8 @@ final class Frames {
     private Frames() {}
 
     /**
-     * Decodes a request; its bytes fields share {@code body}, which must not change any more. What this build does not know
-     * is left out: in a command, other members might know it, and do something else. See {@link UnknownFields}.
+     * Decodes a request. Its bytes fields share {@code body}, which must not be modified afterwards. Unknown fields are
+     * discarded, because in a command, members that know them would apply it differently. See {@link UnknownFields}.
      */
     static Request request(byte[] body) throws InvalidProtocolBufferException {
         CodedInputStream in = sharing(body);
@@ -49,7 +52,7 @@ final class Frames {
         return Protocol.LENGTH_BYTES + 1 + CodedOutputStream.computeUInt64SizeNoTag(requestId) + answer.length;
     }
 
-    /** Writes how a response frame begins. An encoded Response without request id follows. */
+    /** Writes the header of a response frame, which must be followed by an encoded Response without a request id. */
     static void beginResponse(ByteBuf out, long requestId, byte[] answer) {
         out.writeInt(responseBytes(requestId, answer) - Protocol.LENGTH_BYTES);
         out.writeByte(REQUEST_ID_TAG);

@@ -23,15 +23,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client endpoint: accepts connections and hands their requests to the {@link RequestDispatcher}, or to the
- * {@link PreGroupEndpoint} while there is no group. On closing it lets accepted requests be answered first.
+ * The client endpoint. It accepts connections and passes their requests to the {@link RequestDispatcher}, or to the
+ * {@link PreGroupEndpoint} while the member has no group. When it is closed, it first lets accepted requests complete.
  *
- * <p>Thread: any, but not a net loop.
+ * <p>Thread-safe, but must not be opened or closed on a network thread.
  */
 public final class FrontEnd implements AutoCloseable {
     private static final int BACKLOG = 1_024;
-    // Bytes that one connection may have on their way to the operating system; the rest waits on the heap, where it is
-    // counted.
+    // Limits the bytes in a channel's outbound buffer. Further responses wait on the heap, where they are counted.
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 * 1024, 128 * 1024);
     private static final long DRAIN_LOOK_MS = 5;
 
@@ -91,7 +90,7 @@ public final class FrontEnd implements AutoCloseable {
         this.listening = bound.channel();
     }
 
-    /** What the listening socket does when more callers come than it can make handshakes with. */
+    /** Returns the handlers that protect the listening socket when clients arrive faster than handshakes complete. */
     private ChannelHandler beforeHandshakes(ChannelTls with) {
         return new ChannelInitializer<>() {
             @Override
@@ -105,11 +104,11 @@ public final class FrontEnd implements AutoCloseable {
     }
 
     /**
-     * Starts to serve.
+     * Opens an endpoint that serves all requests, without TLS.
      *
-     * @param address where to listen; port 0 = any free one
-     * @param nanoTime the clock of deadlines: the same that reads and writes use
-     * @throws IOException if the address cannot be used, naming it
+     * @param address the address to listen on; port 0 selects a free port
+     * @param nanoTime the clock for deadlines, which must be the one that reads and writes use
+     * @throws IOException if the address cannot be bound; the message names it
      */
     public static FrontEnd open(
             NetLoops loops,
@@ -129,10 +128,10 @@ public final class FrontEnd implements AutoCloseable {
     }
 
     /**
-     * As above, but only to answer who this member is, until {@link #serve}.
+     * Opens an endpoint that only reports this member's identity until {@link #serve} is called.
      *
-     * @param observer sees what goes over the connections
-     * @param tls null: nobody uses it, and everybody may do everything
+     * @param observer measures the traffic
+     * @param tls null if there is no TLS, in which case every client has full access
      */
     public static FrontEnd open(
             NetLoops loops,
@@ -151,12 +150,12 @@ public final class FrontEnd implements AutoCloseable {
         return dispatcher;
     }
 
-    /** From now on everything is served, also to those who came in before. */
+    /** Starts serving all requests, including those on existing connections. */
     public void serve(RequestServices services) {
         dispatcher = new RequestDispatcher(services, limits, connections);
     }
 
-    /** From now on it is written down there who does what. */
+    /** Sets the audit log. */
     public void auditTo(AuditLog log) {
         audit = new RequestAudit(log);
     }
@@ -173,19 +172,17 @@ public final class FrontEnd implements AutoCloseable {
         return refusedLogins;
     }
 
-    /** Has this run if a network thread has ended, though nothing was closed. */
+    /** Runs the listener if a network thread terminates unexpectedly. */
     public void whenThreadEnds(Runnable listener) {
         loops.whenOneEnds(listener);
     }
 
-    /** Where it listens. */
+    /** Returns the address on which the endpoint listens. */
     public InetSocketAddress address() {
         return (InetSocketAddress) listening.localAddress();
     }
 
-    /**
-     * From here on others may do what they may: closes the connections of those who may do nothing any more. Thread: any.
-     */
+    /** Applies new permissions, and closes the connections of callers that have lost all access. */
     public void accessChanged(Permissions now) {
         permissions = now;
         if (tls != null) {
@@ -194,12 +191,12 @@ public final class FrontEnd implements AutoCloseable {
         }
     }
 
-    /** Open connections. */
+    /** Returns the number of open connections. */
     public int connections() {
         return connections.size();
     }
 
-    /** Requests of all connections that are not answered. */
+    /** Returns the number of requests in flight on all connections. */
     public int inFlight() {
         return connections.stream()
                 .mapToInt(connection -> connection.requests().count())
@@ -234,13 +231,13 @@ public final class FrontEnd implements AutoCloseable {
     }
 
     /**
-     * Takes no more requests and ends all watches, waits up to {@code patience} for the open requests to be answered, then
-     * closes everything.
+     * Stops accepting requests and terminates all watches, waits up to {@code timeout} for the requests in flight, and
+     * then closes all connections.
      */
-    public void close(Duration patience) {
+    public void close(Duration timeout) {
         dispatcher.drain();
         listening.close().awaitUninterruptibly();
-        long deadline = System.nanoTime() + patience.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         try {
             while (deadline - System.nanoTime() > 0 && !isQuiet()) {
                 TimeUnit.MILLISECONDS.sleep(DRAIN_LOOK_MS);

@@ -4,10 +4,10 @@ import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 
 /**
- * Bounds of the client endpoint.
+ * The limits of the client endpoint.
  *
- * @param inFlightMax open requests of one connection
- * @param connectionsMax open connections
+ * @param inFlightMax the maximum number of requests in flight on one connection
+ * @param connectionsMax the maximum number of open connections
  */
 public record FrontEndLimits(
         Request request,
@@ -20,79 +20,80 @@ public record FrontEndLimits(
         Duration retryAfter) {
 
     /**
-     * What a request may be.
+     * The limits of a single request.
      *
-     * @param frameBytesMax largest request frame; a larger one is refused by name and skipped
-     * @param keyBytesMax longest key, announced to clients
-     * @param txnOperationsMax most operations of a transaction, announced to clients
+     * @param frameBytesMax the maximum size of a request frame; a larger one is skipped and rejected with an error that
+     *     names the limit
+     * @param keyBytesMax the maximum length of a key, which is announced to clients
+     * @param txnOperationsMax the maximum number of operations in a transaction, which is announced to clients
      */
     public record Request(int frameBytesMax, int keyBytesMax, int txnOperationsMax) {}
 
     /**
-     * Memory of all connections together.
+     * The memory limits that all connections share.
      *
-     * @param partialFrameBytesMax bytes of large frames that are being received
-     * @param pendingReplyBytesMax bytes on the heap that pending answers may take; the nearer they are to
-     *     it, the earlier connections are slowed down
-     * @param bufferBytesMax bytes outside of the heap that answers on their way into sockets may take
+     * @param partialFrameBytesMax the heap for large frames that are being received
+     * @param pendingReplyBytesMax the heap for pending responses; the fuller it is, the earlier connections are
+     *     throttled
+     * @param bufferBytesMax the direct memory for responses that are being written to sockets
      */
     public record Memory(long partialFrameBytesMax, long pendingReplyBytesMax, long bufferBytesMax) {}
 
     /**
-     * Answers that wait for one slow client.
+     * The limits on the pending responses of one slow client.
      *
-     * @param bytesHigh with more of them, no further requests are read from its connection
-     * @param bytesLow with less, reading continues
-     * @param bytesMax with more, its connection is closed
-     * @param stallMax a connection that takes none of its answers for so long is closed if memory for answers is short;
-     *     less than the default deadline, so that reads that wait for that memory are still answered
+     * @param bytesHigh above this size, no further requests are read from the connection
+     * @param bytesLow below this size, reading resumes
+     * @param bytesMax above this size, the connection is closed
+     * @param stallMax a connection that reads nothing for this long is closed if memory for responses is low. It is
+     *     shorter than the default deadline, so that reads that wait for that memory still complete
      */
     public record Reply(long bytesHigh, long bytesLow, long bytesMax, Duration stallMax) {}
 
     /**
-     * How long a request may take.
+     * The limits on request deadlines.
      *
-     * @param usual for a request that names no deadline
-     * @param max longest that a request may ask for; a longer one is cut to it
+     * @param usual the deadline of a request that specifies none
+     * @param max the longest deadline; longer ones are reduced to it
      */
     public record Deadline(Duration usual, Duration max) {}
 
     /**
-     * When a silent connection is closed.
+     * The timeouts after which a silent connection is closed.
      *
-     * @param hello a connection that has not introduced itself by then is closed
-     * @param idle a connection without open requests on which nothing has arrived for so long is closed
-     * @param frame a connection that stops in the middle of a frame for so long is closed
+     * @param hello the time in which a new connection must send its hello
+     * @param idle the time for which a connection without requests in flight may be silent
+     * @param frame the time for which a connection may be silent in the middle of a frame
      */
     public record Timeouts(Duration hello, Duration idle, Duration frame) {}
 
-    /** Bytes for the request id, the deadline and the write id around what the client calls its request. */
+    /** The allowance for the request id, the deadline and the write id around the body of a request. */
     public static final int ENVELOPE_BYTES = 4 * 1024;
 
     /**
-     * Connections get this part of the heap, and {@link #PART_OF_DIRECT_MEMORY} of direct memory. The rest of the heap
-     * is for the store and Raft. Outside of it Ratis needs the buffer that its log is written through and, for each
-     * other member, an entry and pieces of a snapshot.
+     * Connections may use the heap size divided by this, and the direct memory divided by
+     * {@link #PART_OF_DIRECT_MEMORY}. The rest of the heap is for the store and Raft. In direct memory, Ratis needs the
+     * log's write buffer and, for each other member, an entry and chunks of a snapshot.
      */
     private static final int PART_OF_HEAP = 16;
 
     private static final int PART_OF_DIRECT_MEMORY = 4;
 
-    /** Most that so many connections take of the memory outside of the heap, of which there are {@code directBytes}. */
+    /** Returns the most direct memory that this many connections use, out of a total of {@code directBytes}. */
     public static long buffersOf(long directBytes, int connections) {
         return directBytes / PART_OF_DIRECT_MEMORY + (long) connections * ConnectionMemory.SLICE_BYTES;
     }
 
-    /** {@link Memory#partialFrameBytesMax} where the heap has so much. */
+    /** The value of {@link Memory#partialFrameBytesMax} if the heap is large enough. */
     private static final long FRAME_BYTES_OF_ALL = 128L * 1024 * 1024;
 
-    /** Most that large frames may take of a heap of which {@code spareBytes} are needed for nothing else. */
+    /** Returns the budget for large frames in a heap of which {@code spareBytes} are otherwise unused. */
     public static long partialFrameBytes(long heapBytes, long spareBytes) {
         long pendingReplies = heapBytes / PART_OF_HEAP;
         return Math.min(FRAME_BYTES_OF_ALL, Math.max(heapBytes / PART_OF_HEAP, spareBytes - pendingReplies));
     }
 
-    /** What the product uses where nothing else is set. */
+    /** Returns the default limits. */
     public static FrontEndLimits defaults() {
         return new FrontEndLimits(
                 new Request(1536 * 1024 + ENVELOPE_BYTES, 16 * 1024, 128),

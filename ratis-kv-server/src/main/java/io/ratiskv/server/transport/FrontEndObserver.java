@@ -4,29 +4,30 @@ import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.server.consensus.RequestOrigin;
 import java.util.function.Supplier;
 
-/** Measures the traffic of connections. Thread: any; called for every request, so it must cost next to nothing. */
+/** Measures the traffic of connections. It is called for every request and on any thread, so it must be very cheap. */
 public interface FrontEndObserver {
     FrontEndObserver NONE = new FrontEndObserver() {};
 
     default void connected() {}
 
-    /** A whole request arrived, of so many bytes. */
+    /** A complete request of this size has arrived. */
     default void received(int bytes) {}
 
-    /** Answers were handed to the operating system together. */
+    /** A batch of responses was passed to the operating system. */
     default void sent(int frames, long bytes) {}
 
     /**
-     * A request has its final answer.
+     * A request has received its final response.
      *
-     * @param refused this member answered by itself: nothing was done, or it is not known whether it was
-     * @param freshNanos how long until what it reads was fresh enough; negative = it reads nothing, or never was
+     * @param refused whether this member rejected it, so that it either had no effect or its outcome is unknown
+     * @param freshNanos how long it waited for sufficiently fresh state; negative if it reads nothing or never got that
+     *     state
      */
     default void answered(RequestKind kind, long nanos, long freshNanos, RequestOrigin origin, boolean refused) {}
 
-    /** The operating system took {@code bytes} of answers; the oldest had waited {@code nanos}. */
+    /** The operating system accepted {@code bytes} of responses, the oldest of which had waited {@code nanos}. */
     default void flushed(long nanos, long bytes, Supplier<String> client) {}
 
-    /** This member refused a request by itself. */
+    /** This member has rejected a request. */
     default void refused(ErrorCode code) {}
 }

@@ -8,11 +8,11 @@ import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.consensus.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/** The first exchange on a connection. */
+/** Handles the hello and welcome messages with which every connection starts. */
 final class Greeting {
     private Greeting() {}
 
-    /** Why this client is refused; null: it is welcome. */
+    /** Returns why this client is rejected, or null if it is accepted. */
     static @Nullable Refusal refusal(Hello hello, String clusterId) {
         int max = hello.getVersionMax();
         int min = hello.getVersionMin();

@@ -12,13 +12,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what is slow in handshakes on one thread: a millisecond or two of each. Handshakes that have begun go first, then the
- * newest connection.
+ * Runs the expensive steps of TLS handshakes, a millisecond or two each, on one thread. Handshakes that have already
+ * started go first, followed by the newest connection.
  *
- * <p>After a fail-over thousands of clients come at once, and each gives up after two seconds. If they had their turns, all would
- * leave before they are through, and come again, for ever (seen with 2,500). For those who have left nothing is done.
+ * <p>After a failover, thousands of clients connect at the same time, and each times out after two seconds. In
+ * first-come, first-served order, 2,500 clients are enough for all of them to time out and retry forever. The steps of
+ * clients that have disconnected are dropped.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class HandshakeSteps implements AutoCloseable {
     private record Step(boolean begins, long number, Runnable work) implements Runnable, Comparable<Step> {
@@ -36,14 +37,14 @@ final class HandshakeSteps implements AutoCloseable {
         }
     }
 
-    /** Each open connection has one at most. */
+    /** Holds at most one step per open connection. */
     private final PriorityBlockingQueue<Runnable> waiting = new PriorityBlockingQueue<>();
 
     private final ThreadPoolExecutor thread =
             new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, waiting, Threads.named("tls"));
     private final AtomicLong steps = new AtomicLong();
 
-    /** For the handshake of this connection. */
+    /** Returns the executor for the handshake of a connection. */
     Executor of(Channel channel) {
         AtomicReference<@Nullable Step> last = new AtomicReference<>();
         channel.closeFuture().addListener(closed -> {
@@ -59,7 +60,7 @@ final class HandshakeSteps implements AutoCloseable {
         };
     }
 
-    /** Handshakes that wait for their turn. */
+    /** Returns the number of queued handshakes. */
     int waiting() {
         return waiting.size();
     }

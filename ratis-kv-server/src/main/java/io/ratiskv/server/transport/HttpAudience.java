@@ -13,12 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may see what on one port for HTTP.
+ * Decides what each caller may see on one HTTP port.
  *
- * <p>Without TLS nobody is known: everybody sees everything as long as the cluster is insecure, and else whether a probe is positive. With
- * TLS a certificate says who it is; browsers need none, since the console has them log in.
+ * <p>Without TLS, callers are anonymous. They see everything while the cluster is insecure, and otherwise only whether
+ * a probe succeeds. With TLS, a client certificate identifies the caller. Browsers need none, because the console has
+ * its own login.
  *
- * <p>Thread: the port's.
+ * <p>Thread: the port's event loop.
  */
 public final class HttpAudience {
     private static final String CONSOLE = "/console";
@@ -37,15 +38,15 @@ public final class HttpAudience {
     }
 
     /**
-     * Of the port without TLS.
+     * Returns the policy of the HTTP port.
      *
-     * @param toAnybody whether whoever asks may see everything, unless that is hidden later
+     * @param toAnybody whether anonymous callers may see everything, until the pages are hidden
      */
     public static HttpAudience plain(AdminPages pages, boolean toAnybody, Optional<MemberConsole.Running> console) {
         return new HttpAudience(pages, null, toAnybody, console);
     }
 
-    /** Of the port with TLS. */
+    /** Returns the policy of the HTTPS port. */
     public static HttpAudience secure(AdminPages pages, ChannelTls tls, Optional<MemberConsole.Running> console) {
         return new HttpAudience(pages, tls, false, console);
     }
@@ -68,14 +69,14 @@ public final class HttpAudience {
         }
     }
 
-    /** After the handshake; nobody without one. */
+    /** Identifies the caller after the handshake. Without TLS, the caller is anonymous. */
     Caller callerOf(Channel channel) {
         return tls == null
                 ? Caller.NOBODY
                 : tls.callerOf(channel, channel.pipeline().get(SslHandler.class));
     }
 
-    /** The console, if that is what is asked for, and may be. */
+    /** Returns the console if the request is for it and this port may serve it. */
     Optional<MemberConsole.Running> console(HttpRequest request) {
         return isForConsole(request) && (isEncrypted() || isOpen()) ? console : Optional.empty();
     }
@@ -98,7 +99,7 @@ public final class HttpAudience {
             return isOpen() ? pages.answer(request) : pages.answerStranger(request);
         }
         if (caller.equals(Caller.NOBODY)) {
-            return refused("show a certificate, for instance with curl --cert tls.crt --key tls.key");
+            return refused("a client certificate is required, for example: curl --cert tls.crt --key tls.key");
         }
         return tls.mayObserve(caller) ? pages.answer(request) : refused("no role of " + caller + " grants observe");
     }

@@ -19,14 +19,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A port for HTTP: reads one request from each connection, sends its answer and closes it. Connections of browsers that ask for the
- * console are handed over to that.
+ * Serves one HTTP or HTTPS port. It reads one request from each connection, sends the response and closes the
+ * connection. A connection that requests the web console is handed over to it.
  *
- * <p>Not on the clients' event loops: probes must be answered while those are busy, or wedged.
+ * <p>The number of connections is limited to {@link #CONNECTIONS_MAX}, above which the oldest is closed.
+ * {@link HttpExchange} has the limits of a single connection.
  *
- * <p>Bounds: {@link #CONNECTIONS_MAX}, above which the oldest is closed; see also {@link HttpExchange}.
- *
- * <p>Thread: its own, {@code http} or {@code https}.
+ * <p>Runs on its own thread, {@code http} or {@code https}, because probes must be served even while the clients'
+ * network threads are busy or stuck.
  */
 public final class HttpEndpoint implements AutoCloseable {
     static final int CONNECTIONS_MAX = 64;
@@ -44,7 +44,7 @@ public final class HttpEndpoint implements AutoCloseable {
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
-                // Whoever has nothing more to send still wants an answer.
+                // A client that has shut down its output still expects a response.
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
@@ -67,16 +67,16 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     /**
-     * Starts to serve.
+     * Opens the port.
      *
-     * @param address port 0 = any free one
-     * @throws BindException if the address cannot be used, naming it
+     * @param address the address to listen on; port 0 selects a free port
+     * @throws BindException if the address cannot be bound; the message names it
      */
     public static HttpEndpoint open(InetSocketAddress address, HttpAudience audience) throws IOException {
         return new HttpEndpoint(audience.isEncrypted() ? "https" : "http", address, audience);
     }
 
-    /** Where it listens. */
+    /** Returns the address on which the endpoint listens. */
     public InetSocketAddress address() {
         return (InetSocketAddress) listening.localAddress();
     }

@@ -9,31 +9,32 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What the endpoint asks of the member in addition to reads and writes. Implemented by the composition root.
+ * The operations that the endpoint needs from the member in addition to reads and writes. The composition root provides
+ * the implementation.
  *
- * <p>Thread: called on a net loop; must not block. A failed future is answered as UNAVAILABLE if it carries a
- * {@link io.ratiskv.server.consensus.NotAppendedException}, else as INTERNAL.
+ * <p>Called on a network thread, so it must not block. A failed future is reported as UNAVAILABLE if its cause is a
+ * {@link io.ratiskv.server.consensus.NotAppendedException}, and otherwise as INTERNAL.
  */
 public interface MemberAdmin {
     CompletableFuture<StatusResponse> status();
 
-    /** As {@link #status}, with metrics and what it is not ready for. */
+    /** Like {@link #status}, and also with the metrics and the failed readiness checks. */
     CompletableFuture<StatusResponse> figures();
 
     CompletableFuture<HashResponse> hash();
 
-    /** Whether callers may have what they ask for. */
+    /** Returns the permission check. */
     AccessCheck access();
 
-    /** Who this member is, and whom it is with. */
+    /** Returns this member's identity and the members of its group. */
     CompletableFuture<IdentifyResponse> identify();
 
     /** Takes a snapshot of this member now. */
     CompletableFuture<SnapshotResponse> snapshot();
 
     /**
-     * This member's current term, read now; empty unless its Raft division runs. Other members' read barriers rely on
-     * this.
+     * Returns this member's current term, without caching; empty unless its Raft division is running. The read barriers
+     * of other members rely on this.
      */
     OptionalLong runningTerm();
 

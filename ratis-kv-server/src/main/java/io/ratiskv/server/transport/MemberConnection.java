@@ -31,20 +31,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Questions to one other member, over one connection. Questions asked while it is being made wait for it; those that the
- * member does not answer in time fail.
+ * Sends requests to one other member over one connection. Requests wait while the connection is being opened, and fail
+ * if the member does not respond in time.
  *
- * <p>Thread: {@link #ask}, {@link #tick}, {@link #close} any; everything else on one net loop.
+ * <p>Thread: {@link #ask}, {@link #tick} and {@link #close} are thread-safe; everything else runs on one network
+ * thread.
  */
 final class MemberConnection {
     private static final Logger LOG = LoggerFactory.getLogger(MemberConnection.class);
     private static final long HELLO_ID = 1;
-    // A connection on which nothing has arrived for so many timeouts, with questions open, is given up.
+    // A connection with pending requests is closed if nothing arrives for this many timeouts.
     private static final int SILENT_TIMEOUTS = 3;
 
     private record Question(Request request, long askedNanos, CompletableFuture<Response> answer) {}
 
-    /** Without a member id: whoever is there. */
+    /** If it has no member id, any member at its address is accepted. */
     private final Peer peer;
 
     private final String clusterId;
@@ -90,27 +91,27 @@ final class MemberConnection {
         return peer.equals(other);
     }
 
-    /** Whether questions are sent at once; any thread. */
+    /** Returns whether the connection is established, so that requests are sent immediately. Thread-safe. */
     boolean welcomed() {
         return welcomed;
     }
 
-    /** When, by the clock of this connection; only if {@link #welcomed}. */
+    /** Returns when the connection was established; valid only if {@link #welcomed}. */
     long welcomedNanos() {
         return welcomedNanos;
     }
 
-    /** Whether it uses TLS; only if {@link #welcomed}. */
+    /** Returns whether the connection uses TLS; valid only if {@link #welcomed}. */
     boolean secure() {
         return secure;
     }
 
-    /** Asks; any answer of the member, errors included, completes the future. */
+    /** Sends a request. Any response from the member, including an error, completes the future normally. */
     CompletableFuture<Response> ask(Request.Builder request) {
         CompletableFuture<Response> answer = new CompletableFuture<>();
         if (open.incrementAndGet() > limits.pendingMax()) {
             open.decrementAndGet();
-            answer.completeExceptionally(unavailable("has " + limits.pendingMax() + " questions open already"));
+            answer.completeExceptionally(unavailable("already has " + limits.pendingMax() + " requests in flight"));
             return answer;
         }
         answer.whenComplete((ignored, failure) -> open.decrementAndGet());
@@ -121,7 +122,7 @@ final class MemberConnection {
                 loop.execute(() -> add(request, answer));
             }
         } catch (RejectedExecutionException e) {
-            answer.completeExceptionally(unavailable("cannot be asked: this member is shutting down"));
+            answer.completeExceptionally(unavailable("cannot be contacted: this member is shutting down"));
         }
         return answer;
     }
@@ -135,7 +136,7 @@ final class MemberConnection {
     void close() {
         onLoop(() -> {
             closed = true;
-            lost("is not asked any more");
+            lost("is no longer contacted");
         });
     }
 
@@ -205,7 +206,7 @@ final class MemberConnection {
             }
         } catch (OutOfMemoryError e) {
             ReferenceCountUtil.release(out);
-            lost("cannot be asked: " + e);
+            lost("cannot be contacted: " + e);
             return;
         }
         to.writeAndFlush(out);
@@ -225,7 +226,7 @@ final class MemberConnection {
 
     private void welcome(Response response) {
         if (!response.hasWelcome()) {
-            lost("does not welcome us: " + response.getError().getCode() + ", "
+            lost("rejected the connection: " + response.getError().getCode() + ", "
                     + response.getError().getMessage());
         } else if (!peer.memberId().isEmpty() && !peer.memberId().equals(idOf(response.getWelcome()))) {
             lost("calls itself " + idOf(response.getWelcome()));
@@ -247,7 +248,7 @@ final class MemberConnection {
         long timeout = limits.timeout().toNanos();
         List<Question> expired = new ArrayList<>();
         questions.values().removeIf(q -> now - q.askedNanos >= timeout && expired.add(q));
-        expired.forEach(q -> q.answer.completeExceptionally(unavailable("does not answer")));
+        expired.forEach(q -> q.answer.completeExceptionally(unavailable("does not respond")));
         if (!expired.isEmpty() && channel != null && now - lastReceivedNanos >= SILENT_TIMEOUTS * timeout) {
             lost("has been silent");
         }
@@ -269,7 +270,7 @@ final class MemberConnection {
         if (gone != null) {
             gone.close();
         }
-        // Whoever asks an address without a known member logs the outcome.
+        // For an address without a known member, the caller logs the outcome.
         if (!closed && !complained && !peer.memberId().isEmpty()) {
             complained = true; // Once per loss, not once per attempt.
             LOG.info("member {} ({}) {}", MemberId.nameOf(peer.memberId()), peer.clientAddress(), why);
@@ -288,11 +289,11 @@ final class MemberConnection {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the net loops are gone; nobody is left to ask {}", peer.memberId());
+            LOG.debug("the network threads have stopped; cannot contact {}", peer.memberId());
         }
     }
 
-    /** What comes back. */
+    /** Decodes the member's responses. */
     private final class Answers extends ChannelInboundHandlerAdapter implements FrameReader.Sink {
         private final FrameReader frames =
                 new FrameReader(Protocol.HELLO_FRAME_BYTES_MAX, new ByteBudget(Long.MAX_VALUE), this);
@@ -322,7 +323,7 @@ final class MemberConnection {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            LOG.debug("connection to member {} broke", peer.memberId(), cause);
+            LOG.debug("connection to member {} failed", peer.memberId(), cause);
             ctx.close();
         }
 
@@ -331,18 +332,18 @@ final class MemberConnection {
             try {
                 answered(Frames.response(body));
             } catch (InvalidProtocolBufferException e) {
-                giveUp("answers with what is no response");
+                giveUp("sent a frame that is not a response");
             }
         }
 
         @Override
         public void skipped(long requestId, int length, FrameReader.Reason reason) {
-            giveUp("answers with " + length + " bytes");
+            giveUp("sent an oversized response of " + length + " bytes");
         }
 
         @Override
         public void garbage(int length) {
-            giveUp("does not use our protocol");
+            giveUp("does not use the ratis-kv protocol");
         }
 
         private void giveUp(String why) {

@@ -34,18 +34,19 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to each other member's client endpoint, made when it is first needed and again when it is lost. The
- * host name is looked up at every connect, so that a member may come back under another address.
+ * Maintains one connection to the client port of each other member. A connection is opened when it is first needed, and
+ * again after it is lost. The host name is resolved for every attempt, so that a member can return at a different
+ * address.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class MemberConnections implements TermProbe, AddressProbe, AutoCloseable {
     /**
-     * Bounds of the connections to other members.
+     * The limits of the connections to other members.
      *
-     * @param timeout how long a connect, and a question, may take
-     * @param reconnectPause least time between two attempts to connect to one member
-     * @param pendingMax questions to one member that may be open
+     * @param timeout the timeout of a connection attempt and of a request
+     * @param reconnectPause the minimum time between two connection attempts to one member
+     * @param pendingMax the maximum number of requests in flight to one member
      */
     public record Limits(Duration timeout, Duration reconnectPause, int pendingMax) {
         public static Limits defaults() {
@@ -66,12 +67,13 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
     private volatile boolean closed;
 
     /**
-     * {@link #tickedBy} sets who calls {@link #tick}; at first, somebody who does so every few milliseconds.
+     * Creates the connections. Until {@link #tickedBy} is called, the caller must call {@link #tick} every few
+     * milliseconds.
      *
      * @param self this member's id
-     * @param lookups runs host name look-ups, which may block for seconds
-     * @param logTime gets the log time that leaders send
-     * @param tls null: without
+     * @param lookups runs DNS lookups, which may block for seconds
+     * @param logTime receives the log time that leaders send
+     * @param tls null if TLS is disabled
      */
     public MemberConnections(
             NetLoops loops,
@@ -126,7 +128,7 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
         return connection != null && connection.isTo(peer) && connection.welcomed();
     }
 
-    /** For how many nanoseconds there has been a connection to this member; empty: there is none now. */
+    /** Returns the age of the connection to a member in nanoseconds, or empty if there is none. */
     public OptionalLong connectedNanos(Peer peer) {
         MemberConnection connection = connections.get(peer.memberId());
         return connection != null && connection.isTo(peer) && connection.welcomed()
@@ -134,7 +136,7 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
                 : OptionalLong.empty();
     }
 
-    /** Whether the connection to this member uses TLS; empty: there is none now. */
+    /** Returns whether the connection to a member uses TLS, or empty if there is none. */
     public Optional<Boolean> secure(Peer peer) {
         MemberConnection connection = connections.get(peer.memberId());
         return connection != null && connection.isTo(peer) && connection.welcomed()
@@ -142,19 +144,19 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
                 : Optional.empty();
     }
 
-    /** Asks it something, so that a connection is made if there is none, and given up if it is silent. */
+    /** Sends a request, so that a missing connection is opened and an unresponsive one is closed. */
     public void keep(Peer peer) {
         termOf(peer).exceptionally(away -> 0L);
     }
 
-    /** "Which log formats do you read?": the newest. A member that does not know the question reads the oldest. */
+    /** Asks for the newest log format that a member supports. A member that does not report one supports the oldest. */
     public CompletableFuture<Integer> logFormatOf(Peer peer) {
         return ask(peer, Request.newBuilder().setStatus(StatusRequest.getDefaultInstance()))
                 .thenApply(answer ->
                         Math.max(LogFormat.OLDEST, status(peer, answer).getLogFormatMax()));
     }
 
-    /** "How are you?", for members that may have lost their log, or have no space for more. */
+    /** Asks for a member's status, which shows whether it has lost its log or is out of space. */
     public CompletableFuture<StatusResponse> statusOf(Peer peer) {
         return ask(peer, Request.newBuilder().setStatus(StatusRequest.getDefaultInstance()))
                 .thenApply(answer -> status(peer, answer));
@@ -178,7 +180,7 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
                 });
     }
 
-    /** Asks over a connection of its own, because another member may be at this address tomorrow. */
+    /** Sends a request over a temporary connection, because a different member may use this address later. */
     private CompletableFuture<Response> askAnybody(String clientAddress, Request.Builder request) {
         Peer anyone = new Peer("", clientAddress);
         if (closed) {
@@ -207,17 +209,17 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
         }
     }
 
-    /** From now on this alarm calls {@link #tick}. */
+    /** Sets the alarm that calls {@link #tick}. */
     public void tickedBy(Alarm alarm) {
         this.alarm = alarm;
-        alarm.by(nanoTime.getAsLong()); // Who asked before this did not set it.
+        alarm.by(nanoTime.getAsLong()); // Requests that were sent before now did not set this alarm.
     }
 
     private void due(long nanos) {
         alarm.by(nanos);
     }
 
-    /** Lets unanswered questions time out. */
+    /** Fails the requests that have timed out. */
     public void tick() {
         connections.values().forEach(MemberConnection::tick);
         temporary.forEach(MemberConnection::tick);
@@ -233,7 +235,7 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
 
     private CompletableFuture<Response> ask(Peer peer, Request.Builder request) {
         return closed
-                ? CompletableFuture.failedFuture(new MemberUnavailableException(peer, "is not asked any more"))
+                ? CompletableFuture.failedFuture(new MemberUnavailableException(peer, "is no longer contacted"))
                 : to(peer).ask(request);
     }
 
@@ -258,7 +260,7 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
     }
 
     private static long term(Peer peer, Response answer) {
-        // One member must never count for another, whatever an address leads to.
+        // One member must never be counted as another, wherever its address leads.
         if (!answer.hasTerm() || !answer.getTerm().getMemberId().equals(peer.memberId())) {
             throw new MemberUnavailableException(peer, "answered " + describe(answer));
         }
@@ -288,7 +290,7 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
                 : answer.getBodyCase().toString();
     }
 
-    /** A member could not be asked, or gave no useful answer. */
+    /** Signals that a member could not be reached or did not send a usable response. */
     public static final class MemberUnavailableException extends RuntimeException {
         private static final long serialVersionUID = 1L;
         private final boolean refused;
@@ -307,7 +309,10 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
                     + peer.clientAddress() + ") " + what;
         }
 
-        /** Whether its host answered, and nobody listens there: no process that serves clients is running. */
+        /**
+         * Returns whether the member's host refused the connection, which means that no process listens on its client
+         * port.
+         */
         public boolean refused() {
             return refused;
         }

@@ -20,25 +20,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects to another member's client port, whose host is looked up each time: with TLS where this member has certificates.
- * While a cluster is given them, a member that has none yet is connected to without.
+ * Opens a connection to another member's client port, resolving its host name each time. It uses TLS if this member has
+ * certificates. While TLS is being enabled on a cluster, it falls back to plaintext for members that have none yet.
  *
- * <p>Thread: any; the outcome comes on the given loop.
+ * <p>Thread-safe. The outcome is reported on the given event loop.
  */
 final class MemberDialer {
     private static final Logger LOG = LoggerFactory.getLogger(MemberDialer.class);
 
     /**
-     * A handshake may take so many times as long as a connect: a busy machine has much to compute, and one that is given up and begun
-     * again takes longer yet.
+     * The handshake timeout, as a multiple of the connect timeout. A handshake is slow on a busy machine, and aborting
+     * and repeating it takes even longer.
      */
     private static final int HANDSHAKE_TIMEOUTS = 10;
 
-    /** How a try ends. */
+    /** Receives the outcome of a connection attempt. */
     interface Outcome {
         void connected(Channel channel, boolean withTls);
 
-        /** @param refused its host answered, and nobody listens there */
+        /** @param refused whether the host refused the connection, because no process listens on the port */
         void failed(String why, boolean refused);
     }
 
@@ -47,7 +47,7 @@ final class MemberDialer {
     private final Duration timeout;
     private final @Nullable ChannelTls tls;
 
-    /** @param lookups runs host name look-ups, which may block for seconds */
+    /** @param lookups runs DNS lookups, which may block for seconds */
     MemberDialer(NetLoops loops, Executor lookups, Duration timeout, @Nullable ChannelTls tls) {
         this.loops = loops;
         this.lookups = lookups;
@@ -55,12 +55,12 @@ final class MemberDialer {
         this.tls = tls;
     }
 
-    /** @param handler gets what arrives */
+    /** @param handler receives the inbound data */
     void dial(EventLoop loop, String address, Supplier<ChannelHandler> handler, Outcome outcome) {
         new Attempt(loop, address, handler, outcome).begin();
     }
 
-    /** One try; each step ends it if it fails. */
+    /** One connection attempt, which fails as soon as one of its steps does. */
     private final class Attempt {
         private final EventLoop loop;
         private final String host;
@@ -85,7 +85,7 @@ final class MemberDialer {
             });
         }
 
-        // On the look-up executor: a name server that does not answer must not hold up a net loop.
+        // Runs on the lookup executor, because an unresponsive name server must not block a network thread.
         private void lookUp(int number) {
             try {
                 InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(host), number);
@@ -93,7 +93,7 @@ final class MemberDialer {
             } catch (UnknownHostException e) {
                 onLoop(() -> outcome.failed("has no such host: " + host, false));
             } catch (RuntimeException | Error e) {
-                onLoop(() -> outcome.failed("cannot be looked up: " + e, false));
+                onLoop(() -> outcome.failed("cannot be resolved: " + e, false));
             }
         }
 
@@ -119,10 +119,12 @@ final class MemberDialer {
         }
 
         private void failed(Throwable cause) {
-            // A timeout, too, is a ConnectException to Netty.
+            // Netty also reports a timeout as a ConnectException.
             boolean refused = cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
             outcome.failed(
-                    refused ? "refuses connections: nobody listens there" : "cannot be connected to: " + cause,
+                    refused
+                            ? "refuses connections: no process listens on its port"
+                            : "cannot be connected to: " + cause,
                     refused);
         }
 
@@ -139,7 +141,7 @@ final class MemberDialer {
                 if (with.acceptsPlaintext() && done.cause() instanceof NotSslRecordException) {
                     orFailed(() -> connect(address, null));
                 } else {
-                    outcome.failed("does not agree on TLS: " + done.cause(), false);
+                    outcome.failed("failed the TLS handshake: " + done.cause(), false);
                 }
             });
             channel.pipeline().addFirst(handshake);
@@ -149,7 +151,7 @@ final class MemberDialer {
             try {
                 loop.execute(task);
             } catch (RejectedExecutionException e) {
-                LOG.debug("the net loops are gone; nobody is left to connect to {}", host);
+                LOG.debug("the network threads have stopped; cannot connect to {}", host);
             }
         }
     }

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers requests that are about members, not about data: how this one is, who belongs to the cluster, copies of the state.
+ * Handles requests about members rather than data: status, membership and backups.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; never blocks.
  */
 final class MemberRequests {
     private static final Logger LOG = LoggerFactory.getLogger(MemberRequests.class);
@@ -36,7 +36,7 @@ final class MemberRequests {
         this.limits = limits;
     }
 
-    /** @param request of one of the kinds that the dispatcher sends here */
+    /** @param request a request of one of the kinds that the dispatcher routes here */
     void answer(Request request, long deadlineNanos, PendingReply reply) {
         switch (request.getBodyCase()) {
             case TERM -> term(request.getTerm(), reply);
@@ -127,6 +127,7 @@ final class MemberRequests {
     }
 
     static Refusal overloaded(FrontEndLimits limits) {
-        return Refusal.of(ErrorCode.OVERLOADED, "too much waits on this member").retryAfter(limits.retryAfter());
+        return Refusal.of(ErrorCode.OVERLOADED, "too many requests are waiting on this member")
+                .retryAfter(limits.retryAfter());
     }
 }

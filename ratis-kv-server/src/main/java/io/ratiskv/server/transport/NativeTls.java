@@ -24,13 +24,14 @@ import java.util.concurrent.Executor;
 import javax.net.ssl.SSLException;
 
 /**
- * BoringSSL for connections accepted at the client port. It shows the same certificates and trusts the same callers as Java's
- * TLS, and resumes no session either.
+ * Provides BoringSSL for connections accepted on the client port. It presents the same certificates and trusts the same
+ * clients as the JDK's TLS, and likewise does not resume sessions.
  *
- * <p>It knows no Ed25519 or P-521 keys, and would take a caller with one for a caller without a certificate. That shows only
- * after the first message is answered. So it serves only those who offer {@link LiveCertificates#COMMON_KEY_PROTOCOL}.
+ * <p>BoringSSL does not support Ed25519 or P-521 keys, and would treat a client with such a key as one without a
+ * certificate. That becomes apparent only after the server has responded to the first message. It therefore serves only
+ * clients that offer {@link LiveCertificates#COMMON_KEY_PROTOCOL}.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class NativeTls {
     private static final byte[] OFFER = LiveCertificates.COMMON_KEY_PROTOCOL.getBytes(StandardCharsets.US_ASCII);
@@ -59,18 +60,18 @@ final class NativeTls {
     }
 
     /**
-     * Whether it can serve the caller that began with these bytes. They are searched, not parsed: if a first message arrives
-     * in pieces, Java's TLS serves it.
+     * Returns whether BoringSSL can serve the client that sent these first bytes. They are searched, not parsed, so a
+     * fragmented first message is served by the JDK's TLS.
      */
     boolean serves(ByteBuf firstBytes) {
         return certificates.current().hasCommonKey()
                 && ByteBufUtil.indexOf(Unpooled.wrappedBuffer(OFFER), firstBytes) >= 0;
     }
 
-    /** @param steps does what is slow in the handshake */
+    /** @param steps runs the expensive steps of the handshake */
     SslHandler handler(ByteBufAllocator buffers, Executor steps) {
         SslHandler handler = context.newHandler(buffers, steps);
-        // Netty turns tickets on for each engine of TLS 1.3, whatever its context says.
+        // Netty enables session tickets for every TLS 1.3 engine, regardless of its context.
         SSL.setOptions(((ReferenceCountedOpenSslEngine) handler.engine()).sslPointer(), SSL.SSL_OP_NO_TICKET);
         return handler;
     }

@@ -10,10 +10,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The check of callers' certificates for {@link NativeTls}. It refuses with an alert about the certificate: Netty's own would be
- * "internal error", after which clients try again.
+ * Verifies client certificates for {@link NativeTls}, and rejects them with a certificate-specific TLS alert. Netty
+ * would send "internal error", after which clients retry.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class NativeTrust extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager trust;

@@ -26,13 +26,16 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The {@code net-*} threads, shared by everything that has a socket here. Epoll where it works, else NIO. */
+/**
+ * Owns the {@code net-*} event loop threads, which client connections and connections to other members share. Uses
+ * epoll where it is available, and NIO otherwise.
+ */
 public final class NetLoops implements AutoCloseable {
-    private static final long CLOSE_PATIENCE_SECONDS = 5;
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     /**
-     * What Linux takes of a connection before it can send it. Otherwise that is megabytes, and a slow reader seems to take
-     * nothing for many seconds between two gulps.
+     * Limits the unsent data that Linux buffers per socket. The default is megabytes, with which a slow reader appears
+     * to read nothing for many seconds at a time.
      */
     private static final long UNSENT_BYTES_MAX = 128 * 1024;
 
@@ -45,7 +48,9 @@ public final class NetLoops implements AutoCloseable {
         group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("net", true), io);
     }
 
-    /** Has this run if a loop ends before {@link #close}: connections on it would be taken, and never answered. */
+    /**
+     * Runs the listener if a loop terminates before {@link #close}. Its connections would be accepted but never served.
+     */
     void whenOneEnds(Runnable listener) {
         for (EventExecutor loop : group) {
             loop.terminationFuture().addListener(ended -> {
@@ -60,7 +65,9 @@ public final class NetLoops implements AutoCloseable {
         return group;
     }
 
-    /** For a port that clients connect to; their sockets take no more ahead than {@link #UNSENT_BYTES_MAX}. */
+    /**
+     * Returns a bootstrap for the client port, whose sockets buffer at most {@link #UNSENT_BYTES_MAX} of unsent data.
+     */
     ServerBootstrap server() {
         ServerBootstrap server = new ServerBootstrap().group(group);
         return epoll
@@ -75,13 +82,13 @@ public final class NetLoops implements AutoCloseable {
 
     /** Connects to an address on this loop. */
     ChannelFuture connect(
-            EventLoop loop, InetSocketAddress address, int patienceMillis, Supplier<ChannelHandler> handler) {
+            EventLoop loop, InetSocketAddress address, int timeoutMillis, Supplier<ChannelHandler> handler) {
         return new Bootstrap()
                 .group(loop)
                 .channel(channel())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, patienceMillis)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel ch) {
@@ -91,7 +98,7 @@ public final class NetLoops implements AutoCloseable {
                 .connect(address);
     }
 
-    /** The loop other than {@code loop} that runs the calling thread; if there is none, {@code loop}. */
+    /** Returns the event loop of the same group on which the calling thread runs, or {@code loop} if there is none. */
     static EventExecutor calling(EventLoop loop) {
         EventExecutorGroup all = loop.parent();
         if (!loop.inEventLoop() && all != null) {
@@ -104,10 +111,10 @@ public final class NetLoops implements AutoCloseable {
         return loop;
     }
 
-    /** Ends the threads; channels still open on them are closed. */
+    /** Stops the threads and closes any channels that are still open. */
     @Override
     public void close() {
         closed = true;
-        group.shutdownGracefully(0, CLOSE_PATIENCE_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+        group.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

@@ -5,12 +5,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Counts the requests of one connection that are being worked on, and bounds them.
+ * Counts and limits the requests in flight on one connection.
  *
- * <p>A request gives its place up before its answer is sent: a client that keeps to the bound sends the next one as soon as it
- * has that answer. It stays counted until the answer is with the writer, so that a member that stops waits for it.
+ * <p>A request releases its slot before its response is sent, because a client that respects the limit sends the next
+ * request as soon as it has that response. It remains counted until the response has reached the writer, so that a
+ * graceful shutdown waits for it.
  *
- * <p>Thread: {@link #open} the channel's loop; the rest any.
+ * <p>Thread: {@link #open} runs on the channel's event loop; the other methods are thread-safe.
  */
 final class OpenRequests {
     private final int max;
@@ -23,7 +24,7 @@ final class OpenRequests {
         this.max = max;
     }
 
-    /** Whether there is a place for one more, which is taken then. */
+    /** Takes a slot for a request, and returns false if none is free. */
     boolean open() {
         if (places.get() >= max) {
             return false;
@@ -33,7 +34,7 @@ final class OpenRequests {
         return true;
     }
 
-    /** One is about to be answered; {@link #answered} follows. */
+    /** Releases a request's slot just before its response is sent. {@link #answered} must follow. */
     void answering() {
         places.decrementAndGet();
     }
@@ -50,7 +51,7 @@ final class OpenRequests {
         cancellable.remove(reply.requestId(), reply);
     }
 
-    /** The request keeps its place until it has stopped and is answered. */
+    /** Cancels a request. It keeps its slot until it has stopped and its response is sent. */
     void cancel(long requestId) {
         PendingReply reply = cancellable.get(requestId);
         if (reply != null) {

@@ -15,26 +15,27 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection's login by password: two requests, each answered. Whoever fails is refused and has to connect again.
+ * Runs the SCRAM password login of one connection, which takes two requests. After a failure, the client must
+ * reconnect.
  *
- * <p>Thread: the channel's loop.
+ * <p>Thread: the channel's event loop.
  */
 final class PasswordLogin {
-    /** Whose login it is. */
+    /** The connection that is logging in. */
     interface Door {
         /**
-         * The login has succeeded: whatever follows is this caller's.
+         * Authenticates the connection as this caller after a successful login.
          *
-         * @return false if there are too many connections; the request has been refused then
+         * @return false if there are too many connections, in which case the request has been rejected
          */
         boolean opened(Caller caller, long requestId);
 
         void answer(long requestId, Response response);
 
-        /** Ends the connection after so long, with this as the last word. */
+        /** Sends the refusal after the given delay, and then closes the connection. */
         void shut(long requestId, Refusal refusal, Duration after);
 
-        /** Runs this on the channel's loop. */
+        /** Runs a step on the channel's event loop. */
         void later(Runnable step);
     }
 
@@ -47,27 +48,29 @@ final class PasswordLogin {
     private @Nullable UserPasswords passwords;
     private boolean answered;
 
-    /** @param address of the client's machine */
+    /** @param address the client's IP address */
     PasswordLogin(Door door, String address, RefusedLogins refusals) {
         this.door = door;
         this.address = address;
         this.refusals = refusals;
     }
 
-    /** Who tries; empty before the first request. */
+    /** Returns the user name of the attempt; empty before the first request. */
     String user() {
         return client == null ? "" : client.user();
     }
 
-    /** Whether the one who tries is a user, as far as this member knows. */
+    /** Returns whether that name belongs to a user that this member knows. */
     boolean isUser() {
         return passwords != null && passwords.isUser(user());
     }
 
     /**
-     * @param binding of the connection; null: it has no TLS
-     * @param now null: this member does not know the users yet
-     * @param deadlineNanos until when this member may take to find out whether its passwords are the newest
+     * Handles the next login request.
+     *
+     * @param binding the connection's channel binding; null if it has no TLS
+     * @param now the password verifiers; null if this member does not know the users yet
+     * @param deadlineNanos the deadline for checking that this member's verifiers are up to date
      */
     void next(Request request, @Nullable ChannelBinding binding, @Nullable UserPasswords now, long deadlineNanos) {
         if (answered) {
@@ -75,7 +78,7 @@ final class PasswordLogin {
         }
         long id = request.getRequestId();
         if (binding == null) {
-            shut(id, "tls", "passwords are taken over TLS only");
+            shut(id, "tls", "passwords are accepted over TLS only");
             return;
         }
         passwords = now;
@@ -99,7 +102,7 @@ final class PasswordLogin {
         }
     }
 
-    /** @param verifier what the password was compared with */
+    /** @param verifier the verifier against which the password was checked */
     private record Attempt(String user, PasswordVerifier verifier, UserPasswords passwords) {
         boolean isOutdated() {
             return !passwords.of(user).equals(verifier);
@@ -114,14 +117,13 @@ final class PasswordLogin {
             }
             return;
         }
-        // Perhaps it is this member that does not know the newest password.
+        // The password may be correct and this member's state stale.
         attempt.passwords()
                 .whenFresh(
                         deadlineNanos,
                         () -> door.later(() -> refuse(id, attempt)),
-                        refusal -> door.later(() -> unavailable(
-                                id,
-                                "this member cannot find out whether the password is right: " + refusal.message())));
+                        refusal -> door.later(
+                                () -> unavailable(id, "this member cannot verify the password: " + refusal.message())));
     }
 
     private void refuse(long id, Attempt attempt) {

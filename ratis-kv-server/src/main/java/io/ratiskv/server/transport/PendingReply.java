@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** One open request of a connection; ends with its final answer, exactly once. Thread: any. */
+/** Represents one request in flight, which completes with exactly one final response. Thread-safe. */
 final class PendingReply implements WriteReply, RequestOrigin {
     // Only a well-formed trace context reaches the log.
     private static final Pattern TRACE_PARENT = Pattern.compile("[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}");
@@ -25,10 +25,10 @@ final class PendingReply implements WriteReply, RequestOrigin {
     private final String traceParent;
     private final Request.BodyCase body;
     private final RequestAudit audit;
-    /** Null: it is no event for the audit log unless it is refused. */
+    /** The request if it is audited; null if it is audited only when denied. */
     private final @Nullable Request audited;
 
-    /** From when on its time counts. */
+    /** The time from which the latency is measured. */
     private volatile long countedFromNanos;
 
     private volatile long freshNanos = -1;
@@ -36,7 +36,7 @@ final class PendingReply implements WriteReply, RequestOrigin {
     private volatile boolean cancellable;
     private volatile boolean cancelled;
 
-    /** @param nowNanos when it arrived */
+    /** @param nowNanos the arrival time of the request */
     PendingReply(Connection connection, Request request, FrontEndObserver observer, RequestAudit audit, long nowNanos) {
         this.connection = connection;
         this.requestId = request.getRequestId();
@@ -91,7 +91,7 @@ final class PendingReply implements WriteReply, RequestOrigin {
         return TRACE_PARENT.matcher(traceParent).matches() ? traceParent : "";
     }
 
-    /** Lets the client cancel it. Call this before it can be answered. */
+    /** Allows the client to cancel the request. Must be called before it can complete. */
     void allowCancellation() {
         cancellable = true;
         connection.requests().addCancellable(this);
@@ -105,17 +105,17 @@ final class PendingReply implements WriteReply, RequestOrigin {
         return cancelled;
     }
 
-    /** When it arrived. */
+    /** Returns the arrival time. */
     long begunNanos() {
         return begunNanos;
     }
 
-    /** What it reads is fresh enough. */
+    /** Records that the state is fresh enough for this read. */
     void fresh(long nowNanos) {
         freshNanos = nowNanos - begunNanos;
     }
 
-    /** It has waited until now for something that it can be answered with. */
+    /** Restarts the latency measurement, after the request has waited for data to become available. */
     void woken(long nowNanos) {
         countedFromNanos = nowNanos;
     }
@@ -139,14 +139,14 @@ final class PendingReply implements WriteReply, RequestOrigin {
         answered(response.build().toByteArray());
     }
 
-    /** A part of an answer; more follow. */
+    /** Sends a partial response. */
     void part(Response.Builder response) {
         if (!ended.get()) {
             connection.reply(requestId, response.setContinues(true).build().toByteArray());
         }
     }
 
-    /** Who asks. */
+    /** Returns the identity of the client. */
     Caller caller() {
         return connection.watches().caller();
     }

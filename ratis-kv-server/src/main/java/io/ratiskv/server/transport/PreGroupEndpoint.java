@@ -11,9 +11,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers while this member is not part of a group yet: who it is, and that everything else is not served yet.
+ * Handles requests until this member is part of a group. It reports the member's identity and rejects everything else
+ * as unavailable.
  *
- * <p>Thread: net loops; never blocks.
+ * <p>Thread: the network threads; never blocks.
  */
 public final class PreGroupEndpoint implements Dispatcher {
     private final String clusterId;
@@ -21,7 +22,7 @@ public final class PreGroupEndpoint implements Dispatcher {
     private final FrontEndLimits limits;
     private final Supplier<IdentifyResponse> identity;
 
-    /** @param identity what this member answers, asked for each time */
+    /** @param identity supplies the member's current identity for each request */
     public PreGroupEndpoint(
             String clusterId, MemberId self, FrontEndLimits limits, Supplier<IdentifyResponse> identity) {
         this.clusterId = clusterId;
@@ -54,7 +55,7 @@ public final class PreGroupEndpoint implements Dispatcher {
         } else {
             reply.refused(Refusal.of(
                             ErrorCode.UNAVAILABLE,
-                            "member " + self.name() + " is starting: it waits for the others to form the cluster")
+                            "member " + self.name() + " is starting: it is waiting for the others to form the cluster")
                     .retryAfter(limits.retryAfter()));
         }
     }
@@ -66,6 +67,6 @@ public final class PreGroupEndpoint implements Dispatcher {
 
     @Override
     public void drain() {
-        // Everything is answered at once.
+        // Every request completes immediately.
     }
 }

@@ -5,26 +5,26 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Has wrong passwords answered later and later, for each address and user. The right one is answered at once, however many wrong
- * ones came before: nobody can lock a user out. Nor is that needed against guessing: each guess costs whoever makes it the
- * slow hash of the password.
+ * Delays the response to a wrong password with exponential backoff, per address and user. A correct password is always
+ * accepted immediately, so an attacker cannot lock a user out. A lockout is not needed against guessing either, because
+ * the client must compute the slow password hash for each guess.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class RefusedLogins {
-    /** Shorter than a client's patience: it shall learn that the password is wrong, and not that nobody answers. */
+    /** Shorter than a client's timeout, so that it reports a wrong password rather than an unresponsive member. */
     static final Duration DELAY_MAX = Duration.ofSeconds(1);
 
     private static final Duration DELAY_FIRST = Duration.ofMillis(50);
 
-    /** The oldest are forgotten first. */
+    /** The maximum number of tracked callers; the least recent are evicted. */
     private static final int KNOWN_MAX = 10_000;
 
     private record Caller(String address, String user) {}
 
     private final Map<Caller, Integer> refusals = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** How long the answer waits. */
+    /** Records a failed login, and returns the delay of its response. */
     synchronized Duration refused(String address, String user) {
         int before = refusals.merge(new Caller(address, user), 1, (count, one) -> count + one) - 1;
         if (refusals.size() > KNOWN_MAX) {

@@ -16,22 +16,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends one connection's answers: whatever has gathered when the loop gets to it goes out in one write and one flush.
- * What the reader does not take is counted; past a high mark, or its part of the {@link AnswerBudget}, nothing more is read
- * from it, past a hard bound it is closed.
+ * Sends the responses of one connection. All responses that have accumulated when the event loop runs are sent with one
+ * flush. Responses that the client has not read are counted. Above the high-water mark, or above the connection's share
+ * of the {@link AnswerBudget}, no further requests are read; above a hard limit, the connection is closed.
  *
- * <p>Thread: {@link #drain} and {@link #close} the channel's loop; the rest any.
+ * <p>Thread: {@link #drain} and {@link #close} run on the channel's event loop; the other methods are thread-safe.
  */
 final class ReplyWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ReplyWriter.class);
-    // One buffer of Netty's pool; larger answers get one of their own.
+    // The size of one pooled Netty buffer.
     private static final int CHUNK_BYTES = 64 * 1024;
 
     private static final class Reply {
         final long requestId;
         final byte[] answer;
         final int frameBytes;
-        // What it takes on the heap.
+        // Its heap usage, as counted in the budget.
         final int heldBytes;
 
         Reply(long requestId, byte[] answer, int frameBytes, int heldBytes) {
@@ -49,29 +49,30 @@ final class ReplyWriter {
     private final FrontEndObserver observer;
     private final Queue<Reply> queue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    // It is scheduled once another loop is through with what it does.
+    // Whether a drain is deferred until another event loop has finished its current work.
     private volatile boolean gathering;
-    // Bytes in the queue or in the channel's own buffer: not yet taken by the operating system.
+    // Bytes in the queue or in the channel's buffer that the operating system has not accepted yet.
     private final AtomicLong pendingBytes = new AtomicLong();
-    // What its answers in the queue take of the budget.
+    // The share of the budget that the queued responses use.
     private final AtomicLong heldBytes = new AtomicLong();
-    // What the operating system has taken since the connection was opened.
+    // Bytes that the operating system has accepted since the connection was opened.
     private final AtomicLong takenBytes = new AtomicLong();
     private final List<Runnable> waitingForCapacity = new ArrayList<>();
     private final List<Runnable> waitingReads = new ArrayList<>();
-    // It is in the budget's queue.
+    // Whether this writer is in the budget's wait queue.
     private final AtomicBoolean waitsForMemory = new AtomicBoolean();
     private final Supplier<String> client;
-    // When the oldest answer came that no write has taken yet; 0 = there is none.
+    // When the oldest unwritten response was queued; 0 if there is none.
     private final AtomicLong waitingSinceNanos = new AtomicLong();
     private volatile boolean closed;
-    // For the channel's loop only. Bytes of the oldest answer that are in a buffer already, its beginning included;
-    // bytes in buffers that the operating system has not taken; whether more answers wait until it has.
+    // Used only on the channel's event loop: the bytes of the oldest response, including its header, that are already
+    // in a buffer; the buffered bytes that the operating system has not accepted; and whether further responses wait
+    // for that.
     private int begunBytes;
     private int unsentBytes;
     private boolean waitsForBuffers;
 
-    /** @param memoryShort runs whenever answers take half of what {@code memory} has for them, or more */
+    /** @param memoryShort runs whenever responses use at least half of their budget in {@code memory} */
     ReplyWriter(
             Channel channel,
             FrontEndLimits limits,
@@ -93,12 +94,15 @@ final class ReplyWriter {
         flush();
     }
 
-    /** As {@link #send}, but it goes out with the next {@link #flush} or send. */
+    /** Like {@link #send}, but the response is sent with the next {@link #flush} or send. */
     void queue(long requestId, byte[] answer) {
         queue(requestId, answer, answer.length);
     }
 
-    /** As {@link #queue}, of an answer that many connections are given, and that is kept for them anyhow. */
+    /**
+     * Like {@link #queue}, for a response that many connections share. It is retained anyway, and so is not counted in
+     * the budget.
+     */
     void queueShared(long requestId, byte[] answer) {
         queue(requestId, answer, 0);
     }
@@ -115,7 +119,7 @@ final class ReplyWriter {
         memory.answers().hold(bytesOnHeap);
         queue.add(new Reply(requestId, answer, frameBytes, bytesOnHeap));
         if (closed) {
-            dropAll(); // Nobody else will.
+            dropAll(); // close() has already emptied the queue.
         } else if (bytesOnHeap > 0 && memory.answers().isHalfFull()) {
             memoryShort.run();
         }
@@ -133,12 +137,12 @@ final class ReplyWriter {
         }
     }
 
-    /** Whether the reader takes more of what is shared with others, and takes nothing of the budget. */
+    /** Returns whether the client can take more shared responses, which do not use the budget. */
     boolean isWritable() {
         return pendingBytes.get() < limits.reply().bytesHigh();
     }
 
-    /** Whether the reader takes more answers, and there is memory for them. */
+    /** Returns whether the client can take more responses, and there is memory for them. */
     boolean takesReads() {
         return isWritable() && !holdsItsPart() && !memory.answers().isFull();
     }
@@ -164,7 +168,7 @@ final class ReplyWriter {
         return takenBytes.get();
     }
 
-    /** Runs {@code resume} once more fits again, or nobody is left to send to. */
+    /** Runs {@code resume} once there is room again, or the connection is closed. */
     void whenWritable(Runnable resume) {
         synchronized (waitingForCapacity) {
             if (!closed && pendingBytes.get() >= limits.reply().bytesLow()) {
@@ -175,7 +179,7 @@ final class ReplyWriter {
         resume.run();
     }
 
-    /** Runs {@code resume} once {@link #takesReads} may be true again, or nobody is left to send to. */
+    /** Runs {@code resume} once {@link #takesReads} may be true again, or the connection is closed. */
     void whenTakesReads(Runnable resume) {
         synchronized (waitingReads) {
             waitingReads.add(resume);
@@ -183,7 +187,7 @@ final class ReplyWriter {
         resumeReads();
     }
 
-    /** There is memory for answers again. Answers whether something went on. */
+    /** Notifies the writer that memory for responses is available again, and returns whether any read resumed. */
     boolean memoryIsFree() {
         waitsForMemory.set(false);
         return resumeReads();
@@ -191,7 +195,7 @@ final class ReplyWriter {
 
     private boolean resumeReads() {
         if (!closed && (pendingBytes.get() >= limits.reply().bytesLow() || holdsItsPart())) {
-            return false; // They go on when its own answers have been sent.
+            return false; // They resume when this connection's own responses have been sent.
         }
         if (closed || !memory.answers().isFull()) {
             return runAll(waitingReads);
@@ -207,7 +211,7 @@ final class ReplyWriter {
         return false;
     }
 
-    /** The channel takes more, or an answer came: send what there is. */
+    /** Sends the queued responses. Called when the channel becomes writable or a response is queued. */
     void drain() {
         scheduled.set(false);
         if (!channel.isActive()) {
@@ -215,7 +219,7 @@ final class ReplyWriter {
             return;
         }
         if (pendingBytes.get() > limits.reply().bytesMax()) {
-            LOG.warn("closing {}: it has not read {} bytes of answers", channel.remoteAddress(), pendingBytes.get());
+            LOG.warn("closing {}: it has not read {} bytes of responses", channel.remoteAddress(), pendingBytes.get());
             channel.close();
             return;
         }
@@ -225,8 +229,8 @@ final class ReplyWriter {
                 wrote = true;
             }
         } catch (OutOfMemoryError e) {
-            // The frame that was begun cannot be ended otherwise. The client asks again over another connection.
-            LOG.warn("closing {}: there is no memory to send its answers: {}", channel.remoteAddress(), e.toString());
+            // The partial frame cannot be completed. The client retries on another connection.
+            LOG.warn("closing {}: there is no memory to send its responses: {}", channel.remoteAddress(), e.toString());
             channel.close();
         }
         if (wrote) {
@@ -235,7 +239,7 @@ final class ReplyWriter {
         throttle();
     }
 
-    /** Nobody is there any more. */
+    /** Drops the queued responses after the connection has closed. */
     void close() {
         closed = true;
         dropAll();
@@ -254,7 +258,10 @@ final class ReplyWriter {
         memory.answers().release(reply.heldBytes);
     }
 
-    /** Writes what fits a buffer; answers may go on in the next. False: there is no buffer until others are sent. */
+    /**
+     * Writes one buffer; a response may continue in the next. Returns false if no buffer is available until earlier
+     * ones are sent.
+     */
     private boolean writeChunk() {
         int bytes = (int) Math.min(CHUNK_BYTES, pendingBytes.get() - unsentBytes);
         int reserved = 0;
@@ -289,7 +296,7 @@ final class ReplyWriter {
         return true;
     }
 
-    /** Answers the number of frames that end in it. */
+    /** Fills the buffer, and returns the number of frames that end in it. */
     private int fill(ByteBuf out, int bytes) {
         int frames = 0;
         Reply reply;
@@ -322,7 +329,7 @@ final class ReplyWriter {
             waitsForBuffers = false;
             flush();
         }
-        // What is left has waited since some time before now: from here on at least that is counted.
+        // The remaining responses were queued at an unknown earlier time, so their wait is counted from now.
         waitingSinceNanos.compareAndSet(sinceNanos, left == 0 ? 0 : now);
         if (sinceNanos != 0) {
             observer.flushed(now - sinceNanos, bytes, client);
@@ -333,7 +340,7 @@ final class ReplyWriter {
         }
     }
 
-    // A reader that does not take its answers does not get to ask for more.
+    // Stop reading requests from a client that does not read its responses.
     private void throttle() {
         long pending = pendingBytes.get();
         if (pending >= limits.reply().bytesHigh() || holdsItsPart()) {
@@ -348,7 +355,7 @@ final class ReplyWriter {
         resumeReads();
     }
 
-    /** Answers whether there was any. */
+    /** Runs the waiting tasks, and returns whether there were any. */
     private static boolean runAll(List<Runnable> waiting) {
         List<Runnable> resumed;
         synchronized (waiting) {
@@ -363,8 +370,9 @@ final class ReplyWriter {
     }
 
     /**
-     * On another loop, where a round of reads has ended, the task waits until that loop is through with them, or a chunk is
-     * full: woken for the first of many answers, the channel's loop would send them a few at a time.
+     * Runs a task on the channel's event loop. If it is called from another loop, where a read round has just
+     * completed, the task is deferred until that loop has finished those reads or a chunk is full. Otherwise the
+     * channel's loop would wake up for the first of many responses and send them a few at a time.
      */
     private void onLoop(Runnable task) {
         EventLoop own = channel.eventLoop();
@@ -380,7 +388,7 @@ final class ReplyWriter {
         });
     }
 
-    /** Runs something else there. */
+    /** Runs a task on the channel's event loop. */
     void later(Runnable task) {
         execute(channel.eventLoop(), task);
     }

@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes audit events of requests and what they were answered.
+ * Creates audit events from requests and their responses.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class RequestAudit {
     private static final Set<Integer> REFUSALS =
@@ -36,12 +36,15 @@ final class RequestAudit {
         this.log = log;
     }
 
-    /** Whether its answer is an event, whatever it is: then the request is needed until it is answered. */
+    /**
+     * Returns whether the request is audited regardless of its outcome, in which case it must be retained until it
+     * completes.
+     */
     boolean wants(Request request) {
         return switch (request.getBodyCase()) {
             case PUT, DELETE_RANGE, TXN, COMMIT, PROTECT, QUEUE, LEASE_REVOKE -> log.covers(AuditLevel.WRITES);
             case COMPACT, SNAPSHOT, MEMBERSHIP, ACCESS -> log.covers(AuditLevel.CHANGES);
-            // Its pieces are no events.
+            // Requests for the chunks of a backup are not audited.
             case BACKUP -> request.getBackup().hasOpen() && log.covers(AuditLevel.CHANGES);
             case HELLO,
                     LOGIN,
@@ -74,7 +77,7 @@ final class RequestAudit {
         };
     }
 
-    /** Somebody is known now. */
+    /** Records a successful login. */
     void loggedIn(Actor actor) {
         if (log.covers(AuditLevel.CHANGES)) {
             log.record(new AuditEvent(actor, LOGIN, AuditEvent.OK), 0);
@@ -82,10 +85,10 @@ final class RequestAudit {
     }
 
     /**
-     * A login failed. Users who were tried have a line each; names that nobody has are gathered on one line, since a stranger
-     * can make up as many as he likes.
+     * Records a failed login. Each existing user gets its own line. Unknown names are merged into one line, because a
+     * client can invent any number of them.
      *
-     * @param name that was tried; empty if it did not come to that
+     * @param name the attempted user name; empty if the login failed before one was sent
      */
     void notLoggedIn(String address, String name, boolean isUser, ErrorCode why) {
         if (!log.covers(AuditLevel.CHANGES)) {
@@ -99,10 +102,10 @@ final class RequestAudit {
     }
 
     /**
-     * A request is answered.
+     * Records a completed request, if it is audited or was denied.
      *
-     * @param who asked only if it is an event
-     * @param wanted the request, as {@link #wants} said; null: it is no event unless it is refused
+     * @param who called only if an event is recorded
+     * @param wanted the request if {@link #wants} returned true; null if it is audited only when denied
      */
     void answered(Supplier<Actor> who, Request.BodyCase body, @Nullable Request wanted, byte[] response) {
         if (wanted == null && !(log.covers(AuditLevel.CHANGES) && isRefusal(response))) {
@@ -123,8 +126,8 @@ final class RequestAudit {
     }
 
     /**
-     * Looks at the first field of an answer, and at the first one of an error: most answers are no refusals, and need not be
-     * read.
+     * Decodes only the first field of a response and of its error, because most responses are not denials and need not
+     * be parsed.
      */
     private static boolean isRefusal(byte[] response) {
         int tag = Response.ERROR_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
@@ -137,7 +140,7 @@ final class RequestAudit {
             return in.readTag() == (Error.CODE_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT)
                     && REFUSALS.contains(in.readEnum());
         } catch (IOException e) {
-            throw new IllegalStateException("an answer of this member is none", e);
+            throw new IllegalStateException("this member produced an invalid response", e);
         }
     }
 
@@ -145,7 +148,7 @@ final class RequestAudit {
         try {
             return Response.parseFrom(response);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("an answer of this member is none", e);
+            throw new IllegalStateException("this member produced an invalid response", e);
         }
     }
 

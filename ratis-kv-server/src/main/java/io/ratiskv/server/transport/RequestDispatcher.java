@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands each request to the service that answers it, after what can be refused at once has been refused.
+ * Routes each request to the service that handles it, after the checks that can reject it immediately.
  *
- * <p>Thread: net loops; never blocks.
+ * <p>Thread: the network threads; never blocks.
  */
 final class RequestDispatcher implements Dispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RequestDispatcher.class);
@@ -40,7 +40,7 @@ final class RequestDispatcher implements Dispatcher {
     private final UserPasswords passwords;
     private volatile boolean draining;
 
-    /** @param connections that are open; may change meanwhile */
+    /** @param connections a live view of the open connections */
     RequestDispatcher(RequestServices services, FrontEndLimits limits, Collection<Connection> connections) {
         this.services = services;
         this.limits = limits;
@@ -51,7 +51,7 @@ final class RequestDispatcher implements Dispatcher {
                 (deadlineNanos, ready, refused) -> services.reads().whenFresh(0, deadlineNanos, ready, refused));
     }
 
-    /** Watches and waiting consumers end, too. */
+    /** Also terminates watches and waiting consumers. */
     @Override
     public void drain() {
         draining = true;
@@ -195,7 +195,7 @@ final class RequestDispatcher implements Dispatcher {
         return refusal != null;
     }
 
-    /** Whatever fails, the request gets an answer. */
+    /** Runs a step, and turns any failure into a response. */
     private void answering(Request request, PendingReply reply, Runnable answer) {
         try {
             answer.run();
@@ -283,7 +283,7 @@ final class RequestDispatcher implements Dispatcher {
             return;
         }
         long deadline = deadlineNanos(request, reply) - reply.begunNanos();
-        // An empty answer should be there before the client gives up.
+        // An empty response should arrive before the client times out.
         long longest = deadline - Math.min(deadline / 10, EMPTY_ANSWER_EARLIER_NANOS);
         long waits = take.getWaitMs() <= 0 ? longest : Math.min(longest, MILLISECONDS.toNanos(take.getWaitMs()));
         services.deliveries()
@@ -334,7 +334,7 @@ final class RequestDispatcher implements Dispatcher {
                                         WatchControlResponse.newBuilder().setFound(found))));
     }
 
-    /** The time that the caller has counts from when the request was here. */
+    /** Returns the request's deadline, which is measured from its arrival. */
     private long deadlineNanos(Request request, PendingReply reply) {
         long asked = Integer.toUnsignedLong(request.getDeadlineMs());
         long ms = asked == 0

@@ -3,7 +3,7 @@ package io.ratiskv.server.transport;
 import io.ratiskv.protocol.Request;
 import java.util.Locale;
 
-/** Requests of one kind take about the same way, and so about the same time. */
+/** Groups requests for latency metrics. Requests of one kind take a similar path, and so a similar time. */
 public enum RequestKind {
     WRITE,
     READ,
@@ -11,9 +11,9 @@ public enum RequestKind {
     SESSION,
     /** Requests about open watches; how long these stay open is not measured. */
     WATCH,
-    /** Consumers that take messages; how long they wait for some is not measured. */
+    /** Requests of consumers for messages; the time that they wait for messages is not measured. */
     TAKE,
-    /** Asked by other members, outside of Raft. */
+    /** Requests from other members, outside Raft. */
     MEMBER,
     ADMIN;
 
@@ -51,12 +51,12 @@ public enum RequestKind {
         };
     }
 
-    /** Whether it goes into the log, where its way is measured. */
+    /** Returns whether requests of this kind go through the Raft log, where their stages are measured. */
     public boolean isLogged() {
         return this == WRITE || this == LEASE || this == SESSION;
     }
 
-    /** As metrics and logs name it. */
+    /** Returns the name of this kind in metrics and logs. */
     public String label() {
         return label;
     }

@@ -19,11 +19,11 @@ import java.util.function.Supplier;
 /**
  * The services behind the client endpoint.
  *
- * @param clusterId the cluster that this member belongs to
+ * @param clusterId the cluster to which this member belongs
  * @param member this member
- * @param status who leads, as known now; asked for every write, never blocks
- * @param validator finds what is wrong with a request by itself, with this member's limits
- * @param writeGate refuses valid writes while space is short; asked for each of them
+ * @param status supplies the current leader; called for every write, and never blocks
+ * @param validator validates a request against this member's limits, without reading the state
+ * @param writeGate rejects valid writes while space is low; called for every write
  */
 public record RequestServices(
         String clusterId,

@@ -14,19 +14,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes connections that take none of their answers while these fill the {@link AnswerBudget}, those that hold most of
- * it first. A connection that takes some 100 KiB meanwhile stays.
+ * Closes connections that read none of their responses while the {@link AnswerBudget} is nearly full, starting with
+ * those that hold the most. A connection that reads about 100 KiB during the stall timeout stays open.
  *
- * <p>Checks run only while the budget is at least half full. A stall is counted in checks, not by a clock: after a
- * pause of the whole process all connections would seem to have stalled.
+ * <p>Checks run only while the budget is at least half full. A stall is measured in checks rather than in time, because
+ * after a pause of the whole process all connections would appear stalled.
  *
- * <p>Thread: {@link #watch} any; a check runs on one of the net loops, one at a time.
+ * <p>Thread: {@link #watch} is thread-safe. Checks run on a network thread, one at a time.
  */
 final class StalledReaders {
     private static final Logger LOG = LoggerFactory.getLogger(StalledReaders.class);
     private static final int CHECKS = 8;
 
-    /** One connection at a check: what it held, what it had taken since it was opened, and for how many checks no more. */
+    /**
+     * A connection at one check: its pending bytes, its total bytes read, and the number of checks without progress.
+     */
     private record Reader(Connection connection, long heldBytes, long takenBytes, int stalledChecks) {}
 
     private final Collection<Connection> connections;
@@ -36,7 +38,7 @@ final class StalledReaders {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile Map<Connection, Reader> readers = Map.of();
 
-    /** @param stallMax how long a connection may take nothing */
+    /** @param stallMax how long a connection may read nothing */
     StalledReaders(Collection<Connection> connections, AnswerBudget answers, EventLoopGroup loops, Duration stallMax) {
         this.connections = connections;
         this.answers = answers;
@@ -44,7 +46,7 @@ final class StalledReaders {
         this.checkMillis = Math.max(1, stallMax.toMillis() / CHECKS);
     }
 
-    /** The budget is at least half full: checks run until it is not. */
+    /** Starts the checks, which continue while the budget is at least half full. */
     void watch() {
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
             try {
@@ -84,7 +86,7 @@ final class StalledReaders {
         readers = answers.isHalfFull() ? now : Map.of();
     }
 
-    /** Until a quarter of the budget is free. */
+    /** Closes stalled connections until a quarter of the budget is free. */
     private void closeStalled(Collection<Reader> all) {
         long excess = answers.held() - answers.bytesMax() / 4 * 3;
         if (excess <= 0) {
@@ -99,7 +101,8 @@ final class StalledReaders {
                 return;
             }
             LOG.warn(
-                    "closing {} ({}): it has taken nothing for {} ms and holds {} bytes of answers; all together may hold {}",
+                    "closing {} ({}): it has read nothing for {} ms and holds {} bytes of responses; the"
+                            + " limit for all connections is {}",
                     reader.connection.remote(),
                     reader.connection.clientName(),
                     reader.stalledChecks * checkMillis,

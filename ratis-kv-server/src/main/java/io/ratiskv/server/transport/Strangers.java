@@ -11,38 +11,42 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * The connections of which nobody knows yet who is at the other end. They may have a tenth of all, so that those who are known
- * always find a place, and one address {@link #OF_ADDRESS_MAX}. When that is full, the oldest one of the address that has most is closed for a new one from elsewhere:
- * whoever takes all places keeps nobody out but its own machine. Where all have as many, as when thousands of clients come back at
- * once, new ones are refused: else nobody would ever be through with logging in.
+ * Tracks and limits unauthenticated connections. Their limit is a tenth of the connection limit, so that they never
+ * crowd out authenticated clients, and {@link #OF_ADDRESS_MAX} per address. At the limit, a connection from another
+ * address evicts the oldest connection of the address that has the most, so a host that takes all slots locks out only
+ * itself. If all addresses have equally many, as when thousands of clients reconnect together, new connections are
+ * rejected instead; otherwise no login would ever complete.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class Strangers {
     private static final int PART = 10;
 
-    /** For members that serve few connections. */
+    /** The lowest limit, for members that allow few connections. */
     private static final int LEAST = 16;
 
-    /** Enough to keep a member busy with clients behind one address. Each costs a handshake, which it need not finish. */
+    /**
+     * The limit per address. It is enough for clients behind one address to keep a member busy. Each connection costs a
+     * handshake, which the client need not finish.
+     */
     static final int OF_ADDRESS_MAX = 128;
 
-    /** A client that is well logs in within this time. */
+    /** A healthy client logs in within this time. */
     static final Duration RECENT = Duration.ofSeconds(1);
 
-    /** Who may have to make place. */
+    /** A connection that can be evicted. */
     interface Stranger {
-        /** Of its machine; the same each time. */
+        /** Returns the client's IP address, which must not change. */
         String address();
 
         void close();
     }
 
     private final int max;
-    /** By address, the oldest first; no set is empty. */
+    /** The connections by address, oldest first. No set is empty. */
     private final Map<String, Set<Stranger>> present = new HashMap<>();
 
-    /** When those came that {@link #recent} has not yet found older; the oldest first. */
+    /** The arrival times of the connections that {@link #recent} has not yet found too old, oldest first. */
     private final Map<Stranger, Long> cameNanos = new LinkedHashMap<>();
 
     private final LongSupplier nanoTime;
@@ -53,7 +57,7 @@ final class Strangers {
         this.max = Math.max(LEAST, connectionsMax / PART);
     }
 
-    /** Whether there is a place for one more, which is taken then. */
+    /** Registers a connection, and returns false if there is no slot for it. */
     boolean enter(Stranger one) {
         Stranger last = null;
         synchronized (this) {
@@ -62,7 +66,8 @@ final class Strangers {
                 return false;
             }
             if (count == max) {
-                if (present.size() == count) { // All have one. Thousands may ask in a second then: no search for each.
+                if (present.size()
+                        == count) { // Every address has one. Skip the search, since thousands may arrive per second.
                     return false;
                 }
                 Set<Stranger> most = present.values().stream()
@@ -85,12 +90,12 @@ final class Strangers {
         return true;
     }
 
-    /** How many machines they are on. */
+    /** Returns the number of distinct addresses. */
     synchronized int addresses() {
         return present.size();
     }
 
-    /** How many of them came within {@link #RECENT}. */
+    /** Returns the number of connections that arrived within {@link #RECENT}. */
     synchronized int recent() {
         long now = nanoTime.getAsLong();
         Iterator<Long> oldestFirst = cameNanos.values().iterator();
@@ -100,7 +105,7 @@ final class Strangers {
         return cameNanos.size();
     }
 
-    /** One is known now, or gone. */
+    /** Removes a connection that has authenticated or closed. */
     synchronized void leave(Stranger one) {
         Set<Stranger> same = present.get(one.address());
         if (same != null && same.remove(one)) {

@@ -7,7 +7,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A read's answer on its way into response frames, no faster than the connection takes them. */
+/** Streams the response to a read as frames, no faster than the client reads them. */
 final class StreamedReply<T> implements ReadReply<T> {
     private final PendingReply reply;
     private final BiConsumer<Response.Builder, T> put;

@@ -6,10 +6,10 @@ import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.watch.WatchReply;
 
 /**
- * A watch's answers on their way into response frames. Until it is created it is an open request like any other; from
- * then on its connection has a watch more and a request less.
+ * Streams the responses of a watch as frames. Until the watch is created, it counts as a request in flight; afterwards
+ * it counts as an open watch instead.
  *
- * <p>Thread: any, one call at a time.
+ * <p>Any thread may call it, one at a time.
  */
 final class StreamedWatch implements WatchReply {
     private final Connection connection;

@@ -9,20 +9,21 @@ import io.ratiskv.server.consensus.Refusal;
 import java.util.Collection;
 
 /**
- * Finds writes with fields that this build does not know, as newer clients send them. They are refused, because without
- * those fields they would do something else. Unknown fields around a write, and in other requests, are ignored.
+ * Detects writes from newer clients with fields that this build does not know. They are rejected, because they would
+ * have a different effect without those fields. Unknown fields outside the write itself, and in other requests, are
+ * ignored.
  */
 final class UnknownFields {
     private UnknownFields() {}
 
     /**
-     * Whether this write has fields that this build does not know.
+     * Returns whether a write has fields that this build does not know.
      *
-     * @param known what of the frame is known
+     * @param known the request as decoded without unknown fields
      */
     static boolean inCommand(Request known, byte[] body) {
         if (known.getSerializedSize() == body.length || !Commands.isWrite(known)) {
-            return false; // The usual case costs no second look.
+            return false; // The common case needs no second parse.
         }
         try {
             Request whole = Request.parseFrom(body);
@@ -44,7 +45,7 @@ final class UnknownFields {
                                 .name()
                                 .toLowerCase(java.util.Locale.ROOT)
                                 .replace('_', ' ')
-                        + " has fields that this member does not know: the client is of a newer version than the member");
+                        + " has fields that this member does not know: the client is newer than the member");
     }
 
     private static boolean inside(Message message) {

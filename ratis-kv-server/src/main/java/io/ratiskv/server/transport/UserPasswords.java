@@ -16,26 +16,27 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * What proves the passwords of users. Who has none, is disabled or does not exist gets a verifier that no password fits, the
- * same from every member, so that the conversation does not say which.
+ * Provides the password verifiers of users. For a user that has no password, is disabled or does not exist, it returns
+ * a fake verifier that no password matches. That verifier is the same on every member, so a login attempt does not
+ * reveal which case applies.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class UserPasswords {
     private static final String MAC = "HmacSHA256";
     private static final int SALT_BYTES = 16;
 
-    /** Knows when this member's state has everything that was acknowledged before. */
+    /** A read barrier: waits until this member has applied everything that was acknowledged earlier. */
     @FunctionalInterface
     interface Freshness {
-        /** Runs one of both, on any thread. */
+        /** Runs exactly one of the two callbacks, on any thread. */
         void when(long deadlineNanos, Runnable ready, Consumer<Refusal> refused);
     }
 
     private final Supplier<Permissions> permissions;
     private final Freshness freshness;
 
-    /** As long as the members share no other, which is before any user has a password. */
+    /** Used until the members share a secret, which is before any user has a password. */
     private final ByteString ownSecret = newSecret();
 
     UserPasswords(Supplier<Permissions> permissions, Freshness freshness) {
@@ -43,7 +44,7 @@ final class UserPasswords {
         this.freshness = freshness;
     }
 
-    /** For {@link Permissions#loginSecret}. */
+    /** Generates a value for {@link Permissions#loginSecret}. */
     static ByteString newSecret() {
         byte[] secret = new byte[32];
         new SecureRandom().nextBytes(secret);
@@ -67,7 +68,7 @@ final class UserPasswords {
         freshness.when(deadlineNanos, ready, refused);
     }
 
-    /** The same each time, as that of a user would be. */
+    /** Returns a fake verifier, which is stable for a name, as a real one would be. */
     private PasswordVerifier unmatched(ByteString shared, String user) {
         byte[] secret = (shared.isEmpty() ? ownSecret : shared).toByteArray();
         return PasswordVerifier.newBuilder()
@@ -78,14 +79,14 @@ final class UserPasswords {
                 .build();
     }
 
-    /** An HMAC; {@code what} keeps the values for different purposes apart. */
+    /** Computes an HMAC; {@code what} separates the values for different purposes. */
     static byte[] derive(byte[] secret, String what, String subject) {
         try {
             Mac mac = Mac.getInstance(MAC);
             mac.init(new SecretKeySpec(secret, MAC));
             return mac.doFinal((what + " of " + subject).getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has " + MAC, e);
+            throw new IllegalStateException("every JDK must support " + MAC, e);
         }
     }
 }

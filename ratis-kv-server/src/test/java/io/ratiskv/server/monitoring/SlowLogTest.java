@@ -43,7 +43,7 @@ class SlowLogTest {
     void what_is_not_known_is_not_made_up() {
         slow.settled(entry(ms(1_000), ms(1_100), 0, 0, 0, ms(2_000)));
         assertThat(written().get(0))
-                .contains("log unknown (own fsync after unknown, then a majority unknown) + apply unknown + answer"
+                .contains("log unknown (own fsync after unknown, then a majority unknown) + apply unknown + response"
                         + " unknown");
         assertThat(fields()).contains("queue_ms=\"100\"").noneMatch(field -> field.startsWith("fsync_ms"));
     }

@@ -183,7 +183,8 @@ class FrontEndTlsTest {
             left.complete(null);
 
             await().until(() -> !refusals.all().isEmpty());
-            assertThat(refusals.all().get(0).getFormattedMessage()).contains("it gave up while others were served");
+            assertThat(refusals.all().get(0).getFormattedMessage())
+                    .contains("it disconnected while waiting to be accepted");
             assertThat(identify(files.client(CertificateDirectory.USERS.user("ann")))
                             .hasIdentify())
                     .as("one that stays is served")
@@ -309,7 +310,7 @@ class FrontEndTlsTest {
         await().untilAsserted(() -> assertThat(refusals.all())
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .anyMatch(line -> line.matches("Refused 127\\.0\\.0\\.1:\\d+ \\(tls\\): .*TLS only.*"))
-                .anyMatch(line -> line.matches("Refused 127\\.0\\.0\\.1:\\d+ \\(login\\): .*does not know who asks.*"))
+                .anyMatch(line -> line.matches("Refused 127\\.0\\.0\\.1:\\d+ \\(login\\): .*is not authenticated.*"))
                 .anyMatch(line -> line.matches("Refused .*127\\.0\\.0\\.1:\\d+ \\(certificate\\): .*")));
     }
 
@@ -344,7 +345,7 @@ class FrontEndTlsTest {
         try (ChannelTls n2 = new ChannelTls(files.open("n2", true));
                 ChannelTls strict = new ChannelTls(files.open("n3", false))) {
             assertThat(ask(plain, n2)).isEqualTo(IdentifyResponse.getDefaultInstance());
-            assertThatThrownBy(() -> ask(plain, strict)).hasMessageContaining("does not agree on TLS");
+            assertThatThrownBy(() -> ask(plain, strict)).hasMessageContaining("failed the TLS handshake");
         } finally {
             plain.close();
         }

@@ -159,7 +159,7 @@ class MemberConnectionsTest {
             assertThat(hasty.termOf(peer)).isCompletedExceptionally();
 
             assertThatThrownBy(() -> first.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
-                    .hasMessageContaining("does not answer");
+                    .hasMessageContaining("does not respond");
             await().atMost(TestMember.soon()).until(() -> !hasty.termOf(peer).isCompletedExceptionally());
         } finally {
             hasty.close();
@@ -180,7 +180,7 @@ class MemberConnectionsTest {
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Long> question = alarmed.termOf(new Peer("n1", "127.0.0.1:" + silent.getLocalPort()));
             assertThatThrownBy(() -> question.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
-                    .hasMessageContaining("does not answer");
+                    .hasMessageContaining("does not respond");
             assertThat(looks).hasValueLessThan(10);
         } finally {
             alarmed.close();
