@@ -17,7 +17,6 @@ class GuidesTest {
     /** White space is ignored: page and source have different widths. */
     @ParameterizedTest
     @CsvSource({
-        "README.md, ReadmeGuide.java",
         "docs/client.md, ClientGuide.java",
         "docs/watches.md, WatchesGuide.java",
         "docs/certificates.md, CertificatesGuide.java",

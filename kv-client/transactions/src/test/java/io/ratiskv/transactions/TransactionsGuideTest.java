@@ -18,6 +18,7 @@ final class TransactionsGuideTest {
     /** White space is ignored: page and source have different widths. */
     @ParameterizedTest
     @CsvSource({
+        "../README.md, saga/ReadmeGuide.java",
         "transactions.md, TransactionsGuide.java",
         "sagas.md, saga/SagasGuide.java",
         "inbox.md, saga/InboxGuide.java",
