@@ -2,7 +2,7 @@ package io.ratiskv.server.consensus;
 
 import java.util.function.Supplier;
 
-/** Whether the leader proposes a command. */
+/** The leader's decision whether to propose a command. */
 public sealed interface Admission {
     /** Asks {@code next} if this admits the command. Nothing stays reserved unless both admit it. */
     default Admission and(Supplier<Admission> next) {

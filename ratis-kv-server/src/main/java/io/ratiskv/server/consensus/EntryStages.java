@@ -1,22 +1,22 @@
 package io.ratiskv.server.consensus;
 
 /**
- * When an entry proposed here came to each step of its way, in {@link System#nanoTime}; 0 = it has not, or that is not known.
- * Written by the log, each step once; read when the entry has settled.
+ * Records when an entry that this member proposed reached each stage, in {@link System#nanoTime}. A value of 0 means
+ * not reached or unknown. The log writes each stage once, and the stages are read after the entry has settled.
  *
- * <p>Thread: any; who has seen the entry settle sees all steps.
+ * <p>Thread: any. A thread that has seen the entry settle sees all stages.
  */
 public final class EntryStages {
     private volatile long durableNanos;
     private volatile long committedNanos;
     private volatile long appliedNanos;
 
-    /** It is in the fsynced log of this member; seen a few milliseconds late. */
+    /** The entry is in this member's fsynced log. This is observed a few milliseconds late. */
     public void durable(long nowNanos) {
         durableNanos = nowNanos;
     }
 
-    /** A majority has it, everything before it is applied, and its turn has come. */
+    /** A majority has the entry and all earlier entries are applied, so it is applied next. */
     public void committed(long nowNanos) {
         committedNanos = nowNanos;
     }

@@ -4,7 +4,7 @@ import io.ratiskv.server.command.LogPosition;
 import java.util.Collection;
 import java.util.Set;
 
-/** What must be known of the Raft group outside of Raft. Implemented by {@code raft}. Any thread; never blocks. */
+/** Exposes the state of the Raft group to code outside Raft. Implemented by {@code raft}. Thread: any; never blocks. */
 public interface Leadership {
     LogStatus status();
 
@@ -18,11 +18,11 @@ public interface Leadership {
     record Peer(String memberId, String clientAddress) {}
 
     /**
-     * Who votes.
+     * The voting members.
      *
      * @param self this member
-     * @param current voters of the (new) configuration
-     * @param previous voters of the old configuration while a change is under way, else empty
+     * @param current the voters of the (new) configuration
+     * @param previous the voters of the old configuration while a change is in progress, otherwise empty
      */
     record Voters(String self, Collection<Peer> current, Collection<Peer> previous) {
         /** Whether the members named are a majority of every configuration in force. */

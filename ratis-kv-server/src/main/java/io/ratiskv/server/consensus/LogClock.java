@@ -4,19 +4,18 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Log time: the leader's stamp on each batch, in milliseconds since the cluster began. It is the last applied log time
- * plus the leader's own monotonic time since it became ready in its term: it stands still during elections, and cannot
- * jump with a wall clock.
+ * Measures log time, the timestamp that the leader puts on each batch, in milliseconds since the cluster was created.
+ * Log time is the last applied log time plus the leader's monotonic time since it became ready in its term. It
+ * therefore stops during elections and is not affected by the wall clock.
  *
- * <p>Nor does it trust the monotonic clock further than it must. The clock is looked at every 20 ms; a step between two
- * looks of more than {@link #STEP_MAX} is not counted at all, because a pause of the process and a jump of the clock
- * cannot be distinguished, and counting a jump would end leases early. What is not counted makes everything that ends
- * by log time end later.
+ * <p>The monotonic clock is not fully trusted either. It is sampled every 20 ms, and a step of more than
+ * {@link #STEP_MAX} between two samples is not counted at all: a process pause cannot be distinguished from a clock
+ * jump, and counting a jump would expire leases early. Uncounted time only delays whatever expires by log time.
  *
- * <p>Only a ready leader's clock runs; followers never read one. Thread: any.
+ * <p>The clock runs only on a ready leader; followers never read it. Thread: any.
  */
 public final class LogClock {
-    /** Longest step between two looks that is taken for time. Ten times as long as looks are apart. */
+    /** The longest step between two samples that counts as elapsed time: ten times the sampling interval. */
     public static final Duration STEP_MAX = Duration.ofMillis(200);
 
     private static final long NANOS_PER_MS = 1_000_000;
@@ -37,7 +36,7 @@ public final class LogClock {
         this(appliedLogTimeMs, nanoTime, STEP_MAX);
     }
 
-    /** @param stepMax in the place of {@link #STEP_MAX}, for tests of what that is good for */
+    /** @param stepMax replaces {@link #STEP_MAX}, so that tests can show why the bound is needed */
     public LogClock(LongSupplier appliedLogTimeMs, LongSupplier nanoTime, Duration stepMax) {
         this.appliedLogTimeMs = appliedLogTimeMs;
         this.nanoTime = nanoTime;
@@ -45,7 +44,8 @@ public final class LogClock {
     }
 
     /**
-     * Looks at the clock; starts anew if the member has become ready to lead in a new term. Called every 20 ms, cheap.
+     * Samples the clock, and restarts it if the member has become a ready leader in a new term. Cheap; called every 20
+     * ms.
      */
     public synchronized void observe(LogStatus status) {
         if (!status.leaderReady()) {

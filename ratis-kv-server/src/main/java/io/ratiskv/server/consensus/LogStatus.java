@@ -3,11 +3,12 @@ package io.ratiskv.server.consensus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this member knows of its Raft group at one moment.
+ * This member's view of its Raft group at one moment.
  *
- * @param leaderReady leads, and has applied an entry of its own term: only then may it stamp time or serve reads
- * @param leaderId who leads, if known
- * @param leaderClientAddress {@code host:port} for clients, if known
+ * @param leaderReady whether this member is the leader and has applied an entry of its own term; only then may it
+ *     assign timestamps or serve reads
+ * @param leaderId the leader, if known
+ * @param leaderClientAddress the leader's {@code host:port} for clients, if known
  */
 public record LogStatus(
         Role role,

@@ -5,8 +5,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What log time is at most, now: what was applied last may lie long back. The leader has the clock. A follower goes by
- * what the leader sends with each read index, and by its own monotonic time since it asked for that.
+ * Computes an upper bound on the current log time, because the last applied timestamp may be old. The leader reads its
+ * log clock. A follower takes the log time that the leader sends with each read index, and adds its own monotonic time
+ * since it requested that index.
  *
  * <p>Thread: any.
  */
@@ -28,15 +29,15 @@ public final class LogTimeBound {
         this.nanoTime = nanoTime;
     }
 
-    /** The leader has sent its log time, asked for at {@code askedNanos} or later. */
+    /** Records the log time that the leader sent in response to a request made at {@code askedNanos} or later. */
     public synchronized void noted(long logTimeMs, long askedNanos) {
-        // 0: the member that was asked had ceased to lead by the time it answered.
+        // 0 means that the member was no longer the leader when it responded.
         if (logTimeMs > 0 && (!newest.known || askedNanos - newest.askedNanos > 0)) {
             newest = new Note(logTimeMs, askedNanos, true);
         }
     }
 
-    /** Log time is at most this, at least if this member led or asked for a read index lately; 0 if nothing is known. */
+    /** An upper bound on log time, valid if this member recently led or requested a read index; 0 if unknown. */
     public long atMostMs() {
         long now = nanoTime.getAsLong();
         OptionalLong own = ownClockMs.get();

@@ -5,26 +5,27 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who a member is to the others: its name, which people use, and its incarnation. A new incarnation is drawn
- * whenever a member starts on an empty disk, so that what it promised before binds nobody who has forgotten it.
+ * Identifies a member by its name, which operators use, and its incarnation. A member generates a new incarnation
+ * whenever it starts on an empty disk, so that the votes and acknowledgements which it has forgotten are not attributed
+ * to it.
  *
- * <p>Together they are the id that Raft knows: {@code name~incarnation}.
+ * <p>Together they form the Raft id, {@code name~incarnation}.
  *
- * @param incarnation empty for a member whose disk is older than incarnations: its id is its name
+ * @param incarnation empty if the member's disk predates incarnations; its id is then its name
  */
 public record MemberId(String name, String incarnation) {
-    // No name holds it.
+    // The separator, which no name contains.
     private static final char MARK = '~';
     private static final int INCARNATION_BYTES = 6;
 
-    /** An incarnation that never was before. */
+    /** Returns an id with a new, unique incarnation. */
     public static MemberId drawn(String name) {
         byte[] bytes = new byte[INCARNATION_BYTES];
         new SecureRandom().nextBytes(bytes);
         return new MemberId(name, HexFormat.of().formatHex(bytes));
     }
 
-    /** The member behind an id of Raft's. */
+    /** Parses a Raft id. */
     public static MemberId parse(String raftId) {
         int mark = raftId.indexOf(MARK);
         return mark < 0
@@ -32,7 +33,7 @@ public record MemberId(String name, String incarnation) {
                 : new MemberId(raftId.substring(0, mark), raftId.substring(mark + 1));
     }
 
-    /** What people call the member behind an id of Raft's; null stays null. */
+    /** Returns the member name in a Raft id, or null if the id is null. */
     public static @Nullable String nameOf(@Nullable String raftId) {
         return raftId == null ? null : parse(raftId).name();
     }

@@ -2,7 +2,7 @@ package io.ratiskv.server.consensus;
 
 import java.util.Optional;
 
-/** The batch certainly never entered the log: every command in it may be tried elsewhere. */
+/** Signals that a batch definitely did not enter the log, so all its commands may be retried on another member. */
 public final class NotAppendedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -7,19 +7,19 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a request got no answer of its own, as a value: {@code transport} turns it into the wire's {@code Error}.
+ * Describes why a request failed. {@code transport} converts this value into the protocol's {@code Error} message.
  *
- * <p>{@link ErrorCode} is the one protocol type that every package shares: the common vocabulary of errors.
+ * <p>{@link ErrorCode} is the only protocol type that all packages share.
  *
- * @param message for people: what is wrong and what to do
- * @param field the request's field that is wrong, dotted; empty if none
- * @param revision the code's revision ({@code COMPACTED}, {@code FUTURE_REVISION}), else 0
- * @param limit the bound that was hit, else 0
- * @param actual what was found instead, else 0
- * @param retryAfterMs when to try again, in milliseconds; 0 = no advice
- * @param leaderId who leads, if known and useful
- * @param leaderClientAddress {@code host:port} of the leader for clients, if known
- * @param key that it is about; empty if none
+ * @param message a human-readable description of what is wrong and what to do
+ * @param field the dotted path of the invalid request field; empty if none
+ * @param revision the revision that belongs to the code ({@code COMPACTED}, {@code FUTURE_REVISION}), otherwise 0
+ * @param limit the limit that was exceeded, otherwise 0
+ * @param actual the actual value, otherwise 0
+ * @param retryAfterMs the suggested delay before a retry, in milliseconds; 0 if there is none
+ * @param leaderId the leader, if known and relevant
+ * @param leaderClientAddress the leader's {@code host:port} for clients, if known
+ * @param key the affected key; empty if none
  */
 public record Refusal(
         ErrorCode code,
@@ -56,12 +56,12 @@ public record Refusal(
                 ByteString.EMPTY);
     }
 
-    /** A refusal that carries a code and a sentence. */
+    /** A refusal with only a code and a message. */
     public static Refusal of(ErrorCode code, String message) {
         return new Refusal(code, message, "", 0, 0, 0, 0, null, null);
     }
 
-    /** What the replicated state has said. */
+    /** Converts an error that the replicated state returned. */
     public static Refusal of(Error error) {
         return new Refusal(
                 error.getCode(),
@@ -81,12 +81,12 @@ public record Refusal(
         return new Refusal(ErrorCode.TOO_LARGE, message, field, 0, limit, actual, 0, null, null);
     }
 
-    /** {@code RESULT_TOO_LARGE}: the request is well, its answer would be larger than the bound. */
+    /** {@code RESULT_TOO_LARGE}: the request is valid, but its response would exceed the limit. */
     public static Refusal resultTooLarge(String message, long limit, long actual) {
         return new Refusal(ErrorCode.RESULT_TOO_LARGE, message, "", 0, limit, actual, 0, null, null);
     }
 
-    /** {@code OVERLOADED}: which bound was hit, and when to come back. */
+    /** {@code OVERLOADED}: the limit that was reached, and when to retry. */
     public static Refusal overloaded(String message, long limit, Duration retryAfter) {
         return new Refusal(ErrorCode.OVERLOADED, message, "", 0, limit, 0, retryAfter.toMillis(), null, null);
     }
@@ -117,7 +117,10 @@ public record Refusal(
         return of(ErrorCode.NOT_LEADER, "member " + leader + " leads").leader(leader, status.leaderClientAddress());
     }
 
-    /** What a proposal's failure means for one request in it. Anything not known to be "not appended" is unknown. */
+    /**
+     * Converts a failed proposal into the refusal for one of its requests. The outcome is unknown unless the failure
+     * proves that the entry was not appended.
+     */
     public static Refusal ofFailure(Throwable failure, LogStatus status, Duration retryAfter) {
         Throwable cause = failure instanceof java.util.concurrent.CompletionException && failure.getCause() != null
                 ? failure.getCause()

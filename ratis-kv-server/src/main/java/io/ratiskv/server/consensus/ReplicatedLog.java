@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The Raft log as the packages above it see it: append a batch, and know who leads. The real one is
+ * The Raft log as higher packages use it: appends batches and reports leadership. The production implementation is
  * {@code raft.RatisLog}; tests use {@code SimulatedLog}.
  *
- * <p>Thread: every method may be called from any thread and none blocks for I/O, but {@link #propose} may wait briefly
- * for the log's own queue and so belongs on the {@code propose} thread.
+ * <p>Thread: any, and no method blocks for I/O. However, {@link #propose} may wait briefly for the log's own queue, so
+ * call it on the {@code propose} thread.
  */
 public interface ReplicatedLog {
     /**
@@ -22,11 +22,11 @@ public interface ReplicatedLog {
      */
     CompletableFuture<List<byte[]>> propose(CommandBatch batch);
 
-    /** As {@link #propose(CommandBatch)}; also notes the steps on the way, as far as the log knows them. */
+    /** Like {@link #propose(CommandBatch)}, and also records the entry's stages as far as the log knows them. */
     default CompletableFuture<List<byte[]>> propose(CommandBatch batch, EntryStages stages) {
         return propose(batch);
     }
 
-    /** Who leads, and how far this member is, as known here and now. */
+    /** Returns this member's current view of leadership and of its own progress. */
     LogStatus status();
 }

@@ -1,6 +1,6 @@
 package io.ratiskv.server.consensus;
 
-/** Whose request something is, for logs and traces. Thread: any. */
+/** Identifies the origin of a request, for logs and traces. Thread: any. */
 public interface RequestOrigin {
     RequestOrigin UNKNOWN = new RequestOrigin() {
         @Override
@@ -19,10 +19,10 @@ public interface RequestOrigin {
         }
     };
 
-    /** As its client numbered it on its connection; 0 = unknown. */
+    /** The id that the client gave the request on its connection; 0 if unknown. */
     long requestId();
 
-    /** As its client named itself, and from where; empty = unknown. */
+    /** The client's self-reported name and its address; empty if unknown. */
     String client();
 
     /** W3C {@code traceparent} of the caller; empty = none. */

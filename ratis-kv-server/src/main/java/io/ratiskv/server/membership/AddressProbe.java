@@ -7,25 +7,25 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks other processes at their client addresses, whoever they turn out to be. Implemented by {@code transport}. Any
- * thread; never blocks; futures fail with {@link NotAnswered}.
+ * Sends requests to the process at a client address, without knowing its identity beforehand. Implemented by
+ * {@code transport}. Futures fail with {@link NotAnswered}. Thread: any; never blocks.
  */
 public interface AddressProbe {
-    /** "Who are you?" */
+    /** Requests the identity of the process at the address. */
     CompletableFuture<IdentifyResponse> identify(String clientAddress);
 
-    /** A request to whoever leads. */
+    /** Sends a request that only the leader can handle. */
     CompletableFuture<MembershipResponse> ask(String clientAddress, MembershipRequest request);
 
-    /** No answer, or a refusal. */
+    /** The process did not respond, or refused the request. */
     final class NotAnswered extends RuntimeException {
         private static final long serialVersionUID = 1L;
         private final boolean isFinal;
         private final @Nullable String leaderAddress;
 
         /**
-         * @param lastWord it was answered by the one who may, and refused
-         * @param leaderAddress who should be asked instead, if known
+         * @param lastWord whether the member that is responsible for the request refused it
+         * @param leaderAddress the member to ask instead, if known
          */
         public NotAnswered(String why, boolean lastWord, @Nullable String leaderAddress) {
             super(why, null, false, false);

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * From one configuration to the next, and whether the members that answer are enough for it. Pure: decides from what it is
- * given.
+ * A change from one configuration to the next, with the check that enough members are reachable to commit it. It
+ * depends only on its arguments.
  */
 record ChangePlan(List<GroupMember> from, List<GroupMember> to) {
     ChangePlan {
@@ -34,7 +34,7 @@ record ChangePlan(List<GroupMember> from, List<GroupMember> to) {
 
     /** @throws MembershipRefused if there is no such member, or an address belongs to yet another */
     static ChangePlan replacing(Configuration now, GroupMember member) {
-        requireMember(now, member.name(), "to take in a new one use 'member add'");
+        requireMember(now, member.name(), "to add a new one, use 'member add'");
         requireFreeAddresses(now, member);
         return new ChangePlan(
                 now.members(),
@@ -43,7 +43,7 @@ record ChangePlan(List<GroupMember> from, List<GroupMember> to) {
                         .toList());
     }
 
-    /** @throws MembershipRefused if nobody would be left */
+    /** @throws MembershipRefused if no member would remain */
     static ChangePlan removing(Configuration now, GroupMember member) {
         if (now.members().size() == 1) {
             throw new MembershipRefused(
@@ -56,7 +56,7 @@ record ChangePlan(List<GroupMember> from, List<GroupMember> to) {
                 now.members().stream().filter(m -> !m.equals(member)).toList());
     }
 
-    /** Those who are in the new configuration only: they are filled before they count. */
+    /** The members that are only in the new configuration. They catch up before they count towards a majority. */
     List<GroupMember> newcomers() {
         return to.stream()
                 .filter(m -> from.stream().noneMatch(f -> f.id().equals(m.id())))
@@ -64,9 +64,9 @@ record ChangePlan(List<GroupMember> from, List<GroupMember> to) {
     }
 
     /**
-     * Checks that a majority of the old configuration, and of the new one, is there to agree.
+     * Checks that a majority of both the old and the new configuration is reachable.
      *
-     * @param answering ids of Raft's of the members that answer now; newcomers need not be among them
+     * @param answering the Raft ids of the members that currently respond; need not include new members
      */
     void requireQuorum(Set<String> answering) {
         Set<String> withNewcomers = Stream.concat(
@@ -74,7 +74,8 @@ record ChangePlan(List<GroupMember> from, List<GroupMember> to) {
                 .collect(Collectors.toSet());
         requireMajority(from, answering, "now");
         requireMajority(to, withNewcomers, "afterwards");
-        // One that counts as new is the only hope of nobody: the old members among the new ones must be the majority.
+        // The majority must not depend on new members: the remaining old members must be a majority of the new
+        // configuration.
         int kept = to.size() - newcomers().size();
         if (newcomers().size() >= kept && !(from.size() == 1 && to.size() == 2)) {
             throw new MembershipRefused(

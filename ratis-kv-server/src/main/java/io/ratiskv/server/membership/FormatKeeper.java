@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A group that takes in nobody who cannot read its log. A new member is sent entries from the moment its filling begins, long
- * before it is in the configuration and is asked with the others which log formats it reads. So no newer format comes into use
- * while members change, and the new ones are asked after that is sure.
+ * A {@link Group} that admits only members which can read its log format. A new member receives entries as soon as it
+ * starts to catch up, long before it is in the configuration and is polled for its log formats with the others.
+ * Therefore no newer format is activated during a membership change, and new members are checked only after the format
+ * is frozen.
  */
 public final class FormatKeeper implements Group {
     private final Group group;
@@ -29,7 +30,7 @@ public final class FormatKeeper implements Group {
     @Override
     public CompletableFuture<Void> change(List<GroupMember> from, List<GroupMember> to) {
         formats.membersChange();
-        // Begins with a completed stage: what throws at once ends the change, too.
+        // Start from a completed stage, so that a synchronous exception also ends the change.
         return CompletableFuture.completedFuture(new ChangePlan(from, to))
                 .thenCompose(this::requireReads)
                 .thenCompose(all -> group.change(from, to))

@@ -14,22 +14,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * How members that were started on empty disks become one cluster, in whatever order they start: each asks all the others
- * who they are, and what they propose. Once every one of them proposes the same members, in the same incarnations,
- * that is the group. A member that learns of a group which was formed without it never forms another. Only members
- * whose disks begin with the same state, all empty or all restored from one backup, form a group.
+ * Forms one cluster from members that start on empty disks, in any order. Each member asks all the others for their
+ * identity and for the group that they propose. The group is formed once all of them propose the same members with the
+ * same incarnations. A member that learns of a group formed without it never forms another one. Members form a group
+ * only if their disks have the same initial state: all empty, or all restored from the same backup.
  *
- * <p>Why nobody forms two: a member forms the group that it proposes only after all members have proposed that very group
- * to it; another group would need this member to propose it, which it does only in a later round, when it has not formed
- * this one. Having formed one it answers so, also after a restart.
+ * <p>Safety (at most one group is formed): a member forms the group that it proposes only after all members have
+ * proposed exactly that group to it. A different group would need this member's proposal, which it makes only in a
+ * later round and only if it has not formed the first one. Once it has formed a group it reports that group, also after
+ * a restart.
  *
- * <p>Why one is always formed, whichever processes die when: who a member is, and which group it has decided for, is on its
- * disk before anybody learns of it. It comes back as that member of that group, whether Raft had begun there or not.
- * Those who had not decided yet learn the group from one who has, or propose again. Only a lost disk makes a member
- * another one, which the others take in. If a majority loses its disks nobody forms a group in its place: it may have
- * acknowledged writes.
+ * <p>Liveness (a group is formed, whichever processes crash and when): a member's identity and the group that it has
+ * decided on are on its disk before another member learns of them. It restarts as that member of that group, whether or
+ * not Raft had started there. Undecided members learn the group from one that has decided, or propose again. Only a
+ * lost disk gives a member a new identity, which the others then admit. If a majority loses its disks, no group is
+ * formed in its place, because the old one may have acknowledged writes.
  *
- * <p>Thread: {@link #round} by one thread; {@link #proposal} any.
+ * <p>Thread: {@link #round} on one thread; {@link #proposal} on any.
  */
 public final class Formation {
     private final GroupMember self;
@@ -42,9 +43,10 @@ public final class Formation {
     private String noted = "";
 
     /**
-     * What came of a round.
+     * The result of a round.
      *
-     * @param group who forms the group, this member included; empty: take no part in forming one, wait to be taken in
+     * @param group the members that form the group, including this one; if empty, this member takes no part in forming
+     *     a group and waits to be admitted
      */
     public record Decision(List<GroupMember> group) {
         public boolean forms() {
@@ -53,10 +55,10 @@ public final class Formation {
     }
 
     /**
-     * @param peers everybody who is to form the cluster, this member included, by name and address; incarnations are
-     *     asked for
-     * @param origin from which backup this member's disk was made; empty: from none
-     * @param note called with whom we wait for, whenever that changes
+     * @param peers the names and addresses of all initial members, including this one; their incarnations are requested
+     *     from them
+     * @param origin the backup from which this member's disk was restored; empty if none
+     * @param note receives a message about the members that this one waits for, whenever they change
      */
     public Formation(
             GroupMember self, List<GroupMember> peers, String origin, AddressProbe others, Consumer<String> note) {
@@ -71,17 +73,22 @@ public final class Formation {
         return self;
     }
 
-    /** Whom this member would form a group with; empty as long as it does not know. */
+    /** The group that this member proposes; empty until all its members are known. */
     public List<GroupMember> proposal() {
         return proposal;
     }
 
-    /** Newest log format that another member reads, as it has answered last; 0: it never has, or does not know. */
+    /**
+     * The newest log format that another member last reported it can read; 0 if it has not responded or does not know.
+     */
     public int logFormatOf(String name) {
         return logFormats.getOrDefault(name, 0);
     }
 
-    /** Asks everybody once; empty: ask again. Blocks for as long as the slowest answer takes. */
+    /**
+     * Polls every member once, and blocks until the slowest response. An empty result means that another round is
+     * needed.
+     */
     public Optional<Decision> round() {
         Map<GroupMember, CompletableFuture<IdentifyResponse>> asked = new LinkedHashMap<>();
         for (GroupMember peer : peers) {
@@ -117,9 +124,9 @@ public final class Formation {
         }
         answers.forEach((name, answer) -> {
             if (answer.getPhase() != Phase.FORMING) {
-                missing.add(name + " (waits to be taken into a cluster)");
+                missing.add(name + " (is waiting to be admitted to a cluster)");
             } else if (!answer.getOrigin().equals(origin)) {
-                // With states of their own to begin with they would never agree.
+                // Members with different initial states would never converge.
                 missing.add(name + " (" + otherOrigin(answer.getOrigin()) + ")");
             }
         });
@@ -144,13 +151,15 @@ public final class Formation {
         return agreed || all.size() == 1 ? Optional.of(new Decision(all)) : Optional.empty();
     }
 
-    /** The group that others have formed: with this incarnation, which has not begun yet, or without it. */
+    /**
+     * Handles a group that other members have formed, either with this incarnation, which has not started yet, or
+     * without it.
+     */
     private Decision formedAlready(IdentifyResponse answer) {
         List<GroupMember> group = proposedBy(answer);
         boolean withUs = group.stream().anyMatch(m -> m.id().equals(self.id()));
         if (!withUs) {
-            noteOnce("The cluster exists, as " + answer.getMember().getId()
-                    + " says, and this member is new to it: it waits to be taken in.");
+            noteOnce("The cluster already exists, according to " + answer.getMember().getId() + ", and this member is new to it: it is waiting to be admitted.");
         }
         return new Decision(withUs ? group : List.of());
     }

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The Raft group as changes of it need it. Implemented by {@code raft}. Any thread; never blocks. */
+/**
+ * The operations on the Raft group that membership changes need. Implemented by {@code raft}. Thread: any; never
+ * blocks.
+ */
 public interface Group {
     /**
      * The group's configuration.
@@ -36,12 +39,12 @@ public interface Group {
     Configuration configuration();
 
     /**
-     * Changes the configuration, if it still is {@code from}. New members are filled before they count. Completes when the
-     * new configuration is committed; fails if it is not, with the reason as its message.
+     * Changes the configuration, provided that it is still {@code from}. New members catch up before they count towards
+     * a majority. Completes when the new configuration is committed; otherwise fails with the reason as its message.
      */
     CompletableFuture<Void> change(List<GroupMember> from, List<GroupMember> to);
 
-    /** Hands leadership over. Fails if the other does not take it in time. */
+    /** Transfers leadership. Fails if the target does not become leader in time. */
     CompletableFuture<Void> transferLeadership(MemberId to, Duration atMost);
 
     /** Bytes of the newest snapshot here, which a new member is sent; 0 if there is none. */

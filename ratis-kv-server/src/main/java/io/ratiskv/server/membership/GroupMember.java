@@ -4,9 +4,9 @@ import io.ratiskv.protocol.Member;
 import io.ratiskv.server.consensus.MemberId;
 
 /**
- * A member of the group, or one that is to be.
+ * A current or prospective member of the group.
  *
- * @param raftAddress {@code host:port}; names are resolved at every connect
+ * @param raftAddress {@code host:port}; host names are resolved for every connection attempt
  * @param clientAddress {@code host:port}
  */
 public record GroupMember(MemberId id, String raftAddress, String clientAddress) {

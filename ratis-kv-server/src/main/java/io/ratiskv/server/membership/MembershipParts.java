@@ -4,24 +4,24 @@ import io.ratiskv.server.consensus.MemberId;
 import java.util.Optional;
 
 /**
- * The mechanisms that the promises about members rest on, as seams: tests replace one by a weaker one and must see the
- * promise broken. No configuration reaches this; the product only ever uses {@link #STANDARD}.
+ * Test seams for the mechanisms on which the membership guarantees depend. A test replaces one mechanism with a weaker
+ * one and must observe the violation. No setting selects them; production always uses {@link #STANDARD}.
  */
 public interface MembershipParts {
-    /** What the product runs with. */
+    /** The production mechanisms. */
     MembershipParts STANDARD = new MembershipParts() {};
 
-    /** Who a member is that starts on an empty disk. */
+    /** Creates the identity of a member that starts on an empty disk. */
     default MemberId newIncarnation(String name) {
         return MemberId.drawn(name);
     }
 
-    /** Asks the other members once on a first start; empty: ask again. */
+    /** Polls the other members once during a first start. An empty result means that another round is needed. */
     default Optional<Formation.Decision> round(Formation formation) {
         return formation.round();
     }
 
-    /** The group that changes are made of. */
+    /** The group to which membership changes are applied. */
     default Group group(Group ofRaft) {
         return ofRaft;
     }

@@ -4,7 +4,7 @@ import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.server.consensus.Refusal;
 import java.time.Duration;
 
-/** A change of the group that is not made, and what to do instead. */
+/** Signals that a membership change was refused. The message says what to do instead. */
 public final class MembershipRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -17,19 +17,19 @@ public final class MembershipRefused extends RuntimeException {
         ADDRESS_TAKEN("address-taken"),
         /** Not {@code host:port}, or no name. */
         MALFORMED("malformed"),
-        /** The process is not there, or is not the expected one. */
+        /** The process is unreachable, or is not the expected one. */
         UNREACHABLE("unreachable"),
         WRONG_CLUSTER("wrong-cluster"),
-        /** It would not understand what the others write. */
+        /** The member cannot read the log format that the others write. */
         TOO_OLD("too-old"),
         /** The member that is to be replaced is alive. */
         STILL_ALIVE("still-alive"),
         LAST_VOTER("last-voter"),
-        /** The change would leave, or needs, more members than answer. */
+        /** Too few members respond to make the change, or to form a majority after it. */
         QUORUM("quorum"),
-        /** One step at a time. */
+        /** Another change is in progress. */
         IN_PROGRESS("in-progress"),
-        /** It was tried, and Raft gave it up. */
+        /** The change was attempted, and Raft aborted it. */
         FAILED("failed");
 
         private final String label;

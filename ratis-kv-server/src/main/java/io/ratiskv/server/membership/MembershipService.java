@@ -27,12 +27,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Makes changes of the group, one at a time, on the leader. A request is answered at once: done, under way, or refused with
- * what to do instead; whoever wants to see it done asks again, and asking again is all that it takes if the leader changes
- * meanwhile.
+ * Performs membership changes on the leader, one at a time. A request does not wait for its change: the response says
+ * that the change is done, in progress, or refused, and then what to do instead. The caller polls by repeating the
+ * request, which also resumes the change after a leader change.
  *
- * <p>A change is begun only if the members that answer now are a majority before and after it, and a new member only if
- * its process answers for itself.
+ * <p>A change starts only if the members that currently respond are a majority both before and after it. A new member
+ * is added only if its process responds with the expected identity.
  *
  * <p>Thread: any; never blocks.
  */
@@ -47,7 +47,7 @@ public final class MembershipService {
     private final IntSupplier formatInUse;
     private final OneChange changes = new OneChange();
 
-    /** @param formatInUse newest log format that may be proposed: a member that does not read it is not taken in */
+    /** @param formatInUse the newest log format that may be proposed; a member that cannot read it is not admitted */
     public MembershipService(Group group, AddressProbe others, TermProbe terms, IntSupplier formatInUse) {
         this.group = group;
         this.others = others;
@@ -76,7 +76,7 @@ public final class MembershipService {
     private CompletableFuture<MembershipResponse> progressOf(MembershipRequest request, OneChange.Change running) {
         if (!running.asked().equals(request)) {
             throw new MembershipRefused(
-                    Reason.IN_PROGRESS, running.what() + " is under way; wait until it is done, then ask again");
+                    Reason.IN_PROGRESS, running.what() + " is in progress; wait until it is done, then retry");
         }
         MembershipResponse.Builder answer = answer(false, running.what());
         GroupMember newcomer = running.newcomer();
@@ -116,7 +116,7 @@ public final class MembershipService {
         if (now.named(wanted.name()).filter(wanted::isAt).isPresent()) {
             return done("member " + wanted.name() + " is in the cluster");
         }
-        // One that is alone may have any name so far: nobody connected to it.
+        // The only member of a cluster may have any host name, because no other member has had to connect to it.
         now.members().forEach(member -> requireHostForGrpc(member.raftAddress()));
         ChangePlan.adding(now, wanted);
         return identified(wanted).thenCompose(found -> {
@@ -147,13 +147,13 @@ public final class MembershipService {
         });
     }
 
-    /** The member has lost its disk, and with it the right to vote as who it was. */
+    /** Readmits a member that has lost its disk, and with it the right to vote under its old identity. */
     private CompletableFuture<MembershipResponse> readmit(
             MembershipRequest request, Configuration now, GroupMember newIncarnation) {
         if (now.contains(newIncarnation.id())) {
             return done("member " + newIncarnation.name() + " is in the cluster");
         }
-        GroupMember known = ChangePlan.requireMember(now, newIncarnation.name(), "it is taken in by 'member add'");
+        GroupMember known = ChangePlan.requireMember(now, newIncarnation.name(), "add it with 'member add'");
         ChangePlan.replacing(now, newIncarnation);
         return answers(known).thenCompose(alive -> {
             if (alive) {
@@ -164,7 +164,7 @@ public final class MembershipService {
             }
             return identified(newIncarnation).thenCompose(found -> {
                 Supplier<ChangePlan> plan = () -> ChangePlan.replacing(group.configuration(), found);
-                return change(request, plan, "taking member " + found.name() + " in again, which has lost its disk");
+                return change(request, plan, "readmitting member " + found.name() + ", which has lost its disk");
             });
         });
     }
@@ -178,7 +178,7 @@ public final class MembershipService {
         if (!member.id().equals(group.self())) {
             return change(request, () -> ChangePlan.removing(group.configuration(), member), "removing member " + name);
         }
-        // The one who is to go leads: another leader removes it, so that there is one all the time.
+        // The member to remove is the leader. Another leader removes it, so that the cluster always has one.
         return answering(plan.from()).thenCompose(alive -> {
             plan.requireQuorum(alive);
             List<GroupMember> heirs = plan.to().stream()
@@ -215,7 +215,7 @@ public final class MembershipService {
     private CompletableFuture<MembershipResponse> change(
             MembershipRequest request, Supplier<ChangePlan> plan, String what) {
         return answering(plan.get().from()).thenApply(alive -> {
-            // Made anew: the configuration may have changed while the members were asked.
+            // Plan again: the configuration may have changed while the members were polled.
             ChangePlan checked = plan.get();
             checked.requireQuorum(alive);
             GroupMember newcomer = checked.newcomers().stream().findFirst().orElse(null);
@@ -224,7 +224,7 @@ public final class MembershipService {
         });
     }
 
-    /** The process at the member's addresses, as it calls itself; refuses whoever else is there. */
+    /** Returns the identity of the process at the member's addresses, and refuses any other process there. */
     private CompletableFuture<GroupMember> identified(GroupMember wanted) {
         return others.identify(wanted.clientAddress()).handle((answer, failure) -> {
             if (failure != null) {
@@ -239,9 +239,7 @@ public final class MembershipService {
             if (!answer.getMember().getId().equals(wanted.name())) {
                 throw new MembershipRefused(
                         Reason.UNREACHABLE,
-                        "the process at " + wanted.clientAddress() + " calls itself "
-                                + answer.getMember().getId() + ", not " + wanted.name()
-                                + ". Give the address and the name of the same member");
+                        "the process at " + wanted.clientAddress() + " identifies itself as " + answer.getMember().getId() + ", not " + wanted.name() + ". Give the address and the name of the same member");
             }
             if (answer.getPhase() == IdentifyResponse.Phase.FORMING) {
                 throw new MembershipRefused(
@@ -255,7 +253,7 @@ public final class MembershipService {
         });
     }
 
-    /** The members, by their ids of Raft's, whose Raft answers now; this one is. */
+    /** The Raft ids of the members whose Raft server currently responds, including this one. */
     private CompletableFuture<Set<String>> answering(Collection<GroupMember> members) {
         Map<String, CompletableFuture<Boolean>> asked =
                 members.stream().collect(Collectors.toMap(m -> m.id().raftId(), this::answers));
@@ -312,7 +310,7 @@ public final class MembershipService {
         }
     }
 
-    /** It connects to hosts of URIs, and reports others only to the log. */
+    /** gRPC connects only to hosts that are valid in a URI, and merely logs the others. */
     private static boolean isHostForGrpc(String address) {
         try {
             return new URI("//" + address).getHost() != null;

@@ -9,10 +9,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The one change of the group that may be under way, until it was asked how it ended. Thread: any. */
+/**
+ * Tracks the single membership change that may be in progress, and keeps its outcome until a request collects it.
+ * Thread: any.
+ */
 final class OneChange {
     /**
-     * A leader that is to be removed hands over so often, each time to another member, before the change has failed.
+     * How often a leader that is being removed tries to transfer leadership, each time to another member, before the
+     * change fails.
      */
     static final int HAND_OVERS_MAX = 3;
 
@@ -23,9 +27,9 @@ final class OneChange {
     private int failedHandOvers;
 
     /**
-     * What was begun last.
+     * The most recently started change.
      *
-     * @param handsOver only the first step of what was asked for
+     * @param handsOver whether this is only the leadership transfer that precedes the requested change
      */
     record Change(
             MembershipRequest asked,
@@ -35,8 +39,8 @@ final class OneChange {
             CompletableFuture<Void> end) {}
 
     /**
-     * The change that is under way; one that has ended is forgotten, and its failure reported to whoever asked for it,
-     * unless there is another way to try.
+     * Returns the change in progress. A finished change is discarded, and its failure is reported to the request that
+     * asked for it, unless an alternative remains to be tried.
      */
     @Nullable
     Change takeEnded(MembershipRequest request) {
@@ -56,19 +60,18 @@ final class OneChange {
         }
         throw new MembershipRefused(
                 Reason.FAILED,
-                last.what + " has failed: " + reasonOf(last.end)
-                        + ". Ask again: if another leader has brought it to"
-                        + " an end after all, that is the answer, else it begins anew");
+                last.what + " has failed: " + reasonOf(last.end) + ". Retry: if another leader has completed the change in the meantime, the request"
++ " succeeds; otherwise the change starts again");
     }
 
-    /** How many hand-overs in a row have failed of the removal that is asked for. */
+    /** The number of consecutive leadership transfers that have failed for the requested removal. */
     int failedHandOvers() {
         synchronized (lock) {
             return failedHandOvers;
         }
     }
 
-    /** Begins a change, if there is no other; does nothing if it is under way. */
+    /** Starts a change unless another one is in progress. Does nothing if the same change is in progress. */
     void start(
             MembershipRequest request,
             String what,
@@ -77,7 +80,7 @@ final class OneChange {
         start(request, what, newcomer, false, step);
     }
 
-    /** Begins the first step of the removal of a leader. */
+    /** Starts the leadership transfer that precedes the removal of a leader. */
     void startHandOver(MembershipRequest request, String what, Supplier<CompletableFuture<Void>> step) {
         start(request, what, null, true, step);
     }
@@ -92,11 +95,11 @@ final class OneChange {
             Change running = change;
             if (running != null && !running.end.isDone()) {
                 if (running.asked.equals(request)) {
-                    // A copy of the request has overtaken this one while members were asked.
+                    // A duplicate of the request overtook this one while the members were polled.
                     return;
                 }
                 throw new MembershipRefused(
-                        Reason.IN_PROGRESS, running.what + " is under way; ask again when it is done");
+                        Reason.IN_PROGRESS, running.what + " is in progress; retry when it is done");
             }
             LOG.info("Begun: {}.", what);
             CompletableFuture<Void> end = step.get();

@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for a member that is in no configuration under its present incarnation to take its own place again. The leader
- * has decides; its answer is logged.
+ * Requests readmission for a member whose current incarnation is in no configuration. The leader decides, and its
+ * response is logged.
  *
- * <p>Thread: {@link #look} by one thread, every half second or so; answers on any.
+ * <p>Thread: {@link #look} on one thread, about every half second; responses on any.
  */
 public final class RejoinRequester {
     private final Group group;
@@ -29,9 +29,10 @@ public final class RejoinRequester {
     private String noted = "";
 
     /**
-     * @param self with the addresses at which others find it; null if none are configured: it can then only be added
+     * @param self this member with its advertised addresses; null if none are configured, in which case it can only be
+     *     added
      * @param endpoints client addresses of members that may know the cluster
-     * @param admitted run once, when this member is in the configuration
+     * @param admitted runs once, when this member is in the configuration
      */
     public RejoinRequester(
             Group group,
@@ -48,7 +49,7 @@ public final class RejoinRequester {
         this.note = note;
     }
 
-    /** Asks, if this member is not in the configuration. Never blocks. */
+    /** Requests readmission if this member is not in the configuration. Never blocks. */
     public void look() {
         if (reported) {
             return;
@@ -67,7 +68,7 @@ public final class RejoinRequester {
         if (asking.compareAndSet(false, true)) {
             MembershipRequest readmit =
                     MembershipRequest.newBuilder().setReadmit(who.toMessage()).build();
-            // Begun by a stage: what fails at once, too, ends the question.
+            // Start from a completed stage, so that a synchronous exception also ends the request.
             CompletableFuture.completedFuture(readmit)
                     .thenCompose(request -> ask(request, new LinkedHashSet<>(endpoints), new LinkedHashSet<>()))
                     .whenComplete((answer, failure) -> {
@@ -77,13 +78,13 @@ public final class RejoinRequester {
         }
     }
 
-    /** Asks one after the other, whoever is named as leader first, each once. */
+    /** Tries each endpoint once, one after the other. A member that is named as the leader is tried first. */
     private CompletableFuture<String> ask(MembershipRequest request, Set<String> unasked, Set<String> asked) {
         String next = unasked.iterator().next();
         unasked.remove(next);
         asked.add(next);
         return others.ask(next, request)
-                .thenApply(answer -> "Asked to be taken in again: " + answer.getWhat() + ".")
+                .thenApply(answer -> "Requested readmission to the cluster: " + answer.getWhat() + ".")
                 .exceptionallyCompose(failure -> {
                     Set<String> left = left(cause(failure), unasked, asked);
                     return left.isEmpty() ? CompletableFuture.failedFuture(failure) : ask(request, left, asked);
@@ -106,7 +107,7 @@ public final class RejoinRequester {
     }
 
     private static String sentence(Throwable failure) {
-        return "This member is not taken in yet: " + cause(failure).getMessage() + ". It goes on asking.";
+        return "This member has not been admitted yet: " + cause(failure).getMessage() + ". It keeps retrying.";
     }
 
     private static Throwable cause(Throwable failure) {

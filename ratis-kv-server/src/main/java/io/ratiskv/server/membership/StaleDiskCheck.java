@@ -10,14 +10,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether the disk of a member that comes back is the one that it had: asked are the others, who remember how much it had
- * committed. An older copy of the disk lacks that, and with it perhaps votes and acknowledgements that others count on.
+ * Detects that a restarting member has an outdated copy of its disk, by asking the other members how much it had
+ * committed. An outdated copy lacks those entries, and perhaps also votes and acknowledgements on which the others
+ * rely.
  *
- * <p>Who does not answer is not waited for long, and a cluster of which everybody has been restarted remembers nothing: this
- * finds what can be found, and is no proof.
+ * <p>The check is best effort: it waits only briefly for members that do not respond, and a cluster remembers nothing
+ * after all its members have restarted.
  */
 public final class StaleDiskCheck {
-    /** How long the others are waited for, all of them together. */
+    /** The total time to wait for the other members. */
     static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final AddressProbe others;
@@ -30,16 +31,16 @@ public final class StaleDiskCheck {
     }
 
     /**
-     * Asks everybody. Blocks for {@link #PATIENCE} at most.
+     * Polls all other members. Blocks for at most {@link #PATIENCE}.
      *
-     * @param logEnd index of the last entry on the disk
-     * @return a sentence, if somebody knows the member to have committed more than the disk holds
+     * @param logEnd the index of the last entry on the disk
+     * @return a description of the conflict, if another member knows that this one committed more than the disk holds
      */
     public Optional<String> contradiction(MemberId self, long logEnd) {
         List<CompletableFuture<IdentifyResponse>> asked =
                 endpoints.stream().map(others::identify).toList();
         CompletableFuture<Void> all = CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new));
-        // Completes with whoever has answered by then; a failure is no answer.
+        // Completes with the responses received by then; a failure counts as no response.
         all.handle((ok, silent) -> true)
                 .completeOnTimeout(false, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
                 .join();

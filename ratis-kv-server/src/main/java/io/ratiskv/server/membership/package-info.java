@@ -1,10 +1,11 @@
 /**
- * Who is in the group: how members find each other and form it, how one that lost its disk is taken in again, and changes
- * that the operator asks for. Read {@link MembershipService} first.
+ * Manages the members of the group: initial cluster formation, readmission of a member that lost its disk, and changes
+ * requested by an operator. Start with {@link MembershipService}.
  *
- * <p>Invariant: a member that has forgotten what it promised never votes under the name of the one who promised it; and
- * no change is begun that the group could not finish with the members that answer now.
- * <p>Never here: deciding who leads or what is committed ({@code raft}).
+ * <p>Invariants: a member that has lost its Raft state never votes under its previous identity. No change starts unless
+ * the members that currently respond can complete it.
+ *
+ * <p>Not here: deciding which member leads or what is committed ({@code raft}).
  */
 @NullMarked
 package io.ratiskv.server.membership;

@@ -3,11 +3,12 @@ package io.ratiskv.server.propose;
 import java.time.Duration;
 
 /**
- * Bounds of the write path.
+ * Limits of the write path.
  *
- * @param groupCommitDelayMax longest that the callers of an answered entry are waited for before the next one; zero = never
- * @param entryBytesMax a command larger than this is refused: Raft caps an entry at 4 MiB
- * @param retryAfter advice given with OVERLOADED and NO_LEADER
+ * @param groupCommitDelayMax the longest that the next entry waits for further writes from the callers of the previous
+ *     one; zero disables the delay
+ * @param entryBytesMax a larger command is refused, because Raft limits an entry to 4 MiB
+ * @param retryAfter the retry delay suggested with OVERLOADED and NO_LEADER
  */
 public record BatchLimits(
         Batch batch,
@@ -27,17 +28,17 @@ public record BatchLimits(
     public record Batch(int bytesMax, int commandsMax) {}
 
     /**
-     * When another batch is proposed while others are in flight.
+     * The conditions for proposing another batch while others are in flight.
      *
-     * @param inFlightMax batches proposed and not yet settled
-     * @param commandsMin so many waiting commands are proposed although another batch is in flight
-     * @param bytesMin so are so many waiting bytes
-     * @param after so is anything that waits when no batch was proposed for so long
+     * @param inFlightMax the maximum number of batches that are proposed and not yet settled
+     * @param commandsMin this many waiting commands are proposed although another batch is in flight
+     * @param bytesMin likewise for this many waiting bytes
+     * @param after likewise for any waiting write, once no batch has been proposed for this long
      */
     public record Pipelining(int inFlightMax, int commandsMin, int bytesMin, Duration after) {}
 
     /**
-     * Most that may wait; more is refused.
+     * Limits on pending writes; further writes are refused.
      *
      * @param bytesMax bytes of all writes submitted and not yet settled
      * @param commandsMax number of all writes submitted and not yet settled
@@ -45,11 +46,12 @@ public record BatchLimits(
     public record Pending(long bytesMax, int commandsMax) {}
 
     /**
-     * One empty batch when the leader becomes idle, so that followers learn of the last commit at once.
+     * An empty batch that the leader proposes when it becomes idle, so that followers learn of the last commit
+     * promptly.
      *
-     * @param wanted whether it is proposed
-     * @param after how long the leader must have been idle for that; keeps a lone writer's next write from waiting
-     *     behind it
+     * @param wanted whether the batch is proposed
+     * @param after how long the leader must have been idle; prevents a single writer's next write from queuing behind
+     *     the empty batch
      */
     public record IdleCommit(boolean wanted, Duration after) {}
 
@@ -63,7 +65,7 @@ public record BatchLimits(
         }
     }
 
-    /** What the product uses unless configured otherwise. */
+    /** The limits that apply unless configured otherwise. */
     public static BatchLimits defaults() {
         return new BatchLimits(
                 new Batch(1024 * 1024, 4_096),

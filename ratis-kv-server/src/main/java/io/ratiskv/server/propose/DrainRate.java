@@ -3,28 +3,32 @@ package io.ratiskv.server.propose;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How fast writes are settled when more wait than an entry can carry: what a write that comes now has to wait behind.
- * Entries that carried all there was are not counted.
+ * Estimates the rate at which writes settle when more are waiting than fit into one entry, and from it the queueing
+ * delay of a new write. Entries that emptied the queue are not counted.
  *
  * <p>Thread: any.
  */
 final class DrainRate {
-    /** What a command costs in addition to its bytes, in bytes that cost as much. */
+    /** The fixed cost of a command, expressed as the number of bytes that cost the same. */
     private static final long COMMAND_WEIGHT = 1_024;
 
-    /** So many entries are needed for an estimate; then the newest has this share in both means. */
+    /**
+     * The number of entries needed for an estimate. After that, its reciprocal is the newest entry's weight in both
+     * means.
+     */
     private static final int MEMORY = 8;
 
     /**
-     * An entry that took longer than so many do counts as so long: a disk that hung once does not make all that comes
-     * slow.
+     * Caps an entry's duration at this multiple of the mean, so that one disk stall does not distort later estimates.
      */
     private static final double OUTLIER = 8;
 
-    /** Those who keep it busy without a pause may be fewer by now, or it faster. */
+    /**
+     * The longest wait expires even under continuous load, because the load may have fallen or the log become faster.
+     */
     private static final long LONGEST_KNOWN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    // Means apart, since entries settle in bursts: a mean of their rates would be that of the fastest entry of a burst.
+    // Separate means, because entries settle in bursts: a mean of their rates would be that of a burst's fastest entry.
     private double weight;
     private double nanos;
     private int seen;
@@ -43,7 +47,7 @@ final class DrainRate {
      * @param full whether writes were left over when it was closed
      */
     synchronized void settled(long entryWeight, long begunNanos, long nowNanos, boolean full) {
-        // Entries are under way side by side: each takes what has passed since the one before it.
+        // Entries are in flight concurrently, so each is charged only the time since the previous one settled.
         long from = settledBefore && lastSettledNanos - begunNanos > 0 ? lastSettledNanos : begunNanos;
         settledBefore = true;
         lastSettledNanos = nowNanos;

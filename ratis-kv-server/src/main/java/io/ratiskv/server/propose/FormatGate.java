@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 
 /**
- * Which commands may be proposed: those in formats that every member reads, since a member that does not know an entry
- * can only stop. What was applied once may be proposed for ever: whoever does not read it has stopped already.
+ * Restricts proposals to commands in log formats that every member can read, because a member must stop at an entry
+ * that it does not understand. A format that has been applied once may always be proposed: any member that cannot read
+ * it has already stopped.
  *
  * <p>Thread: any; never blocks.
  */
@@ -21,16 +22,16 @@ public final class FormatGate {
     private final IntSupplier applied;
     private final IntSupplier wanted;
     private volatile int everybodyReads;
-    /** Whether members have reported that; else it is a guess. */
+    /** Whether the members have reported the format; otherwise it is an assumption. */
     private volatile boolean asked;
-    // Under this object's lock: changes of who the members are.
+    // The number of membership changes in progress. Guarded by this object's lock.
     private int changing;
     private int changed;
 
     /**
-     * @param applied newest format in this member's state
-     * @param wanted format that entries are to have which do not need one, if it may be proposed: no older build reads what
-     *     comes of them
+     * @param applied the newest format in this member's state
+     * @param wanted the format for entries that need no particular one, provided that it may be proposed; older builds
+     *     cannot read the resulting state
      */
     public FormatGate(LogFormats formats, IntSupplier applied, IntSupplier wanted) {
         this.formats = formats;
@@ -39,31 +40,38 @@ public final class FormatGate {
         this.everybodyReads = formats.oldest();
     }
 
-    /** One that lets pass all that this build knows, where there is no other member. */
+    /** A gate that allows every format this build knows, for use where there is no other member. */
     public static FormatGate open(LogFormats formats) {
         return new FormatGate(formats, formats::newest, formats::newest);
     }
 
-    /** From now on no newer format comes into use, until {@link #membersChanged} and all were asked again. */
+    /**
+     * Prevents a newer format from being activated until {@link #membersChanged} is called and all members have been
+     * polled again.
+     */
     public synchronized void membersChange() {
         changing++;
     }
 
-    /** A change has ended, well or not. */
+    /** Records that a membership change has ended, successfully or not. */
     public synchronized void membersChanged() {
         changing--;
         changed++;
     }
 
-    /** How many changes have ended. To be taken before members are asked: after one more, others are members. */
+    /**
+     * The number of finished membership changes. Read it before polling the members: a later change invalidates the
+     * poll.
+     */
     public synchronized int changes() {
         return changed;
     }
 
     /**
-     * What all members of the configuration are known to read; the oldest, as long as one has not answered.
+     * Records the newest format that all members of the configuration are known to read. It is the oldest format while
+     * any member has not responded.
      *
-     * @param changes as it was when they were asked
+     * @param changes the value of {@link #changes} when the members were polled
      */
     public synchronized void everybodyReads(int format, int changes) {
         boolean everybodyWasAsked = changing == 0 && changes == changed;
@@ -71,7 +79,7 @@ public final class FormatGate {
         asked |= everybodyWasAsked;
     }
 
-    /** This member does not lead, and asks nobody. */
+    /** Records that this member is not the leader and does not poll the others. */
     public synchronized void nobodyIsAsked() {
         everybodyReads = formats.oldest();
         asked = false;
@@ -87,7 +95,7 @@ public final class FormatGate {
         return Math.max(applied.getAsInt(), least());
     }
 
-    /** Whether no answer of a member can change anything any more. */
+    /** Whether no further response from a member can change the result. */
     public boolean settled() {
         return applied.getAsInt() >= formats.newest();
     }

@@ -3,21 +3,19 @@ package io.ratiskv.server.propose;
 import java.time.Duration;
 
 /**
- * How many writes the next entry waits for when none is in flight, and for how long. Callers who write one thing after
- * another come back together, right after they were answered together; the first of them would else take an entry alone,
- * and the others wait for its whole way; or, once divided, two halves would take turns for ever. So as many as were answered
- * are awaited. A lone writer's next write is all there is to wait for, and goes at once.
+ * Decides how many writes the next entry waits for when none is in flight, and for how long. Sequential writers that
+ * received their responses together send their next writes together. Without a delay, the first of these writes would
+ * get an entry of its own and the others would wait for that entry's full round trip; once split, the writers would
+ * alternate in two groups indefinitely. The next entry therefore waits for as many writes as the last one completed. A
+ * single writer's next write satisfies that, and is proposed immediately.
  *
- * <p>Not everybody comes back: those who write when something happens do not. So the time that is given is a part of what
- * the last entry took, and learnt: all of it where callers came back, down to a sixteenth where they did not.
+ * <p>Not all callers write again; event-driven ones do not. The delay is therefore an adaptive fraction of the last
+ * entry's latency: all of it while callers return, and down to one sixteenth while they do not.
  *
  * <p>Thread: any.
  */
 final class GroupCommitDelay {
-    /**
-     * One in so many: the part of the last entry's time that its callers are given to come back, before anything is
-     * known.
-     */
+    /** The initial delay is the last entry's latency divided by this. */
     static final int PART_AT_FIRST = 4;
 
     static final int PART_LEAST = 16;
@@ -34,10 +32,10 @@ final class GroupCommitDelay {
     }
 
     /**
-     * An entry was answered. Returns how long its callers may now be waited for.
+     * Records that an entry's writes have completed, and returns how long to wait for their callers' next writes.
      *
-     * @param writes how many were in it
-     * @param waiting how many wait already, who will not be among those that come back
+     * @param writes the number of writes in the entry
+     * @param waiting the number of writes already waiting, which do not count as returning callers
      */
     synchronized Duration answered(int writes, int waiting, long tookNanos, long nowNanos) {
         long patience = writes < 2 ? 0 : Math.min(maxNanos, tookNanos / part);
@@ -47,7 +45,7 @@ final class GroupCommitDelay {
         return Duration.ofNanos(patience);
     }
 
-    /** Whether that many writes, of which the first might go, had better wait for others. */
+    /** Whether the waiting writes, which could be proposed now, should keep waiting for others. */
     synchronized boolean goesOn(int waiting, long nowNanos) {
         boolean all = waiting >= awaited;
         if (!all && nowNanos - untilNanos < 0) {

@@ -5,9 +5,9 @@ import io.ratiskv.server.runtime.Earliest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a leader that became idle propose one empty entry, so that followers learn of the last commit at once: otherwise
- * they would with the next entry, or half a second later with a heartbeat. The commit of an empty entry needs no
- * further one.
+ * Makes a leader that has become idle propose one empty entry, so that followers learn of the last commit promptly.
+ * Otherwise they would learn of it with the next entry, or with a heartbeat half a second later. The commit of an empty
+ * entry does not trigger another one.
  *
  * <p>Thread: any; never blocks.
  */

@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches that were proposed and have not settled: few and large ones, because what a Raft entry costs hardly depends on
- * what is in it.
+ * Tracks the batches that are proposed and not yet settled. They are few and large, because the cost of a Raft entry
+ * hardly depends on its content.
  *
  * <p>Thread: any.
  */
@@ -32,7 +32,7 @@ final class InFlightWindow {
             return nowNanos - begunNanos;
         }
 
-        /** What observers get of it in the end. */
+        /** The summary that observers receive when the batch has settled. */
         SettledEntry settled(long nowNanos, boolean applied) {
             long bytes = 0;
             long submitted = begunNanos;
@@ -64,7 +64,7 @@ final class InFlightWindow {
         return flights.isEmpty();
     }
 
-    /** How long ago the newest batch with writes was begun that has not settled; longest of all if there is none. */
+    /** The age of the newest unsettled batch that has writes; the maximum value if there is none. */
     synchronized long newestAgeNanos(long nowNanos) {
         Flight flight = newest;
         return flight == null ? Long.MAX_VALUE : nowNanos - flight.begunNanos;
@@ -84,7 +84,7 @@ final class InFlightWindow {
 
     /** The batch has settled; false if it had before. */
     synchronized boolean close(Flight flight) {
-        // Entries settle in order: when the newest has, none is under way.
+        // Entries settle in order, so none is in flight once the newest has settled.
         if (newest == flight) {
             newest = null;
         }

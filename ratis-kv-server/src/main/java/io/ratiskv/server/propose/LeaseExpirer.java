@@ -10,18 +10,19 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Has the leader propose a batch when a lease is due by its log clock, and the next one as soon as that is applied while
- * more are due: entries end leases, and an idle cluster has no other ones. One such batch at most is on its way, behind
- * whatever writes wait; when writes keep the log busy, theirs do.
+ * Makes the leader propose a batch when a lease is due by its log clock, because leases expire only when an entry is
+ * applied and an idle cluster has no other entries. While more leases are due, the next batch follows as soon as the
+ * previous one is applied. At most one such batch is in flight, and waiting writes take precedence; on a busy log,
+ * their entries expire the leases.
  *
- * <p>While there are leases it also has log time written down every {@link #WRITTEN_EVERY}: the next leader goes on from the
- * newest stamp, so that is what a change of leaders can delay the end of a lease by, in addition to the time without a
+ * <p>While leases exist, log time is also written every {@link #WRITTEN_EVERY}. The next leader continues from the
+ * newest timestamp, so a leader change delays the expiry of a lease by at most this interval plus the time without a
  * leader.
  *
- * <p>Sessions and remembered message ids also expire only with an entry. They need no precision and can be many, so the leader
- * proposes one entry per {@link #WRITTEN_EVERY} for them, and further ones only if that entry could not remove all that were due.
- * If nothing is due, log time is still written every {@link #IDLE_WRITTEN_EVERY}, so that history ages on an idle cluster and a
- * change of leader does not restart a long wait.
+ * <p>Sessions and remembered message ids also expire only with an entry. They need no precision and can be many, so the
+ * leader proposes one entry per {@link #WRITTEN_EVERY} for them, and further ones only if that entry could not remove
+ * all that were due. If nothing is due, log time is still written every {@link #IDLE_WRITTEN_EVERY}, so that history
+ * ages on an idle cluster and a change of leader does not restart a long wait.
  *
  * <p>Thread: any.
  */
@@ -32,7 +33,10 @@ public final class LeaseExpirer {
     /** Longest time that passes without a stamp in the log while there is a leader. */
     public static final Duration IDLE_WRITTEN_EVERY = Duration.ofMinutes(1);
 
-    /** Looks for leases that are granted, or another leader's, need not be more frequent: they live longer than that. */
+    /**
+     * The interval of checks for newly granted or inherited leases. It is short enough, because every lease lives
+     * longer.
+     */
     public static final Duration LOOK_EVERY = Duration.ofMillis(20);
 
     private final WriteBatcher writes;
@@ -91,7 +95,7 @@ public final class LeaseExpirer {
         Duration interval = deadline != Long.MAX_VALUE || cleanupIsDue ? WRITTEN_EVERY : IDLE_WRITTEN_EVERY;
         boolean stale = time - next.appliedMillis() >= interval.toMillis();
         if ((due || stale) && underWay.compareAndSet(false, true)) {
-            // Begun by a stage: what fails at once, too, is no longer under way.
+            // Start from a completed stage, so that a synchronous exception also clears the in-flight state.
             CompletableFuture.completedFuture(writes)
                     .thenCompose(WriteBatcher::passTime)
                     .whenComplete((applied, failure) -> settled(due, failure == null && applied));
@@ -101,9 +105,9 @@ public final class LeaseExpirer {
     private void settled(boolean due, boolean applied) {
         underWay.set(false);
         if (due && applied) {
-            writes.requestIdleCommit(); // Followers and their watches learn of it at once.
+            writes.requestIdleCommit(); // Followers and their watches learn of the expiry immediately.
             tick();
         }
-        // After a failure the next tick looks again: there must be some time between attempts.
+        // After a failure, leave the retry to the next tick, so that attempts are spaced out.
     }
 }

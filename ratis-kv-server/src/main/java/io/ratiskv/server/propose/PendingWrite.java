@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One submitted write until it is completed. The first outcome counts; later ones are dropped. */
+/** A submitted write, until it completes. The first outcome wins; later ones are ignored. */
 final class PendingWrite {
     private static final Logger LOG = LoggerFactory.getLogger(PendingWrite.class);
     // A command inside a batch: tag and length.
@@ -52,8 +52,8 @@ final class PendingWrite {
             try {
                 reply.answered(response);
             } catch (RuntimeException | Error e) {
-                // A listener that fails must not keep the rest of its batch from being answered.
-                LOG.error("a write's listener failed to take its answer", e);
+                // A failing listener must not prevent the rest of its batch from completing.
+                LOG.error("A write's listener failed to handle its response", e);
             }
         }
     }
@@ -63,7 +63,7 @@ final class PendingWrite {
             try {
                 reply.refused(refusal);
             } catch (RuntimeException | Error e) {
-                LOG.error("a write's listener failed to take its refusal {}", refusal.code(), e);
+                LOG.error("A write's listener failed to handle its refusal {}", refusal.code(), e);
             }
         }
     }

@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Where batches are built: runs one task at a time, now or after a delay. */
+/** The executor on which batches are built. It runs one task at a time, immediately or after a delay. */
 public interface ProposeThread extends Executor {
     /** Runs the task not before the delay is over. Throws RejectedExecutionException after shutdown, as {@link #execute}. */
     void after(Duration delay, Runnable task);

@@ -4,13 +4,14 @@ import io.ratiskv.server.consensus.EntryStages;
 import io.ratiskv.server.consensus.RequestOrigin;
 
 /**
- * An entry that was proposed here and has settled. Times in nanoseconds of the batcher's clock.
+ * Describes an entry that this member proposed and that has settled. Times are nanoseconds on the batcher's clock.
  *
- * @param writes how many commands it held; 0 = it only let time pass, or carried the last commit to followers
- * @param submittedNanos when its oldest write was handed in; when it was proposed if it holds none
- * @param oldest whose write waited longest
+ * @param writes the number of commands; 0 if the entry only advanced log time or propagated the last commit to
+ *     followers
+ * @param submittedNanos when its oldest write was submitted, or when it was proposed if it has no writes
+ * @param oldest the origin of the write that waited longest
  * @param settledNanos when its writes were completed
- * @param applied false = not appended, or its outcome is unknown
+ * @param applied false if the entry was not appended or its outcome is unknown
  */
 public record SettledEntry(
         int writes,

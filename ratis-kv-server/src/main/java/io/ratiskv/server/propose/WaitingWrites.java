@@ -6,9 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes submitted and not yet proposed, in order, and the bound on everything pending (proposed writes included).
+ * Queues submitted writes in order until they are proposed, and enforces the limit on all pending writes, including
+ * proposed ones.
  *
- * <p>Thread: any; the lock is held for moments only, so that deadlines pass on time even while a proposal blocks.
+ * <p>Thread: any. The lock is held only briefly, so deadlines expire on time even while a proposal blocks.
  */
 final class WaitingWrites {
     private final long bytesMax;
@@ -23,7 +24,7 @@ final class WaitingWrites {
         this.commandsMax = commandsMax;
     }
 
-    /** Takes the write in, or answers false if a bound would be broken. */
+    /** Queues the write, or returns false if that would exceed a limit. */
     synchronized boolean offer(PendingWrite write) {
         if (pendingCommands >= commandsMax || pendingBytes + write.bytes > bytesMax) {
             return false;

@@ -27,18 +27,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts the writes that wait into Raft entries. A batch closes when it is full, or as soon as no further write is
- * waiting: busy servers batch by themselves, idle ones never make a write wait. While an entry is in flight, another is
- * begun only for what is worth one ({@link BatchLimits#pipelinedCommandsMin}), since what an entry costs hardly
- * depends on what is in it; or after a while ({@link BatchLimits#pipelinedAfter}), so that a slow network is filled
- * all the same. And when an entry with several writes was answered, the next one waits for a moment for their callers
- * to come back ({@link GroupCommitDelay}).
+ * Batches waiting writes into Raft entries. A batch closes when it is full or as soon as no further write is waiting,
+ * so batches grow with load and an idle server adds no delay. The cost of an entry hardly depends on its content. While
+ * one is in flight, another therefore starts only when enough writes are waiting
+ * ({@link BatchLimits#pipelinedCommandsMin}), or after a delay ({@link BatchLimits#pipelinedAfter}) that keeps a slow
+ * network utilized. After an entry with several writes has completed, the next one waits briefly for further writes
+ * from the same callers ({@link GroupCommitDelay}).
  *
- * <p>Every submitted write is completed exactly once: its answer, that it was not done, or that its outcome is unknown
- * because its deadline passed, or the leader was lost, after it was proposed.
+ * <p>Every submitted write completes exactly once: with its response, as not applied, or with an unknown outcome if its
+ * deadline expired or leadership was lost after it was proposed.
  *
- * <p>Thread: {@link #submit}, {@link #tick} and {@link #wakeUp} may be called from any; batches are built and proposed
- * on the {@code propose} thread.
+ * <p>Thread: {@link #submit}, {@link #tick} and {@link #wakeUp} may be called from any thread; batches are built and
+ * proposed on the {@code propose} thread.
  */
 public final class WriteBatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WriteBatcher.class);
@@ -58,7 +58,7 @@ public final class WriteBatcher implements AutoCloseable {
     private final WriteDeadlines deadlines;
     private final IdleCommitProposer idleCommit;
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    // Asks for the next batch, whatever is in it; null = nobody does.
+    // A pending request for the next batch, whatever it contains; null if there is none.
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> timeToPass = new AtomicReference<>();
     private volatile boolean closed;
     private volatile Function<Command, Admission> admission = command -> Admission.Granted.FREE;
@@ -110,9 +110,10 @@ public final class WriteBatcher implements AutoCloseable {
     }
 
     /**
-     * Hands in one write. Refused at once with {@code TOO_LARGE}, {@code OVERLOADED}, {@code UNSUPPORTED_COMMAND} or {@code
-     * SHUTTING_DOWN}, on the caller's thread, if it cannot be taken. {@code OVERLOADED} is also a write that would wait here
-     * for more than a quarter of its time, or a twentieth while more comes than can be done.
+     * Submits one write. If it cannot be accepted, it is refused immediately on the caller's thread with
+     * {@code TOO_LARGE}, {@code OVERLOADED}, {@code UNSUPPORTED_COMMAND} or {@code SHUTTING_DOWN}. A write is also
+     * refused as {@code OVERLOADED} if it would queue for more than a quarter of its timeout, or for more than a
+     * twentieth under sustained overload.
      *
      * @param deadlineNanos when the caller stops waiting, on this batcher's clock
      */
@@ -125,11 +126,14 @@ public final class WriteBatcher implements AutoCloseable {
         }
         alarm.by(deadlineNanos);
         if (window.hasCapacity() && worthAnEntry()) {
-            wakeUp(); // Else who settles an entry, or the end of its patience, or the alarm does.
+            wakeUp(); // Otherwise a settling entry, the end of the delay or the alarm wakes the batcher.
         }
     }
 
-    /** Looks again at the log's status and at what waits: leadership has changed, or a place became free. */
+    /**
+     * Rechecks the log's status and the waiting writes, after leadership has changed or an in-flight slot has become
+     * free.
+     */
     public void wakeUp() {
         if (scheduled.compareAndSet(false, true)) {
             try {
@@ -144,7 +148,7 @@ public final class WriteBatcher implements AutoCloseable {
         }
     }
 
-    /** Lets deadlines pass and the idle leader commit. Called by the alarm. */
+    /** Expires deadlines and triggers the idle commit. Called by the alarm. */
     public void tick() {
         long now = nanoTime.getAsLong();
         deadlines.pass(now);
@@ -197,7 +201,7 @@ public final class WriteBatcher implements AutoCloseable {
         return waiting.pendingCommands();
     }
 
-    /** Refuses what waits and whatever comes. Proposed batches still settle, or their deadlines pass. */
+    /** Refuses all waiting and future writes. Proposed batches still settle, or their deadlines expire. */
     @Override
     public void close() {
         shutDown();
@@ -217,7 +221,7 @@ public final class WriteBatcher implements AutoCloseable {
                 return;
             }
             if (!status.leaderReady()) {
-                alarm.by(nanoTime.getAsLong()); // Soon is: the next tick looks again, and deadlines bound the wait.
+                alarm.by(nanoTime.getAsLong()); // It will be ready soon. The next tick checks again, and deadlines bound the wait.
                 return;
             }
             List<PendingWrite> batch = admitted(deadlines.shed(
@@ -250,7 +254,7 @@ public final class WriteBatcher implements AutoCloseable {
         try {
             return admission.apply(command);
         } catch (RuntimeException e) {
-            // The polled writes are in no queue any more: an exception here would leave them unanswered.
+            // The polled writes are no longer in any queue, so an exception here would leave them without a response.
             LOG.error("The admission check of a write failed", e);
             return new Admission.Refused(Refusal.of(
                     ErrorCode.UNAVAILABLE, "the write was not applied, because its admission check failed: " + e));
@@ -276,7 +280,7 @@ public final class WriteBatcher implements AutoCloseable {
         return !groupCommitDelay.goesOn(count, now);
     }
 
-    // Writes go first: only the capacity that they leave is used, and they do the same.
+    // Writes take precedence and also advance log time, so this uses only the capacity that they leave.
     private void passTimeIfAsked() {
         if (timeToPass.get() == null || !window.hasCapacity()) {
             return;
@@ -300,7 +304,7 @@ public final class WriteBatcher implements AutoCloseable {
         boolean full = !waiting.isEmpty();
         long begun = nanoTime.getAsLong();
         InFlightWindow.Flight flight = window.open(batch, begun);
-        WriteDeadlines.setAlarm(batch, alarm); // A tick that came between found them neither waiting nor in flight.
+        WriteDeadlines.setAlarm(batch, alarm); // A tick in between found these writes neither waiting nor in flight.
         CompletableFuture<Boolean> time = timeToPass.getAndSet(null);
         proposed(status, flight).whenComplete((answers, failure) -> {
             if (!batch.isEmpty()) {
@@ -313,7 +317,7 @@ public final class WriteBatcher implements AutoCloseable {
         });
     }
 
-    /** What is thrown settles the entry as well: one that stayed in the window would take its place for ever. */
+    /** An exception also settles the entry, which would otherwise occupy its slot in the window permanently. */
     private CompletableFuture<List<byte[]>> proposed(LogStatus status, InFlightWindow.Flight flight) {
         try {
             return log.propose(entry(status, flight.writes), flight.stages);
@@ -352,7 +356,7 @@ public final class WriteBatcher implements AutoCloseable {
         idleCommit.setAlarm();
     }
 
-    // Before the writes are completed: whoever comes back must find that others are awaited.
+    // Call before completing the writes, so that a caller's next write already finds the delay in effect.
     private void delayNextEntry(InFlightWindow.Flight flight, @Nullable Throwable failure) {
         long now = nanoTime.getAsLong();
         int answered = failure == null ? flight.writes.size() : 0;
@@ -378,17 +382,17 @@ public final class WriteBatcher implements AutoCloseable {
             refusal = Refusal.ofFailure(failure, log.status(), limits.retryAfter());
         } else {
             LOG.error(
-                    "an entry of {} commands came back with {} answers",
+                    "An entry of {} commands returned {} responses",
                     writes.size(),
                     answers == null ? 0 : answers.size());
-            refusal = Refusal.of(ErrorCode.OUTCOME_UNKNOWN, "the entry was applied but its answers are lost");
+            refusal = Refusal.of(ErrorCode.OUTCOME_UNKNOWN, "the entry was applied, but its responses were lost");
         }
         writes.forEach(w -> w.refuse(refusal));
     }
 
     private void proposeIdleCommit() {
         if (!idleCommit.isDue(nanoTime.getAsLong()) || !window.isIdle() || closed) {
-            return; // What is under way asks again when it has settled.
+            return; // An entry in flight requests the idle commit again when it settles.
         }
         idleCommit.given();
         LogStatus status = log.status();

@@ -7,8 +7,8 @@ import io.ratiskv.server.runtime.Earliest;
 import java.util.List;
 
 /**
- * Ends writes of a batcher that have waited long enough, wherever they are: one that still waits is answered as not
- * done, one in flight as unknown. A write in flight keeps its place, since its entry continues.
+ * Completes a batcher's writes when their deadlines expire: a waiting write as not applied, and a write in flight with
+ * an unknown outcome. A write in flight still counts as pending, because its entry continues.
  *
  * <p>Thread: any; never blocks.
  */

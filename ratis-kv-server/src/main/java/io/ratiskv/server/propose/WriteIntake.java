@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The entry of the write path: accepts the writes that may be proposed and can be done in time, and refuses the others.
- * Knows from the entries that settled ({@link DrainRate}) how long a write would wait.
+ * Admission control of the write path: accepts the writes that may be proposed and can complete in time, and refuses
+ * the others. It estimates a write's queueing delay from the entries that have settled ({@link DrainRate}).
  *
  * <p>Thread: any; never blocks.
  */
 final class WriteIntake {
-    // The rest is for the entry itself, its way there and back, and for the client to ask again.
+    // The rest of the timeout is left for the entry itself, the network round trip and a retry by the client.
     private static final int WAIT_SHARE_OF_DEADLINE = 4;
 
     /**
-     * While more comes than can be done. A queue lets a burst wait until there is time for it; if there never is, a
-     * long one makes everyone wait and answers no more of them than a short one (as in CoDel, "Controlling Queue
-     * Delay", ACM Queue 2012).
+     * Applies under sustained overload. A queue absorbs a burst until there is capacity for it. If there never is, a
+     * long queue adds latency to every write and completes no more writes than a short one (as in CoDel, "Controlling
+     * Queue Delay", ACM Queue 2012).
      */
     private static final int STANDING_SHARE_OF_DEADLINE = 20;
 
@@ -70,14 +70,14 @@ final class WriteIntake {
         drain.settled(DrainRate.weight(bytes, batch.size()), begunNanos, nowNanos, full);
     }
 
-    // Taken in, it would be answered when nobody waits for it any more, and keep others from being answered in time.
+    // A write that would complete after its caller has stopped waiting only makes other writes miss their deadlines.
     private boolean isTakenInTime(PendingWrite write) {
         if (!waiting.holds(limits.batch().commandsMax(), limits.batch().bytesMax())) {
             return true; // It goes with the next entry.
         }
         long timeNanos = write.deadlineNanos - write.submittedNanos;
         long waitNanos = expectedWaitNanos();
-        // It was too long for a write with that much time, and no entry has carried all there was since.
+        // The queue was too long for a write with this timeout, and no entry has emptied it since.
         boolean stands = drain.longestWaitNanos() > timeNanos / WAIT_SHARE_OF_DEADLINE;
         return waitNanos <= timeNanos / (stands ? STANDING_SHARE_OF_DEADLINE : WAIT_SHARE_OF_DEADLINE);
     }
@@ -86,7 +86,7 @@ final class WriteIntake {
         return drain.nanosFor(DrainRate.weight(waiting.pendingBytes(), waiting.pendingCommands()));
     }
 
-    // When what waits now is done. Sooner, it would only be refused again, and refusing costs time as well.
+    // The time until the current queue has drained. An earlier retry would be refused again, which also costs time.
     private Duration comeBackAfter() {
         Duration expected = Duration.ofNanos(expectedWaitNanos());
         return expected.compareTo(limits.retryAfter()) > 0 ? expected : limits.retryAfter();

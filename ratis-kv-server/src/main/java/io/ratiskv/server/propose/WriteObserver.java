@@ -1,6 +1,9 @@
 package io.ratiskv.server.propose;
 
-/** Sees entries settle, for figures. Thread: whichever settled it, usually apply; must not block. */
+/**
+ * Observes settled entries, for metrics. Called on the thread that settled the entry, usually the apply thread; must
+ * not block.
+ */
 @FunctionalInterface
 public interface WriteObserver {
     WriteObserver NONE = entry -> {};

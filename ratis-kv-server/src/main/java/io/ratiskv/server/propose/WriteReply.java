@@ -4,9 +4,9 @@ import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.consensus.RequestOrigin;
 
 /**
- * Where one submitted write's outcome goes. Exactly one of the two methods is called, exactly once.
+ * Receives the outcome of one submitted write. Exactly one of the two outcome methods is called, exactly once.
  *
- * <p>Thread: whichever learns the outcome (apply, propose, timer, or the submitter's own). Must not block.
+ * <p>Thread: the one that learns the outcome (apply, propose, timer or the submitter's own). Must not block.
  */
 public interface WriteReply {
     /** Committed and applied: an encoded {@code Response} without request id. */
@@ -17,6 +17,6 @@ public interface WriteReply {
         return RequestOrigin.UNKNOWN;
     }
 
-    /** Not done, or unknown, by the refusal's code. */
+    /** The write was not applied or its outcome is unknown, depending on the refusal's code. */
     void refused(Refusal refusal);
 }

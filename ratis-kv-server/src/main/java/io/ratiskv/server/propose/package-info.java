@@ -1,8 +1,9 @@
 /**
- * Turns client writes into Raft entries. Read {@link ReplicatedLog} first, then {@code WriteBatcher}.
+ * Turns client writes into Raft entries. Start with {@link WriteBatcher}, which appends to a {@link ReplicatedLog}.
  *
  * <p>Invariant: a command is proposed at most once; every submitted future completes exactly once.
- * <p>Never here: deciding what a command means ({@code apply}), talking to Ratis ({@code raft}).
+ *
+ * <p>Not here: deciding what a command means ({@code apply}), talking to Ratis ({@code raft}).
  */
 @NullMarked
 package io.ratiskv.server.propose;

@@ -10,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A number that only rises as entries are applied (the applied index, or the store's revision), and those who wait for
- * it. Bounded; each wait ends at its deadline.
+ * Lets callers wait for a number that only increases as entries are applied: the applied index or the store's revision.
+ * The number of waiters is bounded, and each wait ends at its deadline.
  *
- * <p>Thread: {@link #advance} by apply, the rest by any. Futures complete on the thread that advances or ticks, so
- * continuations must name an executor of their own or be trivial.
+ * <p>Thread: {@link #advance} on the apply thread, the rest on any. Futures complete on the thread that advances or
+ * ticks, so continuations must be trivial or specify their own executor.
  */
 final class AppliedIndexWaiters {
     private record Waiter(long target, long deadlineNanos, CompletableFuture<Void> reached) {}
@@ -37,8 +37,8 @@ final class AppliedIndexWaiters {
     }
 
     /**
-     * Completes once {@code target} is reached; at once if it is. Fails with {@link TimeoutException} at the deadline, or
-     * with {@link TooManyWaitersException}.
+     * Completes when {@code target} is reached, immediately if it already is. Fails with {@link TimeoutException} at
+     * the deadline, or with {@link TooManyWaitersException}.
      */
     CompletableFuture<Void> await(long target, long deadlineNanos) {
         if (reached >= target) {
@@ -62,7 +62,8 @@ final class AppliedIndexWaiters {
     /** Something up to {@code value} is applied and visible. Smaller values than before change nothing. */
     void advance(long value) {
         List<Waiter> served = List.of();
-        // Raised under the lock that waiters register under: nobody can look before and register after.
+        // Raised under the lock with which waiters register, so that none can check before the update and register
+        // after it.
         synchronized (waiters) {
             if (value <= reached) {
                 return;

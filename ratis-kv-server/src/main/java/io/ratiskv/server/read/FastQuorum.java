@@ -5,14 +5,15 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Who is asked first for its term: those whose answers decided a round in which all were asked. They are enough while they
- * are quick, and a question costs both sides several system calls. All are asked again every second, to find out who has
- * become quicker, and whenever one of the first does not confirm in time.
+ * Chooses the members that a read round asks first for their term: those whose responses decided the last round in
+ * which all were asked. They suffice while they are fast, and each request costs both sides several system calls. All
+ * members are asked again every second, to find any that have become faster, and whenever a chosen member does not
+ * confirm in time.
  *
  * <p>Thread: any.
  */
 final class FastQuorum {
-    /** So long the others are not asked; a pause of the one that is asked costs one round so much. */
+    /** The delay before the other members are asked too. A pause of a chosen member adds this much to one round. */
     static final Duration PATIENCE = Duration.ofMillis(10);
 
     static final Duration TRUST = Duration.ofSeconds(1);
@@ -21,7 +22,7 @@ final class FastQuorum {
 
     private volatile Known known = new Known(Set.of(), 0);
 
-    /** Whether the others can be left alone for now, if this one is asked. */
+    /** Whether the chosen members suffice, so that the others need not be asked yet. */
     boolean areEnough(Voters voters, long nowNanos) {
         Known now = known;
         return now.untilNanos - nowNanos > 0 && voters.isMajority(now.memberIds);
@@ -31,7 +32,7 @@ final class FastQuorum {
         return known.memberIds.contains(memberId);
     }
 
-    /** All were asked, and these answered first. */
+    /** Records the members that responded first in a round in which all were asked. */
     void found(Set<String> memberIds, long nowNanos) {
         known = new Known(Set.copyOf(memberIds), nowNanos + TRUST.toNanos());
     }

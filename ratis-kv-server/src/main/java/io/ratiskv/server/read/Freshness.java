@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * When this member was last proved up to date: at that moment of its own monotonic clock, its state held (or was about to
- * be brought to hold, and now holds) every write acknowledged anywhere. The age of its state is at most the time since.
+ * Records when this member was last proved up to date, on its own monotonic clock. Its state now contains every write
+ * that any member had acknowledged at that moment, so the age of the state is at most the time since then.
  *
  * <p>Thread: any.
  */

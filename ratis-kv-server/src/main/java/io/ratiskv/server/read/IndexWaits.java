@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads that wait for a read index, gathered by the round that brings it: hundreds may, and what is done for each of them by
- * itself is most of what a read costs. A round may take longer than one of its reads has: each ends at its deadline.
+ * Holds the reads that wait for a read index, grouped by the round that provides it. Hundreds of reads may wait, and
+ * per-read work dominates the cost of a read. A round may outlast the timeout of one of its reads, so each read expires
+ * at its own deadline.
  *
  * <p>Thread: any. Reads are completed on the thread that ends the round or ticks.
  */
@@ -32,7 +33,7 @@ final class IndexWaits {
             try {
                 read.complete(index, failure);
             } catch (RuntimeException | Error e) {
-                LOG.error("a read could not go on; the others of its round do", e);
+                LOG.error("A read failed to continue; the other reads of its round are not affected", e);
             }
         }
     }
@@ -70,7 +71,7 @@ final class IndexWaits {
         open.forEach(round -> round.expire(nowNanos, due));
     }
 
-    /** Those who wait for the same future. */
+    /** The reads that wait for the same future. */
     private final class Round {
         private final CompletableFuture<Long> index;
         private List<Wait> waits = new ArrayList<>();
@@ -80,7 +81,7 @@ final class IndexWaits {
             this.index = index;
         }
 
-        /** False if it is over: whoever comes now has to wait for another round. */
+        /** Returns false if the round is over, in which case the read must wait for another round. */
         synchronized boolean add(Wait wait) {
             return !over && waits.add(wait);
         }

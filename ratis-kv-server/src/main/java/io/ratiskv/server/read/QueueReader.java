@@ -13,9 +13,9 @@ import io.ratiskv.protocol.TopicListResponse;
 import io.ratiskv.server.access.Caller;
 
 /**
- * Queues in the newest applied state.
+ * Reads queues from the newest applied state.
  *
- * <p>Thread: any; may touch the disk, so it belongs on the {@code read-*} pool.
+ * <p>Thread: any, but it may access the disk, so call it on the {@code read-*} pool.
  */
 public interface QueueReader {
     /** What a consumer has. */

@@ -13,12 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One range on its way out, page by page. It reads a page only when its reader takes one; meanwhile it stands still,
- * holding its view, until the reader goes on, is gone, or the deadline passes. While it finds no keys to send, as during a
- * count, it sends empty parts, so that the client does not take the member for silent and ask again. Before each turn it
- * checks whether the client still waits.
+ * Streams one range to a client, page by page. A page is read only when the client can accept it. In between, the task
+ * is parked and holds its view until the client resumes or disconnects, or the deadline expires. While the task finds
+ * no keys to send, as during a count, it sends empty parts so that the client does not consider the member unresponsive
+ * and retry. Before each turn it checks whether the client is still waiting.
  *
- * <p>Thread: {@code read-*}, one at a time; {@link #start} and {@link #expire} any, and do not block.
+ * <p>Thread: {@code read-*}, one at a time. {@link #start} and {@link #expire} may be called on any thread and do not
+ * block.
  */
 final class RangeTask implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(RangeTask.class);
@@ -54,8 +55,9 @@ final class RangeTask implements Runnable {
     }
 
     /**
-     * The state is fresh enough: read as soon as the reader takes an answer. What is in memory is answered here, where the
-     * thread may do so: handing it to another one would cost more than reading it.
+     * Called when the state is fresh enough; reads as soon as the client can accept a response. Data in memory is
+     * returned on the calling thread where that is allowed, because a handoff to another thread would cost more than
+     * the read.
      */
     void start(long nowNanos) {
         silentSinceNanos = nowNanos;
@@ -101,7 +103,9 @@ final class RangeTask implements Runnable {
         return ageMs == 0 ? page : page.toBuilder().setAgeMs(ageMs).build();
     }
 
-    /** Goes on, to its end, if it stands still past its deadline; else adds that. */
+    /**
+     * Resumes the task so that it ends, if it is parked past its deadline; otherwise adds the deadline to {@code due}.
+     */
     void expire(long nowNanos, Earliest due) {
         if (deadlineNanos - nowNanos <= 0) {
             unpark();
@@ -120,7 +124,7 @@ final class RangeTask implements Runnable {
             } else if (deadlineNanos - reads.nanoTime() <= 0) {
                 refuse(Refusal.of(ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the range was read"));
             } else if (!reply.isWritable()) {
-                park(); // Others' answers have filled its reader's buffer meanwhile.
+                park(); // Responses to other requests have filled the client's buffer in the meantime.
             } else if (open()) {
                 read();
             }

@@ -12,17 +12,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the index that linearizable reads must wait for, one round for all reads that wait: reads that arrive while a
- * round is under way form the next one, because its questions were asked before they began.
+ * Determines the index that linearizable reads must wait for, with one round for all waiting reads. Reads that arrive
+ * during a round form the next round, because the current round's requests were sent before those reads started.
  *
- * <p>A leader's round takes its term T and commit index R, then asks the other voters for their terms. When a majority
- * (itself included, of both halves of a joint configuration) answers T, nobody can have led in a later term when the
- * question was asked, so R covers every write acknowledged by then. {@link FastQuorum} chooses who is asked first. A
- * follower's round asks the leader for such an R. No clock is assumed; the timeout only ends rounds that lead nowhere.
+ * <p>In a round, the leader notes its term T and commit index R, and then asks the other voters for their terms. If a
+ * majority responds with T (including the leader, and in both halves of a joint configuration), no member can have been
+ * leader in a later term when the requests were sent. R therefore covers every write acknowledged by then.
+ * {@link FastQuorum} chooses which voters are asked first. A follower's round requests such an R from the leader.
+ * Correctness does not depend on clocks; the timeout only ends rounds that make no progress.
  *
- * <p>This is the ReadIndex of Ongaro's dissertation, 6.4.
+ * <p>This is the ReadIndex algorithm of Ongaro's dissertation, section 6.4.
  *
- * <p>Thread: any. Futures complete on the thread that brings the deciding answer.
+ * <p>Thread: any. Futures complete on the thread that delivers the deciding response.
  */
 public final class ReadBarrier implements ReadIndexSource {
     private final Leadership leadership;
@@ -56,13 +57,13 @@ public final class ReadBarrier implements ReadIndexSource {
         this.roundTimeoutNanos = roundTimeout.toNanos();
     }
 
-    /** For reads that this member answers itself, as leader or follower. */
+    /** For reads that this member serves itself, as leader or follower. */
     @Override
     public CompletableFuture<Long> readIndex() {
         return join(false);
     }
 
-    /** For a follower that asks: answered only by a leader, never passed on, so that questions cannot go in circles. */
+    /** For a follower's request. Only a leader serves it and it is never forwarded, so requests cannot loop. */
     public CompletableFuture<Long> readIndexAsLeader() {
         LogStatus status = leadership.status();
         if (!status.isLeader()) {
@@ -110,7 +111,7 @@ public final class ReadBarrier implements ReadIndexSource {
         return new ReadRound(leadership, probe, this::drive, this::takeNext, nanoTime, observer, fastQuorum);
     }
 
-    // Rounds that are decided at once follow each other in this loop instead of by recursion.
+    // Rounds that are decided synchronously follow each other in this loop rather than by recursion.
     private void drive(@Nullable ReadRound round) {
         ReadRound current = round;
         while (current != null) {

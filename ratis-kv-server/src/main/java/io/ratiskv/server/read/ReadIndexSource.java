@@ -3,15 +3,15 @@ package io.ratiskv.server.read;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Where linearizable reads get the index they must wait for.
+ * Provides the index that linearizable reads must wait for.
  *
- * <p>The product's only one is {@link ReadBarrier}; the seam exists so that tests can put Ratis' own read in its place
- * and see the paused-leader test fail.
+ * <p>{@link ReadBarrier} is the only production implementation. The interface lets tests substitute Ratis' own read and
+ * verify that the paused-leader test then fails.
  */
 public interface ReadIndexSource {
     /**
-     * An index such that a member which has applied it may answer reads that began before this call. Fails with
-     * {@link io.ratiskv.server.consensus.NotAppendedException} if that cannot be known now.
+     * Returns an index such that a member which has applied it may serve reads that started before this call. Fails
+     * with {@link io.ratiskv.server.consensus.NotAppendedException} if the index cannot be determined now.
      */
     CompletableFuture<Long> readIndex();
 }

@@ -3,17 +3,17 @@ package io.ratiskv.server.read;
 import java.time.Duration;
 
 /**
- * Bounds of the read path.
+ * Limits of the read path. A request that exceeds one of the three counts is refused with OVERLOADED.
  *
- * @param threads size of the {@code read-*} pool
- * @param queueMax reads that may wait for a thread of it; one more is OVERLOADED
- * @param waitersMax reads that may wait for an index or a revision to be applied; one more is OVERLOADED
+ * @param threads the size of the {@code read-*} pool
+ * @param queueMax the number of reads that may wait for a thread of the pool
+ * @param waitersMax the number of reads that may wait for an index or a revision to be applied
  * @param roundTimeout how long one confirmation round waits for the peers
- * @param pageBytesDefault bytes of one page of a range unless the request asks for another size
- * @param pageBytesMax most bytes of a page that a request may ask for
- * @param openStreamsMax ranges of several pages that may stand still, holding a view of the store, until their readers
- *     take more; one more is OVERLOADED
- * @param retryAfter advice given with OVERLOADED and UNAVAILABLE
+ * @param pageBytesDefault the bytes in one page of a range, unless the request specifies another size
+ * @param pageBytesMax the largest page size that a request may specify
+ * @param openStreamsMax the number of multi-page ranges that may be parked, each holding a view of the store, until
+ *     their clients accept more
+ * @param retryAfter the retry delay suggested with OVERLOADED and UNAVAILABLE
  */
 public record ReadLimits(
         int threads,
@@ -25,7 +25,7 @@ public record ReadLimits(
         int openStreamsMax,
         Duration retryAfter) {
 
-    /** What the product uses unless configured otherwise. */
+    /** The limits that apply unless configured otherwise. */
     public static ReadLimits defaults() {
         return new ReadLimits(
                 2, 16_384, 65_536, Duration.ofSeconds(1), 1024 * 1024, 1024 * 1024, 256, Duration.ofMillis(50));

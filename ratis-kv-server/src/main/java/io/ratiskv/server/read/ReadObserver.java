@@ -1,6 +1,6 @@
 package io.ratiskv.server.read;
 
-/** Sees confirmation rounds end, for figures. Thread: whichever decided it; must not block. */
+/** Observes finished confirmation rounds, for metrics. Called on the thread that decided the round; must not block. */
 @FunctionalInterface
 public interface ReadObserver {
     ReadObserver NONE = (leader, reads, nanos, confirmed) -> {};

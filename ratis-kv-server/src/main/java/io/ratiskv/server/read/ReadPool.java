@@ -7,7 +7,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The {@code read-*} threads: few, because they share the machine, and with a bounded queue that rejects the rest. */
+/**
+ * The {@code read-*} thread pool. It has few threads, because they share the machine, and a bounded queue that rejects
+ * excess tasks.
+ */
 public final class ReadPool implements Executor, AutoCloseable {
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
 

@@ -2,7 +2,7 @@ package io.ratiskv.server.read;
 
 import io.ratiskv.server.consensus.Refusal;
 
-/** The state cannot answer this read, whoever asks; the refusal holds the reason. */
+/** Signals that the state cannot serve this read, regardless of the caller. The refusal holds the reason. */
 public final class ReadRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -4,33 +4,35 @@ import io.ratiskv.server.consensus.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one read's answer goes: one or more parts, the last one marked, or a refusal (also after some parts).
+ * Receives the response to one read: one or more parts with the last one marked, or a refusal, which may also follow
+ * some parts.
  *
  * <p>Thread: any, one call at a time. Must not block.
  *
- * @param <T> what is answered
+ * @param <T> the type of the response
  */
 public interface ReadReply<T> {
     /** The state is fresh enough: from here on it is read. Called once at most, before any part. */
     default void fresh(@SuppressWarnings("unused") long nowNanos) {} // not all want to know
 
     /**
-     * There is something to do for it from now on: until then nobody could have answered. Called any number of times.
+     * Reports that the read can make progress from now on; no thread could have served it earlier. May be called any
+     * number of times.
      */
     default void woken(@SuppressWarnings("unused") long nowNanos) {} // not all want to know
 
     /**
-     * Why whoever asked may not have what was read, if so. To be asked after the state was looked at, and before anything of
-     * that is answered: what is answered was allowed when it was true.
+     * Returns the refusal if the caller may not see what was read. Call it after reading the state and before sending
+     * any of it, so that the data returned was permitted at the time it was current.
      */
-    default @Nullable Refusal forbidden() { // not all serve somebody
+    default @Nullable Refusal forbidden() { // not every reply belongs to a user
         return null;
     }
 
-    /** One part of the answer; {@code continues} = more follow. */
+    /** Sends one part of the response; {@code continues} is true if more follow. */
     void part(T part, boolean continues);
 
-    /** The whole answer, as the bytes of a {@code Response} without request id. */
+    /** Sends the whole response, as the bytes of a {@code Response} without request id. */
     void answered(byte[] response);
 
     void refused(Refusal refusal);
@@ -39,16 +41,16 @@ public interface ReadReply<T> {
     boolean isWritable();
 
     /**
-     * Runs {@code resume} once, on any thread, when the reader takes more again or is gone. At once if so already; it
-     * may also run early, so ask again.
+     * Runs {@code resume} once, on any thread, when the client can accept more or has disconnected; immediately if that
+     * is already so. It may also run early, so check again.
      */
     void whenWritable(Runnable resume);
 
-    /** Whether the client has asked to stop: the rest need not be read, but the read must still be answered. */
+    /** Whether the client has cancelled the read. The rest need not be read, but the request still needs a response. */
     default boolean isCancelled() { // only ranges can be cancelled
         return false;
     }
 
-    /** Whether nobody listens any more: the rest need not be read. */
+    /** Whether the client has disconnected, so that the rest need not be read. */
     boolean isGone();
 }

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One confirmation round: gathers reads until it begins, asks once, decides once.
+ * One confirmation round. It collects reads until it starts, then sends its requests once and decides once.
  *
- * <p>Thread: any; joined only before it begins, under the barrier's lock.
+ * <p>Thread: any. Reads join only before the round starts, under the barrier's lock.
  */
 final class ReadRound {
     private static final Logger LOG = LoggerFactory.getLogger(ReadRound.class);
@@ -90,14 +90,17 @@ final class ReadRound {
                 askLeader(status);
             }
         } catch (RuntimeException | Error e) {
-            // It costs this round only: a round that stayed open would hold up all reads after it.
-            LOG.error("A round of reads could not be begun", e);
+            // Fail only this round: a round that stayed open would block all later reads.
+            LOG.error("A round of reads could not be started", e);
             fail(Reason.UNAVAILABLE, "the members could not be asked: " + e);
         }
         return !state.compareAndSet(State.ASKING, State.WAITING);
     }
 
-    /** Ends if its time is up, or adds when it will be. Until it waits for answers that is nobody's concern. */
+    /**
+     * Fails the round if it has timed out, or adds its deadline to {@code due}. Does nothing until the round waits for
+     * responses.
+     */
     void expire(long nowNanos, Earliest due) {
         if (state.get() != State.WAITING) {
             return;
@@ -113,7 +116,7 @@ final class ReadRound {
         due.add(lookNanos());
     }
 
-    /** When {@link #expire} should look at it. */
+    /** When {@link #expire} should next be called. */
     long lookNanos() {
         Ballot asking = ballot;
         long patient = begunNanos + FastQuorum.PATIENCE.toNanos();
@@ -161,7 +164,7 @@ final class ReadRound {
         });
     }
 
-    /** The answer to a question; who could not be asked, for want of memory perhaps, is as one who does not answer. */
+    /** Sends a request. A member that cannot be asked, for example for lack of memory, counts as not responding. */
     private static CompletableFuture<Long> asked(Supplier<CompletableFuture<Long>> question) {
         try {
             return question.get();
@@ -215,8 +218,8 @@ final class ReadRound {
         private final LogStatus asked;
         private final Voters voters;
         private final Set<String> yes = new HashSet<>();
-        // Who answered yes or may still: the round is lost as soon as these are no majority, not when the slowest has
-        // answered.
+        // The voters that have confirmed or still may. The round fails as soon as they are no majority, without waiting
+        // for the slowest.
         private final Set<String> possible = new HashSet<>();
         // Asked only if those who were asked do not confirm, or not soon.
         private volatile List<Peer> spared;

@@ -30,11 +30,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers reads as fresh as they ask to be. First the read is made fresh enough (a read index, a minimum revision, a
- * proof of age). A key that is in memory is answered where that was found out; anything else runs on the {@code read-*} pool
- * against a stable view, page by page, no faster than its reader takes them.
+ * Serves reads at the consistency that they request. A read first waits until the state is fresh enough, as established
+ * by a read index, a minimum revision or a proof of age. A key that is in memory is then returned on the same thread.
+ * Any other read runs on the {@code read-*} pool against a stable view, page by page, and no faster than the client
+ * accepts the pages.
  *
- * <p>Thread: {@link #applied} by apply, {@link #tick} by timer, the rest by any.
+ * <p>Thread: {@link #applied} on the apply thread, {@link #tick} on the timer thread, the rest on any.
  */
 public final class ReadService {
     private static final Logger LOG = LoggerFactory.getLogger(ReadService.class);
@@ -49,8 +50,8 @@ public final class ReadService {
     private final Freshness freshness;
     private final AppliedIndexWaiters indexes;
     private final AppliedIndexWaiters revisions;
-    // Ranges that stand still until their readers take more. Those that hold a view are bounded by
-    // limits.openStreamsMax, the others by the requests that a connection may have open.
+    // Ranges that are parked until their clients accept more. Those that hold a view are bounded by
+    // limits.openStreamsMax, the others by the number of requests that a connection may have open.
     private final Set<RangeTask> openStreams = ConcurrentHashMap.newKeySet();
     private final Set<RangeTask> notStarted = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Thread applying;
@@ -101,7 +102,7 @@ public final class ReadService {
         due.set(alarm);
     }
 
-    /** Answers a range, in as many parts as its pages. */
+    /** Serves a range, with one part for each page. */
     public void range(RangeRequest request, long deadlineNanos, ReadReply<RangeResponse> reply) {
         if (request.getRevision() < 0 || request.getMinRevision() < 0 || request.getLimit() < 0) {
             reply.refused(Refusal.of(ErrorCode.INVALID_ARGUMENT, "revision and limit must not be negative"));
@@ -120,12 +121,12 @@ public final class ReadService {
         freshEnough(request, deadlineNanos, read.afterwards(revisions, request.getMinRevision(), deadlineNanos));
     }
 
-    /** What became of a write? Read linearizably. */
+    /** Looks up the outcome of a write, linearizably. */
     public void resolve(ResolveRequest request, long deadlineNanos, ReadReply<ResolveResponse> reply) {
         ask(s -> s.resolve(request.getSessionId(), request.getSequence()), deadlineNanos, reply);
     }
 
-    /** Answers a question about the newest state, in one part. Read linearizably. */
+    /** Runs a query against the newest state, linearizably, and responds in one part. */
     public <T> void ask(Function<StateReader, T> question, long deadlineNanos, ReadReply<T> reply) {
         linearizable(deadlineNanos, failure -> {
             if (failure != null) {
@@ -164,8 +165,8 @@ public final class ReadService {
     }
 
     /**
-     * Runs {@code admitted} unless the write would read too much while it is applied, and {@code refused} otherwise. Most
-     * writes are admitted at once, on the calling thread; the others are probed on the pool.
+     * Runs {@code admitted} unless the write would read too much while it is applied, and {@code refused} otherwise.
+     * Most writes are admitted immediately on the calling thread; the others are probed on the pool.
      */
     public void admitWrite(Command command, long deadlineNanos, Runnable admitted, Consumer<Refusal> refused) {
         if (!state.needsProbe(command)) {
@@ -203,7 +204,7 @@ public final class ReadService {
             } catch (ReadRefusedException e) {
                 refusal = e.refusal();
             }
-            // First: who may not ask does not learn what is not there either.
+            // Check permissions first, so that an unauthorized caller does not learn what is absent either.
             Refusal forbidden = reply.forbidden();
             if (forbidden != null) {
                 reply.refused(forbidden);
@@ -213,7 +214,7 @@ public final class ReadService {
                 reply.part(requireNonNull(answer), false);
             }
         } catch (RuntimeException | Error e) {
-            LOG.error("a question about the state failed", e);
+            LOG.error("A query of the state failed", e);
             reply.refused(Refusal.of(ErrorCode.INTERNAL, "the read failed on this member: " + e));
         }
     }
@@ -224,7 +225,7 @@ public final class ReadService {
     }
 
     private void freshEnough(RangeRequest request, long deadlineNanos, Awaiting read) {
-        // A revision that is applied here never changes again: no round can make the answer fresher.
+        // A revision that is applied here never changes again, so no round can make the response fresher.
         if (request.getRevision() > 0 && request.getRevision() <= revisions.reached()) {
             read.ended(null);
             return;
@@ -262,7 +263,7 @@ public final class ReadService {
         });
     }
 
-    /** What goes on when a wait has ended. Not a future: nearly all have nothing to wait for, and reads are many. */
+    /** The continuation of a wait. It is not a future, because reads are frequent and almost none has to wait. */
     @FunctionalInterface
     private interface Awaiting {
         /** @param failure null: it is as was waited for */
@@ -280,7 +281,7 @@ public final class ReadService {
         }
     }
 
-    /** Whether the calling thread may answer what is in memory: writes do not wait for reads. */
+    /** Whether the calling thread may serve reads from memory. Writes must not wait for reads. */
     boolean mayAnswerHere() {
         return Thread.currentThread() != applying;
     }
@@ -299,7 +300,7 @@ public final class ReadService {
         return nanoTime.getAsLong();
     }
 
-    /** Runs {@code task} on the pool, or answers false if too much waits for it. */
+    /** Runs {@code task} on the pool, or returns false if its queue is full. */
     boolean execute(Runnable task) {
         try {
             pool.execute(task);
@@ -309,7 +310,7 @@ public final class ReadService {
         }
     }
 
-    /** Whether the stream may stand still; if so it must be {@link #resumed} later. */
+    /** Whether the stream may be parked. If so, it must be {@link #resumed} later. */
     boolean parked(RangeTask stream, boolean holdsView) {
         if (holdsView && openStreams.size() >= limits.openStreamsMax()) {
             return false;
@@ -318,7 +319,7 @@ public final class ReadService {
         return true;
     }
 
-    /** A stream stands still, at most until then. */
+    /** Records that a stream is parked, at most until the deadline. */
     void standsStill(long deadlineNanos) {
         alarm.by(deadlineNanos);
     }

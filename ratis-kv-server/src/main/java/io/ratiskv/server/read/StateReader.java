@@ -13,9 +13,9 @@ import io.ratiskv.server.command.Command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The applied state as reads see it. Implemented over {@code apply}'s state.
+ * Reads the applied state. The implementation wraps the state of {@code apply}.
  *
- * <p>Thread: any; may touch the disk, so it belongs on the {@code read-*} pool.
+ * <p>Thread: any, but it may access the disk, so call it on the {@code read-*} pool.
  */
 public interface StateReader {
     /**
@@ -64,10 +64,10 @@ public interface StateReader {
         long revision();
 
         /**
-         * The whole answer, as the bytes of a {@code Response}, if it can be given without waiting for anything, the disk
-         * above all; null if not, and then {@link #range} gives it. May be asked on any thread.
+         * Returns the whole response as the bytes of a {@code Response} if that needs no waiting, in particular for the
+         * disk. Otherwise returns null, and the caller uses {@link #range}. May be called on any thread.
          *
-         * @param ageMs greatest possible age of the state, for the answer
+         * @param ageMs the greatest possible age of the state, for the response
          */
         @SuppressWarnings("unused") // not all views can
         default byte @Nullable [] atOnce(RangeRequest request, long ageMs) {
@@ -93,7 +93,7 @@ public interface StateReader {
          */
         RangeResponse next();
 
-        /** Whether {@link #next} has answered the last page. */
+        /** Whether {@link #next} has returned the last page. */
         boolean isDone();
     }
 }

@@ -4,11 +4,12 @@ import io.ratiskv.server.consensus.Leadership;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Asks other members about Raft, outside of Raft: implemented over member connections by {@code transport}. Calls are
- * sent at once and never reordered behind user traffic for long; a member that cannot answer fails the future.
+ * Queries other members about their Raft state, outside Raft. {@code transport} implements it over member connections.
+ * Requests are sent immediately and never queue for long behind user traffic. The future fails if the member cannot
+ * respond.
  */
 public interface TermProbe {
-    /** "Your current term?", asked after this call began. Fails if the peer is not running its division. */
+    /** Returns the peer's term, as read after this call started. Fails if the peer is not running its division. */
     CompletableFuture<Long> termOf(Leadership.Peer peer);
 
     /** Asks the leader for an index that covers every write acknowledged before this call began. */

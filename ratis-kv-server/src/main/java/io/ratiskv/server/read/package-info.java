@@ -1,8 +1,10 @@
 /**
- * Answers reads, as fresh as they ask to be. Read {@link ReadIndexSource} first.
+ * Serves reads at the consistency that they request. Start with {@link ReadIndexSource}.
  *
- * <p>Invariant: a linearizable read is answered from a state that holds every write acknowledged before the read began.
- * <p>Never here: writing anything; talking to Ratis ({@code raft}) or sockets ({@code transport}).
+ * <p>Invariant: a linearizable read is served from a state that contains every write acknowledged before the read
+ * started.
+ *
+ * <p>Not here: writing anything; talking to Ratis ({@code raft}) or sockets ({@code transport}).
  */
 @NullMarked
 package io.ratiskv.server.read;
