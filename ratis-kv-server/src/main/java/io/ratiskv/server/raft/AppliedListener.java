@@ -2,7 +2,7 @@ package io.ratiskv.server.raft;
 
 import io.ratiskv.server.apply.ReplicatedState;
 
-/** Notified of how far this member is. Thread: apply; must not block. */
+/** Receives this member's progress in applying the log. Called on the apply thread; must not block. */
 @FunctionalInterface
 public interface AppliedListener {
     /** Everything up to {@code index} is applied and visible; the store is at {@code revision}. */

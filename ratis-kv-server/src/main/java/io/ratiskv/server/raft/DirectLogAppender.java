@@ -30,28 +30,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends entries and heartbeats over connections of our own. The rest is left to Ratis' loop, which sends over gRPC: snapshots,
- * entries while there is no connection, and each heartbeat that is due; none is while ours go.
+ * Sends entries and heartbeats over the members' direct connections. Ratis' own loop sends everything else over gRPC:
+ * snapshots, entries while there is no direct connection, and any heartbeat that becomes due, which none does while
+ * direct heartbeats flow.
  *
- * <p><b>Entries</b> are sent by whoever appended them, or received the answer that made room for them: no thread wakes up for
- * that. It may hold Ratis' lock, so it never waits. What may wait is sent by the appender's thread: much at once, and the first
- * entries over a connection. Before these, gRPC's last ones are answered, so that entries never go both ways at once.
+ * <p><b>Entries</b> are sent inline by the thread that appended them, or that received the response which freed
+ * capacity for them, so no other thread has to wake up. That thread may hold Ratis' lock and therefore never blocks.
+ * The appender's thread does the sends that may block: large amounts, and the first entries on a connection. Those are
+ * sent only after the last gRPC requests have their responses, so entries are never in flight on both transports.
  *
- * <p><b>Heartbeats</b> have a connection and a thread of their own, so that they wait neither for entries nor for a disk. Each
- * goes over the entries' connection as well. So that is given up if it hangs, and not if the follower's disk does.
+ * <p><b>Heartbeats</b> have their own connection and thread, so they wait neither for entries nor for a disk. Each
+ * heartbeat is also sent on the connection for entries, which is therefore closed if it hangs, but not if only the
+ * follower's disk does.
  *
- * <p>Ratis is not told of answers here that could confirm a read index: reads never go through Ratis.
+ * <p>Responses that could confirm a read index are not passed to Ratis, because reads never go through Ratis.
  *
- * <p>Thread: any; under {@link #turn} entries are taken from the log and written, and what goes next is changed.
+ * <p>Thread: any. {@link #turn} is held to take entries from the log and write them, and to change what is sent next.
  */
 final class DirectLogAppender extends KvLogAppender {
     private static final Logger LOG = LoggerFactory.getLogger(DirectLogAppender.class);
     private static final long HEARTBEAT_CALL = 0;
 
-    /** How often the connection for entries is tried, if not by the heartbeats' thread. */
+    /** How often the connection for entries is probed when the heartbeat thread does not do it. */
     private static final long PROBE_MILLIS = 1_000;
 
-    /** More than are proposed at a time, and so few that they are in memory. */
+    /** More entries than are proposed at a time, but few enough to be in memory. */
     private static final long AT_ONCE_ENTRIES_MAX = 16;
 
     private final FollowerLink entries;
@@ -62,7 +65,7 @@ final class DirectLogAppender extends KvLogAppender {
     private final Timekeeper latency;
     private final Unanswered unanswered = new Unanswered();
     private final ReentrantLock turn = new ReentrantLock();
-    /** The one for entries; null: they go over gRPC. */
+    /** The connection for entries; null while they are sent over gRPC. */
     private volatile @Nullable FollowerConnection connection;
     /** Guarded by {@link #turn}. */
     private long lastCall = HEARTBEAT_CALL;
@@ -72,7 +75,7 @@ final class DirectLogAppender extends KvLogAppender {
         this.silenceMillisMax = RaftServerConfigKeys.Rpc.requestTimeout(
                         server.getRaftServer().getProperties())
                 .toIntExact(TimeUnit.MILLISECONDS);
-        // Ratis finds one due after half of the shortest election timeout.
+        // Ratis considers a heartbeat due after half the minimum election timeout.
         this.heartbeatMillis = Math.min(server.properties().minRpcTimeoutMs() / 3, silenceMillisMax / 4);
         this.metrics = new GrpcServerMetrics(server.getMemberId().toString());
         this.latency = metrics.getGrpcLogAppenderLatencyTimer(getFollowerId().toString(), false);
@@ -95,7 +98,10 @@ final class DirectLogAppender extends KvLogAppender {
         }
     }
 
-    /** A write that waits does not heed the interrupt by which Ratis stops this, and holds up whoever follows another leader. */
+    /**
+     * A blocked write ignores the interrupt with which Ratis stops the appender, and would delay the switch to another
+     * leader.
+     */
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
         entries.close();
@@ -103,7 +109,10 @@ final class DirectLogAppender extends KvLogAppender {
         return super.stopAsync();
     }
 
-    /** While it installs a snapshot, Ratis 3.3.0 forgets entries that wait for the follower's disk, and never answers them. */
+    /**
+     * While it installs a snapshot, Ratis 3.3.0 forgets entries that wait for the follower's disk and never responds to
+     * them.
+     */
     @Override
     public @Nullable SnapshotInfo shouldInstallSnapshot() {
         SnapshotInfo snapshot = super.shouldInstallSnapshot();
@@ -118,7 +127,10 @@ final class DirectLogAppender extends KvLogAppender {
         return snapshot;
     }
 
-    /** Asked by Ratis' loop for what to send over gRPC next. Entries are sent here instead, if there is a connection. */
+    /**
+     * Called by Ratis' loop for the next request to send over gRPC. Sends the entries directly instead if there is a
+     * connection.
+     */
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
@@ -149,7 +161,7 @@ final class DirectLogAppender extends KvLogAppender {
     /** Returns whether there is nothing left to do for the appender's thread. */
     private boolean sendAtOnce() {
         if (!unanswered.hasRoom()) {
-            return true; // The next answer makes room, and sends.
+            return true; // The next response frees capacity and sends.
         }
         if (!turn.tryLock()) {
             return false;
@@ -157,16 +169,16 @@ final class DirectLogAppender extends KvLogAppender {
         try {
             return mayGoAtOnce() && sendEntries(Dialer.AT_ONCE_BYTES_MAX);
         } catch (RaftLogIOException | RuntimeException e) {
-            // This member leads no more, or cannot read its log. Whoever appended is not to blame; the
-            // appender's thread will meet it, too.
-            LOG.debug("{}: sends nothing at once", this, e);
+            // This member is no longer the leader, or cannot read its log. That is not the appending thread's failure,
+            // and the appender's thread will encounter it too.
+            LOG.debug("{}: cannot send inline", this, e);
             return false;
         } finally {
             turn.unlock();
         }
     }
 
-    /** A follower that lacks more may need what has to be read from the disk, or was purged: then a snapshot. */
+    /** A follower that lags further may need entries that must be read from disk, or a snapshot if they were purged. */
     private boolean mayGoAtOnce() {
         long next = getFollower().getNextIndex();
         return unanswered.isProven()
@@ -175,7 +187,10 @@ final class DirectLogAppender extends KvLogAppender {
                 && getRaftLog().getNextIndex() - next <= AT_ONCE_ENTRIES_MAX;
     }
 
-    /** Returns whether all that may be sent now is sent: as long as no more than so many bytes wait for answers. */
+    /**
+     * Sends entries while at most the given number of bytes is unacknowledged. Returns whether everything that may be
+     * sent now was sent.
+     */
     private boolean sendEntries(long unansweredBytesMax) throws RaftLogIOException {
         FollowerConnection to = connection;
         if (to == null) {
@@ -209,12 +224,12 @@ final class DirectLogAppender extends KvLogAppender {
             to.write(request);
         } catch (IOException e) {
             LOG.debug("{}: cannot write", this, e);
-            to.close(); // Whoever reads from it finds that out, and sends again what was not answered.
+            to.close(); // The reading thread detects the failure and resends the unacknowledged entries.
         }
     }
 
     private void exchangeEntries(FollowerConnection made) throws IOException, InterruptedException {
-        heartbeats.start(); // A follower that does not understand these connections is greeted over one only.
+        heartbeats.start(); // A follower that does not support direct connections is greeted on only one of them.
         connection = made;
         try {
             while (true) {
@@ -224,7 +239,7 @@ final class DirectLogAppender extends KvLogAppender {
             metrics.onRequestTimeout(getFollowerId().toString(), false);
             throw e;
         } finally {
-            made.close(); // Before the lock, which a write may hold that waits.
+            made.close(); // Before taking the lock, which a blocked write may hold.
             turn.lock();
             try {
                 connection = null;
@@ -260,15 +275,16 @@ final class DirectLogAppender extends KvLogAppender {
             return;
         }
         if (unanswered.isOverdue(System.nanoTime())) {
-            LOG.warn("{}: entries were not answered for {}", this, Unanswered.AGE_MAX);
+            LOG.warn("{}: no response to entries for {}", this, Unanswered.AGE_MAX);
             last.close();
         } else {
-            probe(newHeartbeat()); // The heartbeats' thread does not if it might have to wait, or has no connection
-            // itself.
+            probe(newHeartbeat()); // The heartbeat thread does not probe if that might block, or if it has no connection itself.
         }
     }
 
-    /** Only for what went over gRPC: an answer that is due here comes, or the connection ends. */
+    /**
+     * Only for entries sent over gRPC. On a direct connection, either the response arrives or the connection closes.
+     */
     @Override
     void sendLastAgain() {
         turn.lock();
@@ -293,7 +309,8 @@ final class DirectLogAppender extends KvLogAppender {
     }
 
     private AppendEntriesRequestProto newHeartbeat() {
-        // By this entry the follower knows what is committed. It may still be on its way, unless nothing is afterwards.
+        // The follower derives the commit index from this entry. It may still be in flight, unless nothing is in flight
+        // afterwards.
         TermIndex previous = getPrevious(getFollower().getNextIndex());
         return getLeaderState()
                 .newAppendEntriesRequestProto(
@@ -311,7 +328,7 @@ final class DirectLogAppender extends KvLogAppender {
                 getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
             }
             case INCONSISTENCY -> {
-                // A refused heartbeat needs nothing: so are the next entries.
+                // A rejected heartbeat needs no handling, because the next entries are rejected too.
                 if (!reply.getIsHearbeat()) {
                     onRefused(reply);
                 }
@@ -321,7 +338,7 @@ final class DirectLogAppender extends KvLogAppender {
                     throw new ProtocolException("it has another leader, or a later term");
                 }
             }
-            case UNRECOGNIZED -> throw new ProtocolException("an answer that this build does not know");
+            case UNRECOGNIZED -> throw new ProtocolException("a response that this build does not recognize");
         }
         notifyLogAppender();
     }
@@ -339,13 +356,13 @@ final class DirectLogAppender extends KvLogAppender {
     }
 
     /**
-     * The follower lacks entries before these, or has them already, and says what it needs next. Those sent after them were
-     * refused as well; what it says of them is old by then.
+     * Handles a rejection: the follower lacks earlier entries or already has these, and names the entry that it needs
+     * next. The requests sent after this one were rejected too, and their responses are obsolete when they arrive.
      */
     private void onRefused(AppendEntriesReplyProto reply) throws IOException, InterruptedException {
-        // Whoever writes may wait for a follower that reads nothing, which only this thread can find out.
+        // The writing thread may be blocked on a follower that reads nothing, which only this thread can detect.
         if (!turn.tryLock(silenceMillisMax, TimeUnit.MILLISECONDS)) {
-            throw new SocketTimeoutException("the follower takes nothing");
+            throw new SocketTimeoutException("the follower is not reading");
         }
         try {
             OptionalLong first = unanswered.firstOf(reply.getServerReply().getCallId());
@@ -379,7 +396,7 @@ final class DirectLogAppender extends KvLogAppender {
                 : hasAppendEntries() || getHeartbeatWaitTimeMs() <= 0;
     }
 
-    /** An answer ends the wait for room. */
+    /** A response ends the wait for capacity. */
     @Override
     public long getWaitTimeMs() {
         long wait = super.getWaitTimeMs();

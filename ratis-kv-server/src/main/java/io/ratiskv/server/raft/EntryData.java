@@ -9,8 +9,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteOutput;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * Reads the commands of a log entry without copying them out of Ratis' bytes: keys and values of what is decoded share
- * these, which never change, and hold them for as long as they are held.
+ * Decodes the commands of a log entry without copying Ratis' bytes. The decoded keys and values share those immutable
+ * bytes, and keep them in memory for as long as they are referenced.
  */
 final class EntryData extends ByteOutput {
     private static final byte[] NOTHING = {};

@@ -30,30 +30,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the log to one follower, as Ratis does, but for what it gets wrong.
+ * Sends the log to one follower as Ratis does, and works around these defects of its appender.
  *
- * <p><b>Silent new members.</b> The leader gives such a member up after the staging timeout, but Ratis 3.3.0 looks for
- * that only when the new member answers, or in moments in which nothing at all is committed. Under load there are
- * none: a change whose new member had come back as another incarnation was under way for ever (seen), and no other
- * change was possible.
+ * <p><b>Unresponsive new members.</b> The leader abandons such a member after the staging timeout, but Ratis 3.3.0
+ * checks that timeout only when the new member responds or while nothing is being committed. Under load neither
+ * happens: a change whose new member has restarted as another incarnation would stay in progress forever and block all
+ * other changes.
  *
- * <p><b>Failures.</b> Ratis 3.3.0 replaces an appender that fails only if its follower is a member already. One that is
- * being filled would be sent nothing more: the change would never end, or take in a member that is sent no entry. So
- * such an appender starts over by itself. A purge of the log is no failure; see {@link EntriesToSend}.
+ * <p><b>Failures.</b> Ratis 3.3.0 replaces a failed appender only if its follower is already a member. A new member
+ * that is catching up would receive nothing more, so the change would either never end or admit a member that receives
+ * no entries. Such an appender therefore restarts itself. A purge of the log is not a failure; see
+ * {@link EntriesToSend}.
  *
- * <p><b>Answers that were lost.</b> A connection that is made anew takes along the answers that were on their way.
- * Ratis 3.3.0 goes on behind the entries they were about, and learns of them with the next entry; answers to
- * heartbeats do not contain how far a log goes. As long as entries are awaited there is no next one: all stalled
- * (seen, after disks had stalled for seconds). So the last entry is sent again; see {@link LostReplyDetector}.
+ * <p><b>Lost responses.</b> Reconnecting loses the responses in flight. Ratis 3.3.0 continues after the affected
+ * entries and learns that they arrived only from the response to the next entry, because heartbeat responses do not
+ * contain the end of the log. While entries are outstanding there is no next one, so replication would stall; a disk
+ * that hangs for some seconds can cause this. The last entry is therefore resent; see {@link LostReplyDetector}.
  *
- * <p><b>Rounds for nothing.</b> Ratis 3.3.0 wakes each appender up for every entry, answer and commit: 3.5 times for a
- * single write, of which one has something to send. Waking up is most of what such a write costs. Worse, while as many
- * messages as are allowed wait for a follower's disk, each round sends a heartbeat, whose answer is the next signal:
- * thousands of rounds a second. So a signal counts only if the appender would not wait anyway.
+ * <p><b>Needless wakeups.</b> Ratis 3.3.0 wakes each appender for every entry, response and commit: 3.5 times for a
+ * single write, with something to send only once. These wakeups dominate the cost of such a write. Worse, while the
+ * maximum number of messages waits for a follower's disk, each round sends a heartbeat whose response triggers the next
+ * round, thousands of times a second. A signal is therefore ignored if the appender would only wait again.
  *
- * <p><b>Transfers for nothing.</b> What a follower that is sent a snapshot has yet to read is kept; see
- * {@link CatchUpRetention}. And none is sent before the follower has answered a heartbeat: Ratis 3.3.0 begins with one
- * that is down, and waits for 24 s for it, also if it comes back meanwhile.
+ * <p><b>Useless snapshot transfers.</b> The files that a follower needs during and after a transfer are retained; see
+ * {@link CatchUpRetention}. No snapshot is sent before the follower has responded to a heartbeat: Ratis 3.3.0 starts a
+ * transfer to a follower that is down and waits 24 s for it, even if it restarts in the meantime.
  */
 class KvLogAppender extends GrpcLogAppender {
     private static final Logger LOG = LoggerFactory.getLogger(KvLogAppender.class);
@@ -85,7 +86,7 @@ class KvLogAppender extends GrpcLogAppender {
     public void run() throws IOException {
         try {
             while (failsBeforeFollowerIsMember()) {
-                LOOK_EVERY.sleep(); // What fails every time is not tried thousands of times a second.
+                LOOK_EVERY.sleep(); // Pause, so that a permanent failure is not retried thousands of times a second.
                 look();
             }
         } catch (InterruptedException e) {
@@ -104,7 +105,7 @@ class KvLogAppender extends GrpcLogAppender {
             if (!isRunning() || getServer().getRaftConf().getPeer(getFollowerId()) != null) {
                 throw e;
             }
-            LOG.warn("Filling {} has failed, and goes on in a moment.", getFollowerId(), e);
+            LOG.warn("Replication to new member {} failed and will resume shortly.", getFollowerId(), e);
             return true;
         }
     }
@@ -165,8 +166,8 @@ class KvLogAppender extends GrpcLogAppender {
     }
 
     /**
-     * Ratis 3.3.0 knows the last entry of a snapshot only while it is the newest: else it would send the next one at
-     * once.
+     * Ratis 3.3.0 knows the last entry of a snapshot only while that snapshot is the newest; otherwise it would
+     * immediately send the next one.
      */
     @Override
     public @Nullable TermIndex getPrevious(long nextIndex) {
@@ -181,8 +182,8 @@ class KvLogAppender extends GrpcLogAppender {
     }
 
     /**
-     * Whoever has changed what there is to send has done so before. What is due without that, heartbeats, is not
-     * waited for longer.
+     * The caller has already changed what there is to send. Ignoring its signal does not delay heartbeats, which become
+     * due without one.
      */
     @Override
     public void notifyLogAppender() {
@@ -208,7 +209,7 @@ class KvLogAppender extends GrpcLogAppender {
         }
         if (getLeaderState().isFollowerBootstrapping(getFollower())
                 && getFollower().getLastRpcResponseTime().elapsedTime().compareTo(stagingTimeout) > 0) {
-            // Of a member that is being filled this has the leader look at how far it is, and nothing else.
+            // For a new member that is catching up, this only makes the leader check its progress.
             getLeaderState().onFollowerSuccessAppendEntries(getFollower());
         }
         if (lostReplies.sendAgain(new LostReplyDetector.Progress(
@@ -221,7 +222,7 @@ class KvLogAppender extends GrpcLogAppender {
         }
     }
 
-    /** The last entry goes once more. */
+    /** Resends the last entry. */
     void sendLastAgain() {
         getFollower().computeNextIndex(next -> next - 1);
     }
@@ -233,8 +234,7 @@ class KvLogAppender extends GrpcLogAppender {
         }
 
         /**
-         * What was sent and not acknowledged may have to be sent again. Before the first answer nothing is known but
-         * the guess.
+         * Unacknowledged entries may have to be resent. Before the first response, only the initial estimate is known.
          */
         @Override
         public long lacksFrom() {

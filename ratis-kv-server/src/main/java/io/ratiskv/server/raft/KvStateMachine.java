@@ -48,14 +48,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The bridge from Ratis to the replicated state: every committed entry comes through {@link #applyTransaction}, in log
- * order, on one thread. It decides nothing; {@link ReplicatedState} does.
+ * Connects Ratis to the replicated state. Every committed entry passes through {@link #applyTransaction}, in log order
+ * and on one thread. This class makes no decisions; {@link ReplicatedState} does.
  *
- * <p>At a start the live store is opened as it is, and Ratis replays the entries behind what it holds, see {@link
- * ReplayStart}. What the store contains already is skipped.
+ * <p>At startup the live store is opened as it is, and Ratis replays the entries that follow the store's position (see
+ * {@link ReplayStart}). Entries that the store already contains are skipped.
  *
- * <p>Nothing here may throw: Ratis would close the division on this and every other member (a poison entry). A local
- * fault ends the process instead.
+ * <p>Nothing here may throw, because Ratis would close the division on this and every other member (a poison entry). A
+ * local fault halts the process instead.
  */
 final class KvStateMachine extends BaseStateMachine implements ElectionFence.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(KvStateMachine.class);
@@ -129,7 +129,10 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
                         IOException.class);
     }
 
-    /** Called before Ratis replaces the snapshots, and then the log, by what it received: from here on nobody may read. */
+    /**
+     * Called before Ratis replaces the snapshots, and then the log, with what it received. The state must not be read
+     * from now on.
+     */
     @Override
     public void pause() {
         getLifeCycle().transition(LifeCycle.State.PAUSING);
@@ -168,8 +171,8 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
             throw notOurs;
         } catch (IOException | RuntimeException | Error e) {
             faults.halt(
-                    "Could not install the snapshot that the leader sent. Start this member again: it will be sent"
-                            + " anew.",
+                    "Could not install the snapshot that the leader sent. Restart this member; the leader"
++ " will send it again.",
                     e);
             throw e;
         }
@@ -235,12 +238,13 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     }
 
     /**
-     * The gate of the log: an entry that members could not apply would end all of them, and again at each start. Only what
-     * {@link RatisLog} proposes here comes in, in a format that this build reads. Refused here it costs Ratis nothing;
-     * refused in {@link #preAppendTransaction} it would cost a place among the pending requests, for ever.
+     * Guards the log: an entry that members cannot apply would halt all of them, and again at every restart. Only
+     * entries that this member's {@link RatisLog} proposes are accepted, and only in a format that this build reads. A
+     * refusal here has no cost, whereas one in {@link #preAppendTransaction} would permanently leak a slot among Ratis'
+     * pending requests.
      *
-     * <p>A follower has no such gate: it appends what the leader has appended, whatever that is, and stops when it cannot
-     * apply it. Were it to refuse or skip an entry that others have, it would differ from them.
+     * <p>A follower has no such guard. It appends whatever the leader has appended, and halts if it cannot apply it. If
+     * it refused or skipped an entry that the others have, its state would diverge.
      */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
@@ -302,9 +306,9 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
 
     private void couldNotApply(long index, Throwable e) {
         faults.halt(
-                "Could not apply log entry " + index
-                        + ". If the disk is full or failing, mend it and start this member again; if it happens again"
-                        + " at the same entry, wipe its data directory: it will be filled anew.",
+                "Could not apply log entry " + index + ". If the disk is full or failing, repair it and start this member again; if it happens"
++ " again at the same entry, wipe its data directory, and the other members will send it"
++ " the data.",
                 e);
     }
 
@@ -341,12 +345,12 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
                 return;
             }
             faults.halt(
-                    "Could not record log entry " + index + " as applied. Mend the disk and start this member again.",
+                    "Could not record log entry " + index + " as applied. Repair the disk and start this member again.",
                     e);
         }
     }
 
-    /** What is kept for followers that this member fills while it leads. */
+    /** The files that this member retains, while it leads, for followers that are catching up. */
     CatchUpRetention retention() {
         return logTail.retention();
     }
@@ -358,7 +362,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
 
     // ---- the log's disk ---------------------------------------------------------------------------------------
 
-    /** Called before entries are synced: then their files have to be there after a power cut, too. */
+    /** Called before entries are synced. Their files' directory entries must survive a power failure too. */
     @Override
     public CompletableFuture<Void> flush(long logIndex) {
         parts.syncing(logIndex);
@@ -372,7 +376,8 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
             requireNonNull(names).sync();
         } catch (IOException e) {
             faults.halt(
-                    "The directory of the Raft log cannot be synced. Mend the disk, then start this member again.", e);
+                    "The directory of the Raft log cannot be synced. Repair the disk, then start this member"
++ " again.", e);
             throw new UncheckedIOException(e);
         }
     }
@@ -399,7 +404,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         logBytesSinceSnapshot.addAndGet(-bytes);
     }
 
-    /** Whether Ratis gave this member's part in the group up because it is not in it. */
+    /** Whether Ratis shut this member's division down because the member is no longer in the group. */
     boolean removed() {
         return removed;
     }
@@ -426,14 +431,14 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         faults.halt(
                 "The Raft log cannot be written"
                         + (entry == null ? "" : " at entry " + entry.getIndex())
-                        + ". Free or mend the disk, then start this member again.",
+                        + ". Free space or repair the disk, then start this member again.",
                 cause);
     }
 
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
-        // Without the server it happens for one reason only: the others, or the log, show that this member is none any
-        // more.
+        // A shutdown of the division alone has only one cause: the other members or the log show that this member was
+        // removed.
         removed = !allServer;
         LOG.info("Ratis is shutting this member's group down.");
     }

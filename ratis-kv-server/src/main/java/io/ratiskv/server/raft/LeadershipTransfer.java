@@ -26,13 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes leadership from one member to another without waiting for the election timeout (Ongaro's dissertation, 3.10).
+ * Transfers leadership to another member without waiting for the election timeout (Ongaro's dissertation, section
+ * 3.10).
  *
  * <p>Thread: any.
  */
 public final class LeadershipTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
-    // Writes wait meanwhile: less than the time for which a client tries.
+    // Writes are blocked during an attempt, so it must be shorter than a client's attempt.
     private static final long TRY_MILLIS = 1_000;
 
     private final RaftServer server;
@@ -41,8 +42,8 @@ public final class LeadershipTransfer {
     private final long silenceMillis;
 
     /**
-     * @param lastEntry newest entry of this member's log
-     * @param silence followers answer two heartbeats in that time, and everything else
+     * @param lastEntry the newest entry of this member's log
+     * @param silence the time in which a healthy follower responds to two heartbeats and to all other requests
      */
     LeadershipTransfer(
             RaftServer server, RaftServer.Division division, Supplier<LogPosition> lastEntry, Duration silence) {
@@ -53,8 +54,8 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * Hands leadership to another member, if this one leads; returns whether somebody else leads now. Only members that
-     * answer are tried: while one is, writes wait.
+     * Transfers leadership if this member is the leader, and returns whether another member now leads. Only responsive
+     * members are tried, because writes are blocked during each attempt.
      */
     public boolean toAnother(Duration atMost) throws InterruptedException {
         if (!division.getInfo().isLeader()) {
@@ -70,7 +71,7 @@ public final class LeadershipTransfer {
         return false;
     }
 
-    /** Voters that have answered this leader lately, whoever did so last first. */
+    /** The voters that have recently responded to this leader, most recent first. */
     static List<RaftPeerId> heirs(RoleInfoProto role, long silenceMillis) {
         return role.getLeaderInfo().getFollowerInfoList().stream()
                 .filter(follower -> follower.getLastRpcElapsedTimeMs() <= silenceMillis)
@@ -89,15 +90,16 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * Stands for election now, as if the leader had asked for it, without waiting for the election timeout. Only when the
-     * leader is known to be gone: its successor is chosen by votes as ever, but a living leader would be deposed.
+     * Starts an election now, as if the leader had requested it, without waiting for the election timeout. Call it only
+     * when the leader is known to have failed: the successor is elected by votes as usual, but a healthy leader would
+     * be deposed.
      *
-     * @param leaderId the leader that is gone; nothing happens if this member has come to follow another
-     * @return whether this member stands
+     * @param leaderId the failed leader; nothing happens if this member follows another one by now
+     * @return whether this member started an election
      */
     public boolean standInPlaceOf(String leaderId) throws IOException {
         synchronized (division) {
-            // Ratis appends outside its lock: entries under way could reach the log after this member has won.
+            // Ratis appends outside its lock, so entries in flight could reach the log after this member has won.
             boolean appending =
                     division.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp() > 0;
             return !appending && startElection(leaderId);

@@ -5,10 +5,11 @@ import io.ratiskv.server.consensus.NotAppendedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine's current store. While a snapshot is installed there is none: readers are refused with
- * {@code UNAVAILABLE} from the moment the old state goes until the new one is whole, so that nobody sees half of each.
+ * Holds the state machine's current store. There is none while a snapshot is being installed: readers are refused with
+ * {@code UNAVAILABLE} from the removal of the old state until the new one is complete, so no reader sees a mixture of
+ * both.
  *
- * <p>Thread: any may read; only this package's own callbacks replace.
+ * <p>Thread: any may read; only this package's callbacks replace the store.
  */
 public final class LiveState {
     private volatile @Nullable ReplicatedState current;

@@ -8,10 +8,12 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/** The disk behind Ratis' log, for those who answer other members. A server has one group. Any thread. */
+/**
+ * Exposes the durability of Ratis' log to the code that responds to other members. A server has one group. Thread: any.
+ */
 final class LogDisk implements PeerRequests.Disk {
     private final RaftServer server;
-    /** A term that is on disk, or an earlier one than that; saves looking for it at every answer. */
+    /** A lower bound on the term that is on disk. It avoids a lookup for every response. */
     private volatile long durableTerm = -1;
 
     LogDisk(RaftServer server) {

@@ -3,9 +3,10 @@ package io.ratiskv.server.raft;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
 
 /**
- * How much of the log stays on disk behind a snapshot: so many entries, for members that lag a little, and none while space
- * is short. It never waits for a member that is away: one that was for longer is sent a snapshot, so the log is bounded however
- * long that is. For one that is being filled it stays as long as {@link CatchUpRetention} allows.
+ * Decides how much of the log before a snapshot stays on disk: a configured number of entries for members that lag
+ * slightly, and none while space is short. The log is not retained for an absent member, which receives a snapshot
+ * instead, so it stays bounded however long the absence lasts. For a member that is catching up from a snapshot, the
+ * log is retained as long as {@link CatchUpRetention} allows.
  *
  * <p>Thread: any.
  */

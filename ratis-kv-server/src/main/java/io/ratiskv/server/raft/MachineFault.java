@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Distinguishes what a machine or a process lacks (space, rights, file handles, memory, a library) from damaged files.
- * Taking the one for the other would delete good data, perhaps of all members: they often lack the same.
+ * Distinguishes a lack of resources (space, permissions, file handles, memory, a library) from damaged files. Mistaking
+ * the first for the second would delete good data, possibly on all members, because they often lack the same resource.
  */
 final class MachineFault {
     /** Messages of the operating system, as Java passes them on. */
@@ -25,7 +25,7 @@ final class MachineFault {
 
     private MachineFault() {}
 
-    /** Whether it is behind this, however deep. */
+    /** Whether such a fault is anywhere in the chain of causes. */
     static boolean isCauseOf(Throwable fault) {
         for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
             if (cause instanceof LinkageError

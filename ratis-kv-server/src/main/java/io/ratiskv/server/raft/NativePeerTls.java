@@ -21,9 +21,10 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.internal.tcnative.SSL;
 
 /**
- * BoringSSL for a leader's direct connections, accepted at the Raft port. It is to them what {@code transport.NativeTls} is to
- * clients, with the copy of Netty that Ratis brings along: it serves only those who offer {@link
- * LiveCertificates#COMMON_KEY_RAFT_PROTOCOL}, trusts whom Java's TLS trusts, and resumes no session.
+ * Provides BoringSSL for a leader's direct connections that the Raft port accepts. It is the counterpart of
+ * {@code NativeTls} for clients, built on Ratis' shaded copy of Netty. It serves only peers that offer
+ * {@link LiveCertificates#COMMON_KEY_RAFT_PROTOCOL}, trusts the same certificates as the JDK's TLS, and does not resume
+ * sessions.
  *
  * <p>Thread: any.
  */

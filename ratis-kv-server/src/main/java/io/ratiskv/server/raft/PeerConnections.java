@@ -6,12 +6,12 @@ import org.apache.ratis.conf.Parameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link RatisTransport}, which Ratis makes by its name, is given for its connections.
+ * The connection parameters for {@link RatisTransport}, which Ratis instantiates by name.
  *
- * @param tls null: everybody is let in
- * @param direct whether a leader sends over those that are not gRPC's
- * @param dialer makes these
- * @param requestee knows for whom a request is meant
+ * @param tls null if peers are not authenticated
+ * @param direct whether a leader sends over direct connections instead of gRPC
+ * @param dialer opens the direct connections
+ * @param requestee checks that a request is addressed to this member
  */
 record PeerConnections(@Nullable RaftTls tls, boolean direct, Dialer dialer, RequesteeGuard requestee) {
     private static final String PARAMETER = "ratiskv.connections";

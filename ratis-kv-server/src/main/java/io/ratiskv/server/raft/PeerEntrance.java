@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets members in at the Raft port: by TLS with a member's certificate, or plain while a running cluster is given
- * certificates. The first byte of a connection tells which.
+ * Authenticates connections to the Raft port. It accepts TLS with a member's certificate, and plaintext while a running
+ * cluster is migrating to TLS. The first byte of a connection distinguishes the two.
  *
  * <p>Thread: gRPC's network threads.
  */
@@ -38,7 +38,7 @@ final class PeerEntrance implements InternalProtocolNegotiator.ProtocolNegotiato
     private final Optional<NativePeerTls> faster;
     private final InternalProtocolNegotiator.ProtocolNegotiator inside;
 
-    /** @param inside serves who was let in, without TLS or behind it */
+    /** @param inside serves accepted connections, in plaintext or on top of TLS */
     PeerEntrance(MemberTls tls, SslContext context, InternalProtocolNegotiator.ProtocolNegotiator inside) {
         this.tls = tls;
         this.context = context;
@@ -68,7 +68,7 @@ final class PeerEntrance implements InternalProtocolNegotiator.ProtocolNegotiato
             this.grpc = grpc;
         }
 
-        /** gRPC says that the negotiation may begin; whoever is inside says it again. */
+        /** gRPC signals that negotiation may start; the event is fired again for the inner negotiator. */
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {}
 
@@ -105,8 +105,8 @@ final class PeerEntrance implements InternalProtocolNegotiator.ProtocolNegotiato
     }
 
     /**
-     * Behind TLS until its caller is let in. TLS goes on to decrypt what came together with the handshake, even if the
-     * connection was closed meanwhile.
+     * Blocks traffic above TLS until the peer is accepted. TLS continues to decrypt data that arrived with the
+     * handshake, even after the connection has been closed.
      */
     private static final class Barrier extends ChannelInboundHandlerAdapter {
         @Override
@@ -117,7 +117,7 @@ final class PeerEntrance implements InternalProtocolNegotiator.ProtocolNegotiato
     }
 
     private void watch(Channel channel, SslHandler handshake, Barrier barrier) {
-        String address = address(channel); // Nobody knows it any more once it is closed.
+        String address = address(channel); // The address is no longer available once the channel is closed.
         handshake.handshakeFuture().addListener(done -> {
             if (!done.isSuccess()) {
                 tls.refused(
@@ -148,7 +148,7 @@ final class PeerEntrance implements InternalProtocolNegotiator.ProtocolNegotiato
 
     /** The channel's own close would let gRPC's open calls end first, and those of Raft never do. */
     private static void cut(Channel channel) {
-        LOG.info("The Raft port closes the connection of {}: it is accepted no more", channel.remoteAddress());
+        LOG.info("The Raft port closes the connection of {}: it is no longer accepted", channel.remoteAddress());
         channel.pipeline().firstContext().close();
     }
 

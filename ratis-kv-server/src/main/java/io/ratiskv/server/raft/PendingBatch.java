@@ -8,8 +8,8 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * A batch that this member has proposed, until its results are known. It is itself the message that Ratis is given, so that
- * the leader neither parses the entry again nor serializes the results, and knows its own entries from any others.
+ * A batch that this member has proposed, until its results are known. It is itself the message passed to Ratis, so the
+ * leader neither parses the entry again nor serializes the results, and can tell its own entries from all others.
  */
 final class PendingBatch implements Message {
     private final CommandBatch batch;

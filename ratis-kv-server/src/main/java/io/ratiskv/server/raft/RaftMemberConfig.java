@@ -7,9 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a member takes part in its Raft group.
+ * Configures this member's participation in its Raft group.
  *
- * @param bootstrap form the group from {@code members} if there is nothing on disk; else wait to be added to one
+ * @param bootstrap whether to form the group from {@code members} if the disk is empty; otherwise the member waits to
+ *     be added to one
  */
 public record RaftMemberConfig(
         String clusterId,
@@ -22,10 +23,10 @@ public record RaftMemberConfig(
         boolean bootstrap) {
 
     /**
-     * Where it listens for other members, and how it speaks with them.
+     * The address at which this member listens for other members, and the transport between them.
      *
-     * @param tls by what they know each other; null: everybody is let in
-     * @param direct whether it sends entries and heartbeats over connections of its own, and not over gRPC
+     * @param tls authenticates the members to each other; null if peers are not authenticated
+     * @param direct whether entries and heartbeats are sent over direct connections instead of gRPC
      */
     public record Bind(String host, int port, @Nullable MemberTls tls, boolean direct) {
         /** Without TLS. */
@@ -55,9 +56,10 @@ public record RaftMemberConfig(
     /**
      * The files of the log.
      *
-     * @param segmentBytes size at which the log begins a new file
-     * @param entriesKept entries kept before the newest snapshot, so that a member that lags a little is sent entries
-     * @param entryBytesMax largest Raft entry
+     * @param segmentBytes the size at which the log starts a new file
+     * @param entriesKept the number of entries kept before the newest snapshot, so that a member that lags slightly
+     *     needs no snapshot
+     * @param entryBytesMax the size of the largest Raft entry
      */
     public record Log(long segmentBytes, int entriesKept, long entryBytesMax) {}
 

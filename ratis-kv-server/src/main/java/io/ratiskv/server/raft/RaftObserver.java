@@ -1,6 +1,6 @@
 package io.ratiskv.server.raft;
 
-/** Sees what happens in this package, for figures. Must not block. */
+/** Observes the events of this package, for metrics. Must not block. */
 public interface RaftObserver {
     RaftObserver NONE = new RaftObserver() {};
 
@@ -12,10 +12,10 @@ public interface RaftObserver {
      */
     default void applied(long index, int commands, long nanos) {}
 
-    /** This member has come to know that somebody leads. Thread: Ratis'. */
+    /** This member has learned of a new leader. Thread: Ratis'. */
     default void leaderChanged(String leaderId) {}
 
-    /** The store was opened as it was, or made anew from a snapshot; the log goes on after {@code index}. */
+    /** The store was opened as it was, or rebuilt from a snapshot. The log continues after {@code index}. */
     default void loaded(long index) {}
 
     /**

@@ -9,24 +9,26 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * The steps of this package that a member's promises rest on, as seams: tests replace one by a weaker one and must see
- * the promise broken. No configuration reaches this; the product only ever uses {@link #STANDARD}.
+ * Test seams for the steps of this package on which a member's guarantees depend. A test replaces one step with a
+ * weaker one and must observe the violation. No setting selects them; production always uses {@link #STANDARD}.
  */
 public interface RaftParts {
-    /** What the product runs with. */
+    /** The production steps. */
     RaftParts STANDARD = new RaftParts() {};
 
-    /** Has the state apply an entry that it does not hold yet; one answer per command. Thread: apply. */
+    /**
+     * Applies an entry that the state does not contain yet, and returns one response for each command. Thread: apply.
+     */
     default List<byte[]> apply(ReplicatedState state, long term, long index, CommandBatch batch) {
         return state.apply(term, index, batch);
     }
 
-    /** The live store was made anew from a snapshot and is not open yet. */
-    default void restored(@SuppressWarnings("unused") Path store) { // for those who put something weaker here
+    /** The live store was rebuilt from a snapshot and is not open yet. */
+    default void restored(@SuppressWarnings("unused") Path store) { // used by tests that weaken this step
     }
 
     /** The entries of the log up to this one are about to be synced. Thread: the log's. */
-    default void syncing(@SuppressWarnings("unused") long index) {} // for those who let it take long
+    default void syncing(@SuppressWarnings("unused") long index) {} // used by tests that delay this step
 
     /** Refuses requests of Raft that are meant for another member, or for another incarnation of this one. */
     default RequesteeGuard requesteeGuard(RaftPeerId self) {

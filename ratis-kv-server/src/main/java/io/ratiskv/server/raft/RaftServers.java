@@ -16,7 +16,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 
-/** Ratis' servers, built with our settings and not started. */
+/** Builds Ratis servers with our settings, without starting them. */
 final class RaftServers {
     private RaftServers() {}
 

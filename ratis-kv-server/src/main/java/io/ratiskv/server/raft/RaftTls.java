@@ -17,14 +17,15 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS between the members' Rafts, with certificates that are replaced while they run.
+ * Provides TLS for Raft traffic, with certificates that can be replaced at runtime.
  *
- * <p>Ratis 3.3.0 makes TLS contexts once, and reads files once. Ours ask for the present certificates at each handshake.
- * And for each new connection Ratis asks the builder of its services for the context: exchanging that lets a member turn
- * from plain connections to TLS while it runs.
+ * <p>Ratis 3.3.0 creates TLS contexts and reads certificate files only once. Our contexts fetch the current
+ * certificates at each handshake. For each new connection, Ratis gets the context from the builder of its services;
+ * replacing it there lets a running member switch from plaintext to TLS.
  *
- * <p>Java's own TLS dials. BoringSSL, which Ratis prefers, connects to nobody with an Ed25519 or P-521 key, and which keys the
- * others have, or get next, is not known before they connect. Who is dialed can learn it; see {@link NativePeerTls}.
+ * <p>Outgoing connections use the JDK's TLS. BoringSSL, which Ratis prefers, cannot connect to a peer with an Ed25519
+ * or P-521 key, and the peers' current or future key types are unknown before connecting. The accepting side can find
+ * out; see {@link NativePeerTls}.
  */
 final class RaftTls implements Dialer.Tls {
     private final MemberTls tls;
@@ -38,7 +39,7 @@ final class RaftTls implements Dialer.Tls {
         this.dialsWithTls = !tls.acceptsPlaintext();
     }
 
-    /** Lets members in to what is behind this, and nobody else. */
+    /** Wraps a negotiator so that only members reach it. */
     ProtocolNegotiator before(ProtocolNegotiator inside) {
         return new PeerEntrance(tls, context(false), inside);
     }

@@ -1,12 +1,12 @@
 package io.ratiskv.server.raft;
 
 /**
- * One of Ratis' own metrics at one moment.
+ * A sample of one of Ratis' own metrics.
  *
- * @param component such as {@code log_worker}; {@code grpc_log_appender} for those of its transport
+ * @param component such as {@code log_worker}; {@code grpc_log_appender} for the metrics of its transport
  * @param name without component and member
- * @param value of a counter or gauge; the count of a timer
- * @param median of a timer, in nanoseconds; as the two after it, over the last minutes
+ * @param value the value of a counter or gauge, or the count of a timer
+ * @param median of a timer, in nanoseconds; like the next two components, it covers the last few minutes
  */
 public record RatisFigure(
         String component, String name, double value, double median, double percentile99, double max) {}

@@ -18,8 +18,8 @@ import org.apache.ratis.thirdparty.com.codahale.metrics.Snapshot;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
 
 /**
- * What Ratis measures of itself, as of now. It keeps its metrics in registries that come and go with roles and members,
- * shared by all members of a process; those of this member are looked for each time.
+ * Reads the current values of Ratis' own metrics. Ratis keeps them in registries that all members of a process share,
+ * and that appear and disappear with roles and members. This member's registries are therefore looked up on every call.
  */
 final class RatisFigures {
     private RatisFigures() {}
@@ -29,7 +29,7 @@ final class RatisFigures {
         String memberId = division.getId().toString();
         Set<RatisMetricRegistry> registries =
                 new HashSet<>(MetricRegistries.global().getMetricRegistries());
-        // Ratis 3.3.0 drops this one when a member stops leading, and goes on counting in it.
+        // Ratis 3.3.0 unregisters this registry when a member stops leading, but continues to update it.
         if (division.getRaftServerMetrics() instanceof RatisMetrics kept) {
             registries.add(kept.getRegistry());
         }

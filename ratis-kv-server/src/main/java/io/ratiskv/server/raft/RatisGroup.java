@@ -26,8 +26,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpcWithProxy;
 
 /**
- * Changes of the group over Ratis: compare-and-set, so that a change made from an old picture is refused, with Ratis'
- * staging, which fills a new member before it counts.
+ * Changes the group's configuration through Ratis. Changes are compare-and-set, so one that is based on an outdated
+ * configuration is refused. Ratis' staging lets a new member catch up before it counts towards a majority.
  */
 final class RatisGroup implements Group, AutoCloseable {
     private final RaftServer server;
@@ -83,9 +83,9 @@ final class RatisGroup implements Group, AutoCloseable {
                 .setServersInCurrentConf(peers(from))
                 .setServersInNewConf(peers(to))
                 .build();
-        // One who was a member before has a connection of that time, which may lead to where it was then (seen: a try
-        // to connect there held a change up for 24 s). Ratis would use it, and nobody looks after it before it is a
-        // member.
+        // A former member still has its old connection, which may point to its old address; connecting there can delay
+        // the change by 24 s. Ratis would reuse that connection, and nothing monitors it until the peer is a member
+        // again.
         List<String> back = to.stream()
                 .map(member -> member.id().raftId())
                 .filter(id -> from.stream().noneMatch(m -> m.id().raftId().equals(id)))
@@ -95,11 +95,14 @@ final class RatisGroup implements Group, AutoCloseable {
                         clientId, server.getId(), groupId(), nextCallId.getAndIncrement(), arguments))));
     }
 
-    /** Has Raft give up its connections to this member, if it has any, and look it up and connect anew. May block for seconds. */
+    /**
+     * Closes Raft's connections to the member, if any, so that its address is resolved and connected again. May block
+     * for seconds.
+     */
     void connectAnew(String raftId) {
         ((RaftServerRpcWithProxy<?, ?>) server.getServerRpc()).getProxies().resetProxy(RaftPeerId.valueOf(raftId));
-        // Afterwards: gRPC stands in for these, and loses what is sent over a connection of its own that is about to
-        // end.
+        // Renew the direct connections last: gRPC is their fallback, and loses what it sends on a connection that is
+        // about to close.
         connections.dialer().renew(raftId);
     }
 
@@ -136,7 +139,7 @@ final class RatisGroup implements Group, AutoCloseable {
         return division.getGroup().getGroupId();
     }
 
-    /** Ratis answers some failures and throws others. */
+    /** Ratis reports some failures in its reply and throws others. */
     private interface Call {
         CompletableFuture<RaftClientReply> submit() throws IOException;
     }

@@ -36,14 +36,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Raft log over Ratis: submits batches to this member's division and reports what became of them.
+ * Implements the Raft log with Ratis: submits batches to this member's division and reports their outcomes.
  *
- * <p>Ratis reports a request that it had already appended when it lost leadership as "not leader", though the entry may
- * well commit. Whether an entry was appended is therefore noted by the state machine at the moment of appending ({@link
- * PendingBatch#markAppended}); every failure after that is unknown.
+ * <p>If Ratis loses leadership after it has appended a request, it reports "not leader" although the entry may still
+ * commit. The state machine therefore records the moment at which an entry is appended
+ * ({@link PendingBatch#markAppended}), and any later failure is reported as an unknown outcome.
  *
- * <p>Submits straight to the division: going through {@code RaftServer} would park the caller on a thread pool for
- * each batch.
+ * <p>Batches are submitted directly to the division, because {@code RaftServer} would park the caller on a thread pool
+ * for each one.
  */
 final class RatisLog implements ReplicatedLog, Leadership {
     private static final Logger LOG = LoggerFactory.getLogger(RatisLog.class);
@@ -51,7 +51,7 @@ final class RatisLog implements ReplicatedLog, Leadership {
     /** What Ratis puts around an entry: term, index, client and call id. */
     private static final int HEADER_BYTES_MAX = 1024;
 
-    /** How late it may be seen that an entry is on disk. */
+    /** The maximum delay in observing that an entry is on disk. */
     private static final long LOOK_NANOS = AlarmClock.PACE.toNanos();
 
     private static final long[] NO_OTHERS = {};
@@ -63,7 +63,7 @@ final class RatisLog implements ReplicatedLog, Leadership {
     private volatile Alarm alarm = Alarm.NONE;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong nextCallId = new AtomicLong(1);
-    /** The call answered last: named in the next request, so that Ratis' retry cache forgets it at once. */
+    /** The last completed call. The next request names it, so that Ratis evicts it from its retry cache immediately. */
     private final AtomicReference<@Nullable Long> answered = new AtomicReference<>();
 
     /** @param entryBytesMax Ratis' bound on an entry with its header */
@@ -102,7 +102,10 @@ final class RatisLog implements ReplicatedLog, Leadership {
         return pending.results();
     }
 
-    /** Appending is done when submitting returns; a later entry of another caller makes the step seem a little later. */
+    /**
+     * The entry is appended when submit returns. Another caller's later entry can make this stage appear slightly
+     * later.
+     */
     private void noteEndOfLog(PendingBatch pending) {
         try {
             pending.appendedUpTo(division.getRaftLog().getNextIndex() - 1);
@@ -132,9 +135,10 @@ final class RatisLog implements ReplicatedLog, Leadership {
         machine.forget(callId);
         answered.set(callId);
         if (answer != null && answer.isSuccess()) {
-            // Completed by the state machine before this; if it was not, this member skipped the entry as known.
+            // The state machine has already completed the results, unless this member skipped the entry as already
+            // applied.
             pending.results()
-                    .completeExceptionally(new OutcomeUnknownException("applied, but its answers are not here"));
+                    .completeExceptionally(new OutcomeUnknownException("applied, but its responses are not available on this member"));
             return;
         }
         Throwable cause = failure != null
@@ -160,8 +164,8 @@ final class RatisLog implements ReplicatedLog, Leadership {
     @Override
     public LogStatus status() {
         DivisionInfo info = division.getInfo();
-        // Term first: if leadership changes while the rest is read, the term is the older one and a read round that
-        // stands on it fails, instead of the other way round.
+        // Read the term first. If leadership changes while the rest is read, the status has the older term, so a read
+        // round that relies on it fails instead of succeeding wrongly.
         long term = info.getCurrentTerm();
         RaftPeerId leaderId = info.getLeaderId();
         RaftPeer leader = leaderId == null ? null : division.getRaftConf().getPeer(leaderId);
@@ -199,7 +203,7 @@ final class RatisLog implements ReplicatedLog, Leadership {
         }
     }
 
-    /** Whether this member leads and the others wait for its disk. On the thread of {@link #tick}. */
+    /** Whether this member is the leader and its disk delays the others. Call on the thread of {@link #tick}. */
     boolean diskHoldsUp() {
         if (!division.getInfo().isLeader()) {
             disk.forget();

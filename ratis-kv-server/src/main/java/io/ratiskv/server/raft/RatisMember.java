@@ -42,7 +42,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 
-/** This member's part in the Raft group: builds Ratis with our settings, starts it, watches it and stops it. */
+/** Runs this member's Raft server: builds Ratis with our settings, starts it, monitors it and stops it. */
 public final class RatisMember implements AutoCloseable {
     private final RaftServer server;
     private final RaftServer.Division division;
@@ -197,12 +197,12 @@ public final class RatisMember implements AutoCloseable {
         return snapshots;
     }
 
-    /** Whether this member takes part: only then may it answer what its term is. */
+    /** Whether this member participates in the group. Only then may it report its term. */
     public boolean running() {
         return division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING;
     }
 
-    /** Whether its part in the group is over: only a restart brings it back. */
+    /** Whether this member's division has stopped. Only a restart recovers it. */
     public boolean stopped() {
         LifeCycle.State state = division.getInfo().getLifeCycleState();
         return state.isClosingOrClosed() || state == LifeCycle.State.EXCEPTION || watchdog.takesNoPart();
@@ -216,7 +216,7 @@ public final class RatisMember implements AutoCloseable {
                 .orElse(-1);
     }
 
-    /** What each member, by its id of Raft's, is known here to have committed. */
+    /** The commit index of each member, by Raft id, as known here. */
     public Map<String, Long> knownCommits() {
         return division.getCommitInfos().stream()
                 .collect(Collectors.toMap(
@@ -224,10 +224,10 @@ public final class RatisMember implements AutoCloseable {
     }
 
     /**
-     * How many members answered this leader lately, itself included.
+     * The number of members that have recently responded to this leader, including itself.
      *
-     * @param atMost how long ago at most
-     * @return empty if this member does not lead
+     * @param atMost the maximum age of a response
+     * @return empty if this member is not the leader
      */
     public OptionalInt reachable(Duration atMost) {
         RoleInfoProto role = division.getInfo().getRoleInfoProto();
@@ -241,8 +241,8 @@ public final class RatisMember implements AutoCloseable {
     }
 
     /**
-     * For how many milliseconds each follower, by its id of Raft's, has not answered this leader; empty if it does not
-     * lead.
+     * The milliseconds since each follower, by Raft id, last responded to this leader; empty if this member is not the
+     * leader.
      */
     public Map<String, Long> silences() {
         RoleInfoProto role = division.getInfo().getRoleInfoProto();
@@ -253,7 +253,10 @@ public final class RatisMember implements AutoCloseable {
                         Math::max));
     }
 
-    /** Has Raft give up its connection to this member, and look it up and connect anew. May block for seconds. */
+    /**
+     * Closes Raft's connection to the member, so that its address is resolved and connected again. May block for
+     * seconds.
+     */
     public void reconnect(String raftId) {
         group.connectAnew(raftId);
     }
@@ -263,12 +266,12 @@ public final class RatisMember implements AutoCloseable {
         group.dialWithTls(with);
     }
 
-    /** What Ratis measures of itself, now. */
+    /** The current values of Ratis' own metrics. */
     public List<RatisFigure> figures() {
         return RatisFigures.of(division);
     }
 
-    /** For how long the disk has been at one write. */
+    /** Measures how long the current disk write has been in progress. */
     public LogWrites logWrites(LongSupplier nanoTime) {
         return LogWrites.of(division, nanoTime);
     }
@@ -361,10 +364,11 @@ public final class RatisMember implements AutoCloseable {
             }
         }
         String advice = MachineFault.isCauseOf(e)
-                ? " That is a fault of this machine or process, not of the data: mend it and start the member again. Do"
-                        + " not delete the directory."
-                : " The rest of the cluster goes on without this member. If the disk is sound and the others run, wipe"
-                        + " this directory and start the member again: it will be filled from them.";
+                ? " That is a fault of this machine or process, not of the data: fix it and start the"
++ " member again. Do not delete the directory."
+                : " The rest of the cluster continues without this member. If the disk is healthy and the"
++ " other members are running, wipe this directory and start the member again: they will"
++ " send it the data.";
         return new DataDirectoryException(
                 "member.data-directory " + directory.root() + " cannot be recovered: " + rootCause(e) + "." + advice,
                 e);

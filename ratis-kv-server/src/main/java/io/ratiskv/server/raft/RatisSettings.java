@@ -13,8 +13,9 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis' settings, each set on purpose. Its defaults keep data below {@code /tmp}, never take snapshots, and elect on a
- * garbage collection; {@link #assertSafe} holds the ones that safety rests on at every start.
+ * Builds the Ratis settings, each chosen deliberately. Ratis' defaults store data under {@code /tmp}, never take
+ * snapshots, and start an election after a garbage collection pause. At every start, {@link #assertSafe} verifies the
+ * settings on which safety depends.
  */
 final class RatisSettings {
     /** Space for what Ratis wraps around an entry when it sends and buffers it. */
@@ -24,8 +25,8 @@ final class RatisSettings {
     private static final int ERRORS_MAX = 2_000_000_000;
 
     /**
-     * A new member counts once it lacks fewer entries. Far more than are on their way to a member that keeps up, so that
-     * writers do not keep it out; far fewer than take long to send.
+     * A new member counts once it lags by fewer entries than this. That is far more than are in flight to a member that
+     * keeps up, so write load cannot keep it out, and few enough to send quickly.
      */
     static final int NEWCOMER_LACKS_MAX = 100;
 
@@ -50,7 +51,7 @@ final class RatisSettings {
                 p, millis(config.timeouts().electionMin().toMillis()));
         RaftServerConfigKeys.Rpc.setTimeoutMax(
                 p, millis(config.timeouts().electionMax().toMillis()));
-        // No leader lease is used anywhere, so a member that has just started may campaign early, and at once if it
+        // Leader leases are not used, so a member that has just started may campaign early, and immediately if it
         // formed its group alone.
         boolean alone = config.members().size() == 1;
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
@@ -59,22 +60,23 @@ final class RatisSettings {
                 p, millis(alone ? 10 : config.timeouts().electionMax().toMillis() * 3 / 4));
         RaftServerConfigKeys.Rpc.setRequestTimeout(
                 p, millis(config.timeouts().request().toMillis()));
-        // Until a silent follower counts as slow, its log appender spins between attempts to reach it: seen to go round
-        // 100,000 times a second while a killed member was starting again. Ratis' default is a minute.
+        // Until a silent follower counts as slow, its log appender spins between attempts to reach it, up to 100,000
+        // times a second while a killed member restarts. Ratis' default is one minute.
         RaftServerConfigKeys.Rpc.setSlownessTimeout(
                 p, millis(config.timeouts().electionMin().toMillis()));
         // A leader that lost its majority may campaign again soon; Ratis' 10 s would be an outage with 2 of 3 alive.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, TimeDuration.valueOf(3, TimeUnit.SECONDS));
-        // A new member that has not answered for so long is given up; with Ratis' 0.6 s any hiccup would do that.
+        // A new member is abandoned after this long without a response. With Ratis' 0.6 s, any brief stall would cause
+        // that.
         RaftServerConfigKeys.setStagingTimeout(p, TimeDuration.valueOf(30, TimeUnit.SECONDS));
         // Ratis' 1,000 let a member count that had nothing, as long as the log was no longer than that.
         RaftServerConfigKeys.setStagingCatchupGap(p, NEWCOMER_LACKS_MAX);
         RaftServerConfigKeys.setCloseThreshold(
                 p, millis(config.timeouts().pauseMax().toMillis()));
-        // Reads never go through Ratis (see ReadBarrier), whose lease and read index were both seen to be stale.
+        // Reads never go through Ratis (see ReadBarrier), because both its lease and its read index can be stale.
         RaftServerConfigKeys.Read.setOption(p, RaftServerConfigKeys.Read.Option.DEFAULT);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(p, false);
-        // Exactly-once is the session table's: this cache only costs heap per entry.
+        // The session table provides exactly-once semantics, so this cache only costs heap for each entry.
         RaftServerConfigKeys.RetryCache.setExpiryTime(p, TimeDuration.valueOf(15, TimeUnit.SECONDS));
     }
 
@@ -84,7 +86,7 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(p, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(p, false);
         RaftServerConfigKeys.Log.setCorruptionPolicy(p, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-        // An extra entry and fsync after every commit otherwise; the idle nudge of the proposer takes its place.
+        // Otherwise every commit costs an extra entry and fsync. The proposer's idle commit serves the same purpose.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(p, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(
                 p, SizeInBytes.valueOf(config.log().segmentBytes()));
@@ -107,9 +109,10 @@ final class RatisSettings {
     }
 
     /**
-     * How long the log appender pauses after errors in a row. Never so long that a heartbeat is due when it wakes up, which
-     * is half the shortest election timeout after the last answer: it would send that instead of entries, a member without
-     * its log would refuse it, which is the next error, and so for ever. Ratis makes each pause 0.5 to 1.5 times as long.
+     * The log appender's backoff after consecutive errors. It must end before a heartbeat is due, which is half the
+     * minimum election timeout after the last response. Otherwise the appender would send a heartbeat instead of
+     * entries, a member without its log would reject it, and that error would repeat the cycle forever. Ratis
+     * multiplies each pause by a factor between 0.5 and 1.5.
      */
     static String appenderRetries(Duration electionTimeoutMin) {
         return "10ms,20, " + Math.max(10, electionTimeoutMin.toMillis() / 8) + "ms," + ERRORS_MAX;
@@ -134,7 +137,7 @@ final class RatisSettings {
         // No event loops of its own (raft.grpc.*.worker-group.size): each stop would wait two seconds for them.
     }
 
-    /** Refuses to start on settings that would break a promise, whoever changed them. */
+    /** Refuses to start with settings that would violate a guarantee, wherever they were changed. */
     static void assertSafe(RaftProperties p, Path raftDirectory) {
         check(
                 RaftServerConfigKeys.storageDir(p).equals(List.of(raftDirectory.toFile())),
@@ -150,7 +153,7 @@ final class RatisSettings {
         check(RaftServerConfigKeys.LeaderElection.preVote(p), "pre-vote is on");
         check(
                 RaftConfigKeys.DataStream.type(p, ignored -> {}) == SupportedDataStreamType.DISABLED,
-                "nobody writes past the log's gate");
+                "no data stream bypasses the log's validation");
         check(
                 RaftServerConfigKeys.Rpc.timeoutMin(p).compareTo(TimeDuration.valueOf(100, TimeUnit.MILLISECONDS)) >= 0,
                 "the election timeout survives a garbage collection");

@@ -17,8 +17,8 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 
 /**
- * Ratis' gRPC, with connections of our own for entries and heartbeats at the same port, and {@link PeerRequests} before the
- * server. Public since Ratis makes it by its name.
+ * Extends Ratis' gRPC transport with direct connections for entries and heartbeats on the same port, and puts
+ * {@link PeerRequests} in front of the server. It is public because Ratis instantiates it by name.
  */
 public final class RatisTransport implements RpcType {
     @Override

@@ -15,19 +15,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes snapshots while entries are applied: flush, then a checkpoint between two entries (milliseconds, the only
- * pause), then checksums and fsync, and only then what it replaces is dropped: older snapshots, and the log behind it.
+ * Takes snapshots while entries continue to be applied. It flushes the store, takes a checkpoint between two entries
+ * (the only pause, of milliseconds), and then computes checksums and fsyncs. Only then does it delete what the snapshot
+ * replaces: older snapshots and the log that it covers.
  *
- * <p>Ratis is not asked to do that. 3.3.0 looks for such requests only when it has applied all that was committed when it last
- * looked: for a member that is being filled that can be most of the log that it was sent, and its disk would grow until then.
+ * <p>Ratis is not asked to take them. Version 3.3.0 handles such a request only after applying everything that was
+ * committed at its previous check. On a member that is catching up, that can be most of the log it has received, and
+ * its disk usage would grow until then.
  *
- * <p>Thread: {@code snapshot}, its own; the public methods may be called from any.
+ * <p>Thread: its own, {@code snapshot}; the public methods may be called from any.
  */
 public final class SnapshotTaker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
     private static final long LOOK_EVERY_MILLIS = 500;
 
-    /** At the end, this part of the log that makes a snapshot due is enough: the next start need not read it. */
+    /**
+     * At shutdown, one part in this many of the usual amount of log triggers a snapshot, so the next start need not
+     * replay it.
+     */
     private static final int LAST_PART = 8;
 
     /** The other steps of a stop may take 18 of its 30 s. */
@@ -101,9 +106,8 @@ public final class SnapshotTaker implements AutoCloseable {
     /**
      * While space is short, a snapshot is taken for every segment of the log.
      *
-     * @param full none of the log stays behind a snapshot, and not even two snapshots are kept: one holds on to every
-     *     table that was there when it was taken. A member that is being sent the older one is sent the newer one from
-     *     the beginning
+     * @param full whether to retain no log before a snapshot, and only one snapshot, because each one pins every table
+     *     that existed when it was taken. A member that is receiving the older snapshot restarts with the newer one
      */
     public void spaceIsShort(boolean pressed, boolean full) {
         spaceIsShort = pressed;
@@ -111,7 +115,7 @@ public final class SnapshotTaker implements AutoCloseable {
         archive.keepOne(full);
     }
 
-    /** While the disk runs short nothing is kept for members that are being filled. */
+    /** While disk space is short, nothing is retained for members that are catching up. */
     public void diskIsShort(boolean now) {
         logTail.retention().diskIsShort(now);
     }
@@ -124,9 +128,10 @@ public final class SnapshotTaker implements AutoCloseable {
     }
 
     /**
-     * Takes a last one if a start would have much of the log to apply otherwise. To be called while the state is open.
+     * Takes a final snapshot if the next start would otherwise replay much of the log. Call it while the state is open.
      *
-     * <p>The log since the one before stays: a stop is no reason to have members that lag sent a whole snapshot.
+     * <p>The log since the previous snapshot is kept, so that a shutdown does not force lagging members to receive a
+     * snapshot.
      */
     @Override
     public void close() throws InterruptedException {
@@ -150,13 +155,13 @@ public final class SnapshotTaker implements AutoCloseable {
             if (since >= config.snapshots().entries() / part || machine.logBytesSinceSnapshot() >= bytesMax / part) {
                 long index = take(stopping);
                 LOG.info(
-                        "Took a snapshot at index {} in {} ms; applying stood still for {} us.",
+                        "Took a snapshot at index {} in {} ms; applying paused for {} us.",
                         index,
                         last.durationMicros() / 1000,
                         last.pauseMicros());
             }
         } catch (IOException | RuntimeException | Error e) {
-            // Tried again at the next look; the log is kept until one succeeds.
+            // The next check retries, and the log is kept until a snapshot succeeds.
             observer.snapshotFailed();
             LOG.warn("No snapshot could be taken: {}", e.toString());
         }

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the live store: as it is if it can be used, else made anew from the newest snapshot, from which the log leads on.
+ * Opens the live store. If it is unusable, it is rebuilt from the newest snapshot, and the log is replayed from there.
  */
 final class StateLoader {
     private static final Logger LOG = LoggerFactory.getLogger(StateLoader.class);
@@ -75,10 +75,10 @@ final class StateLoader {
         } catch (StoreException e) {
             if (e.kind() == StoreException.Kind.FORMAT) {
                 throw new DataDirectoryException(
-                        String.valueOf(e.getMessage()), e); // Whole, but another version's: not ours to throw away.
+                        String.valueOf(e.getMessage()), e); // The store is intact but belongs to another version, so it must not be discarded.
             }
             LOG.error(
-                    "The live store cannot be used and is made anew from the snapshot and the log: {}", e.getMessage());
+                    "The live store cannot be used and is rebuilt from the snapshot and the log: {}", e.getMessage());
             return null;
         }
     }

@@ -6,14 +6,14 @@ import java.util.Set;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 
 /**
- * Connections to the Raft port that have not shown yet that a member is at the other end. They are few, so that nobody can take
- * the process's file descriptors: a new one takes the place of the oldest. gRPC ends them after two minutes: that is much, but
- * on a busy machine members may need it.
+ * Limits the unauthenticated connections to the Raft port, so that they cannot exhaust the process's file descriptors.
+ * At the limit, a new connection evicts the oldest. gRPC closes them after two minutes, which is long, but members on a
+ * busy machine may need that time.
  *
  * <p>Thread: any.
  */
 final class UnknownPeers {
-    /** More than there are members: they come at once when one of them starts. */
+    /** More than the number of members, which all connect together when one of them starts. */
     static final int MAX = 64;
 
     /** The oldest first. */
@@ -35,7 +35,7 @@ final class UnknownPeers {
         channel.closeFuture().addListener(closed -> leave(channel));
     }
 
-    /** It is a member's, or gone. */
+    /** The connection has authenticated as a member, or has closed. */
     synchronized void leave(Channel channel) {
         waiting.remove(channel);
     }

@@ -10,10 +10,10 @@ import java.net.Socket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket below TLS that hands the records of one message to the system together. By itself, Java's TLS makes a system call
- * for each 16 KiB that it writes, and each wakes the follower up; and it makes two for each record that it reads.
+ * A socket below TLS that writes all records of one message with one system call. On its own, the JDK's TLS makes a
+ * system call for every 16 KiB written, each of which wakes the follower, and two for every record read.
  *
- * <p>Thread: one reads, one at a time writes messages; TLS may write on either.
+ * <p>Thread: one reader, and one writer of messages at a time. TLS may write on either thread.
  */
 final class BufferedSocket extends Socket {
     /** More than most messages have. A larger one goes in parts. */

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this member's connections to followers, and ends those that should be made anew.
+ * Opens this member's direct connections to followers, and closes those that must be reestablished.
  *
  * <p>Thread: any.
  */
@@ -20,12 +20,12 @@ public final class Dialer {
     private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
 
     /**
-     * So much without an answer fits into the system's buffer, and whoever writes it does not wait, even for a follower
-     * that reads nothing.
+     * This many unacknowledged bytes fit into the socket's send buffer, so writing them never blocks, even if the
+     * follower reads nothing.
      */
     public static final int AT_ONCE_BYTES_MAX = 128 * 1024;
 
-    /** Linux gives twice 208 KiB unless it is told otherwise, and counts its own overhead in. */
+    /** By default Linux grants at most twice 208 KiB, which includes its own overhead. */
     private static final int SEND_BUFFER_BYTES = 512 * 1024;
 
     private static final int CONNECT_MILLIS_MAX = 5_000;
@@ -51,10 +51,10 @@ public final class Dialer {
     }
 
     /**
-     * Connects to where the follower's name leads now.
+     * Connects to the address to which the follower's host name currently resolves.
      *
-     * @param silenceMillisMax how long an answer is waited for
-     * @throws ProtocolException if somebody is there who does not understand this, or refuses it
+     * @param silenceMillisMax the response timeout
+     * @throws ProtocolException if the peer does not support direct connections, or refuses this one
      */
     FollowerConnection dial(RaftPeer follower, Purpose purpose, int silenceMillisMax) throws IOException {
         BufferedSocket tcp = new BufferedSocket();
@@ -84,13 +84,13 @@ public final class Dialer {
             return made;
         } catch (IOException e) {
             if (tcp.isClosed()) {
-                throw new IOException("to be made anew", e);
+                throw new IOException("closed in order to reconnect", e);
             }
             throw (ProtocolException) new ProtocolException("no greeting from " + to).initCause(e);
         }
     }
 
-    /** Ends the connections to this member, named by its id of Raft's. */
+    /** Closes the connections to the member with this Raft id. */
     public void renew(String member) {
         open.forEach((tcp, to) -> {
             if (to.equals(member)) {
@@ -99,7 +99,7 @@ public final class Dialer {
         });
     }
 
-    /** Below TLS, whose farewell could wait for a follower that reads nothing. */
+    /** Closes the socket below TLS, whose close_notify could block on a follower that reads nothing. */
     private void end(Socket tcp) {
         open.remove(tcp);
         try {

@@ -25,12 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a leader's entries and heartbeats at gRPC's port: a connection that begins as {@link Wire} says is served here, any
- * other one by gRPC. Behind TLS, if there is any.
+ * Receives a leader's entries and heartbeats on gRPC's port. A connection that starts as {@link Wire} specifies is
+ * served here, and any other by gRPC. It runs on top of TLS, if that is enabled.
  *
- * <p>Thread: gRPC's network threads until the greeting, then one for each {@link Purpose}, whatever the connection. Ratis,
- * which may wait for locks and the disk, is called on it: that holds up nobody but whoever sends more of the same kind. It is
- * never interrupted: Ratis would close its log.
+ * <p>Thread: gRPC's network threads until the greeting, then one thread for each {@link Purpose}, shared by all
+ * connections. That thread calls Ratis, which may wait for locks and the disk; this delays only other requests of the
+ * same purpose. The thread is never interrupted, because Ratis would close its log.
  */
 public final class DirectPort implements ProtocolNegotiator {
     private static final Logger LOG = LoggerFactory.getLogger(DirectPort.class);
@@ -74,7 +74,10 @@ public final class DirectPort implements ProtocolNegotiator {
             this.connection = connection;
         }
 
-        /** gRPC says that the negotiation may begin, and TLS that it is done; gRPC's handler gets to know it when it comes. */
+        /**
+         * gRPC signals that negotiation may start, and TLS that it has finished. gRPC's handler receives the event when
+         * it is installed.
+         */
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {}
 
@@ -93,7 +96,7 @@ public final class DirectPort implements ProtocolNegotiator {
                 ctx.pipeline().replace(this, null, grpc.newHandler(connection));
                 ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.getDefault());
             }
-            // Goes to whoever is in this place now.
+            // Passes the message to the handler that has replaced this one.
             ctx.fireChannelRead(message);
         }
     }
@@ -147,9 +150,10 @@ public final class DirectPort implements ProtocolNegotiator {
     }
 
     /**
-     * gRPC goes on to count a connection as its own. What it does to one may arrive on the connection's former thread, which must
-     * not touch the socket. A close goes on to the present thread from here. Its commands are dropped: it sends one when its time
-     * for a handshake is over, and one when the member stops, which {@link PortThreads} sees to.
+     * Intercepts gRPC's operations on a connection that it still considers its own. They may arrive on the connection's
+     * former thread, which must not touch the socket. A close is forwarded to the current thread. gRPC's commands are
+     * dropped: it sends one when its handshake timeout expires, and one when the member stops, which
+     * {@link PortThreads} handles.
      */
     private static final class FromGrpc extends ChannelOutboundHandlerAdapter {
         @Override

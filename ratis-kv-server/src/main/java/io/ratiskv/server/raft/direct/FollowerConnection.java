@@ -11,12 +11,12 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 
 /**
- * A leader's connection to a follower that understands {@link Wire}.
+ * A leader's connection to a follower that supports {@link Wire}.
  *
- * <p>Thread: one reads, one at a time writes, any closes, which ends both at once.
+ * <p>Thread: one reader, and one writer at a time. Any thread may close it, which immediately unblocks both.
  */
 public final class FollowerConnection implements AutoCloseable {
-    /** Answers have a few numbers and names. */
+    /** A response contains only a few numbers and names. */
     private static final int ANSWER_BYTES_MAX = 64 * 1024;
 
     private final DataInputStream in;
@@ -35,11 +35,11 @@ public final class FollowerConnection implements AutoCloseable {
         byte[] greeting = purpose.greeting();
         out.write(Wire.frame(greeting));
         if (in.readInt() != greeting.length || !Arrays.equals(in.readNBytes(greeting.length), greeting)) {
-            throw new ProtocolException("another answer to the greeting");
+            throw new ProtocolException("unexpected response to the greeting");
         }
     }
 
-    /** Returns once the system has taken the request: at once, unless much is on its way. */
+    /** Returns when the kernel has accepted the request, which is immediately unless much data is in flight. */
     public void write(AppendEntriesRequestProto request) throws IOException {
         out.write(Wire.frame(request));
     }
@@ -48,7 +48,7 @@ public final class FollowerConnection implements AutoCloseable {
     public AppendEntriesReplyProto read() throws IOException {
         int size = in.readInt();
         if (size < 0 || size > ANSWER_BYTES_MAX) {
-            throw new ProtocolException("an answer of " + size + " bytes");
+            throw new ProtocolException("a response of " + size + " bytes");
         }
         byte[] answer = new byte[size];
         in.readFully(answer);
@@ -56,7 +56,7 @@ public final class FollowerConnection implements AutoCloseable {
         return AppendEntriesReplyProto.parseFrom(answer);
     }
 
-    /** Whether any request was answered: a follower that is meant to be another one answers none. */
+    /** Whether any response has arrived. A follower that is not the intended member never responds. */
     boolean isAnswered() {
         return answered;
     }

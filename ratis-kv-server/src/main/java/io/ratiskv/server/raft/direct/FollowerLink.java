@@ -13,15 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a connection to a follower: makes the next one after one has ended.
+ * Maintains a connection to a follower, and reconnects whenever it closes.
  *
- * <p>Thread: any; its own connects, and uses the connection.
+ * <p>Thread: any. The link's own thread connects and uses the connection.
  */
 public final class FollowerLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerLink.class);
     private static final long PAUSE_MILLIS = 1_000;
 
-    /** After one that was of no use: to a follower of an earlier build, which prints a stack trace for each. */
+    /** The backoff after an unusable connection. A follower of an earlier build logs a stack trace for each attempt. */
     private static final long USELESS_PAUSE_MILLIS = 30_000;
 
     private final Purpose purpose;
@@ -36,13 +36,13 @@ public final class FollowerLink implements AutoCloseable {
     /** What is done with a connection, on the thread of the link. */
     @FunctionalInterface
     public interface Use {
-        /** Goes on until the connection ends, or is of no more use. */
+        /** Runs until the connection closes or becomes unusable. */
         void run(FollowerConnection connection) throws IOException, InterruptedException;
     }
 
     /**
-     * @param follower asked for its address before each connection
-     * @param silenceMillisMax a connection on which no answer comes for so long is given up
+     * @param follower supplies the address before each connection attempt
+     * @param silenceMillisMax a connection is closed after this long without a response
      */
     public FollowerLink(Purpose purpose, Supplier<RaftPeer> follower, Dialer dialer, int silenceMillisMax, Use use) {
         this.purpose = purpose;
@@ -59,7 +59,9 @@ public final class FollowerLink implements AutoCloseable {
         }
     }
 
-    /** Returns at once; whoever writes or reads then fails. A connection that is being made now ends by itself. */
+    /**
+     * Returns immediately, and makes pending reads and writes fail. A connection attempt in progress ends by itself.
+     */
     @Override
     public void close() {
         closed.countDown();
@@ -80,7 +82,7 @@ public final class FollowerLink implements AutoCloseable {
                 end = closed.await(useOne(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
-            LOG.warn("{}: interrupted, which nobody does; gRPC carries on", name());
+            LOG.warn("{}: unexpectedly interrupted, falling back to gRPC", name());
         }
     }
 
@@ -98,18 +100,19 @@ public final class FollowerLink implements AutoCloseable {
         }
         try (made) {
             current = made;
-            // Looked at afterwards: whoever closes this finds the connection, or this finds that out.
+            // Checked after publishing the connection, so that either close() sees the connection or this thread sees
+            // the close.
             if (closed.getCount() > 0) {
                 LOG.info("{}: connected", name());
                 use.run(made);
             }
         } catch (IOException e) {
             if (closed.getCount() > 0) {
-                LOG.info("{}: lost, gRPC carries on: {}", name(), e.toString());
+                LOG.info("{}: connection lost, falling back to gRPC: {}", name(), e.toString());
             }
         } catch (RuntimeException e) {
             if (closed.getCount() > 0) {
-                LOG.warn("{}: given up, gRPC carries on", name(), e);
+                LOG.warn("{}: connection abandoned, falling back to gRPC", name(), e);
             }
         }
         return made.isAnswered() ? PAUSE_MILLIS : USELESS_PAUSE_MILLIS;

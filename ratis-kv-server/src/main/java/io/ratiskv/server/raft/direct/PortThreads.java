@@ -14,11 +14,11 @@ import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.ImmediateEventExecutor;
 
 /**
- * The threads that take connections over from gRPC, one for each {@link Purpose}.
+ * The threads that take over connections from gRPC, one for each {@link Purpose}.
  *
- * <p>They end only after the last of their connections has. gRPC learns of a connection's end on that connection's thread, and
- * Ratis waits without a limit until gRPC has none left: with one that was handed to a thread that has ended, a member would
- * never stop.
+ * <p>They terminate only after their last connection has closed. gRPC learns of a close on the connection's thread, and
+ * Ratis waits indefinitely until gRPC has no connections left. A connection that was handed to a terminated thread
+ * would therefore prevent the member from ever stopping.
  *
  * <p>Thread: any.
  */

@@ -4,7 +4,10 @@ import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** What a connection is for. Each purpose has threads of its own on both sides, so that heartbeats never wait for entries. */
+/**
+ * The kind of traffic that a connection carries. Each purpose has its own threads on both sides, so heartbeats never
+ * wait for entries.
+ */
 public enum Purpose {
     ENTRIES("entries"),
     HEARTBEATS("heartbeats");

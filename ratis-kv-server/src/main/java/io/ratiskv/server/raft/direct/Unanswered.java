@@ -6,10 +6,11 @@ import java.util.Deque;
 import java.util.OptionalLong;
 
 /**
- * Requests with entries that a follower has not answered, oldest first.
+ * Tracks the requests with entries that await a follower's response, oldest first.
  *
- * <p>Bounded, so that a follower that lags holds neither this leader's memory nor its own for long. Only one is sent before
- * the follower has taken any: it may lack entries before them, and would refuse each.
+ * <p>They are bounded, so that a lagging follower ties up neither the leader's memory nor its own for long. Until the
+ * follower has accepted a request, only one is in flight, because the follower may lack earlier entries and would
+ * reject them all.
  *
  * <p>Thread: any.
  */
@@ -17,7 +18,7 @@ public final class Unanswered {
     private static final int REQUESTS_MAX = 8;
     private static final int BYTES_MAX = 8 * 1024 * 1024;
 
-    /** Longer than the disk of a member that goes on may hang. */
+    /** Longer than a member's disk may hang without stopping the member. */
     public static final Duration AGE_MAX = Duration.ofSeconds(30);
 
     private final Deque<Request> requests = new ArrayDeque<>();
@@ -28,7 +29,7 @@ public final class Unanswered {
      * @param first index of its first entry
      * @param last index of its last entry
      * @param sentNanos when it was sent
-     * @param answered runs when it is answered, and not if it is forgotten
+     * @param answered runs when its response arrives, but not if the request is forgotten
      */
     public record Request(long callId, long first, long last, int bytes, long sentNanos, Runnable answered) {}
 
@@ -52,12 +53,14 @@ public final class Unanswered {
         return requests.isEmpty() || (proven && requests.size() < REQUESTS_MAX && bytes < BYTES_MAX);
     }
 
-    /** Whether the follower has taken entries since the last {@link #forget}: its log goes on where ours does. */
+    /**
+     * Whether the follower has accepted entries since the last {@link #forget}, which proves that its log matches ours.
+     */
     public synchronized boolean isProven() {
         return proven;
     }
 
-    /** Whether the oldest one waits for so long that its answer must have been lost. */
+    /** Whether the oldest request has waited so long that its response must have been lost. */
     public synchronized boolean isOverdue(long nowNanos) {
         return !requests.isEmpty() && nowNanos - requests.element().sentNanos() > AGE_MAX.toNanos();
     }
@@ -70,7 +73,7 @@ public final class Unanswered {
         return bytes;
     }
 
-    /** The first entry of this request; empty: it is answered, or forgotten. */
+    /** The first entry of this request; empty if it has had its response or was forgotten. */
     public synchronized OptionalLong firstOf(long callId) {
         return requests.stream()
                 .filter(request -> request.callId() == callId)

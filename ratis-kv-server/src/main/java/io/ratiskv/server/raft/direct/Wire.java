@@ -7,10 +7,11 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 
 /**
- * What goes over these connections: frames, each four bytes of length and a message. The first one is a greeting and comes
- * back unchanged; then Raft's requests to append entries go one way, and their answers the other.
+ * The wire format of direct connections. Each frame is a four-byte length followed by a message. The first frame is a
+ * greeting, which the follower echoes. After that, the leader sends AppendEntries requests and the follower sends their
+ * responses.
  *
- * <p>So the first byte of a connection is 0, that of TLS is 22, and that of HTTP/2 is a P.
+ * <p>The first byte of a direct connection is therefore 0, whereas it is 22 for TLS and the letter P for HTTP/2.
  */
 final class Wire {
     static final int LENGTH_BYTES = Integer.BYTES;

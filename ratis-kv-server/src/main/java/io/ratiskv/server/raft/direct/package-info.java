@@ -1,11 +1,12 @@
 /**
- * Connections of our own for entries and heartbeats, beside gRPC, which carries everything else and stands in for them.
- * Read {@link DirectPort} for the follower's side, {@link FollowerLink} for the leader's.
+ * Direct connections for entries and heartbeats. gRPC carries all other Raft traffic and is the fallback for these
+ * connections. Start with {@link DirectPort} for the follower's side and {@link FollowerLink} for the leader's.
  *
- * <p>gRPC hands each message to other threads on both sides, which is most of what a single write costs. Here whoever appends
- * an entry writes it to the socket.
+ * <p>gRPC hands each message to other threads on both sides, which dominates the cost of a single write. Here the
+ * thread that appends an entry also writes it to the socket.
  *
- * <p>Invariant: a request is answered, or its connection ends. An answer says what {@code PeerRequests} lets Ratis say.
+ * <p>Invariant: every request gets a response, or its connection closes. Responses pass through {@code PeerRequests}.
+ *
  * <p>Not here: which entries a follower lacks ({@code DirectLogAppender}), who may connect ({@code PeerEntrance}).
  */
 @NullMarked

@@ -46,7 +46,7 @@ public final class ConfigurationFile {
     public void recover() throws IOException {
         adoptReceived();
         if (Files.exists(file) && read(file) == null && !LogStart.containsConfiguration(group.resolve("current"))) {
-            throw new IOException(file + " is damaged, and the log no longer says who the members are");
+            throw new IOException(file + " is damaged, and the log no longer contains the list of members");
         }
     }
 

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member's place on disk, and the proof that it is this member's.
+ * Manages a member's data directory, and verifies that it belongs to this member.
  *
  * <pre>
  * member.properties   whose directory this is: format, cluster, member, incarnation, and whether Raft was started here
@@ -63,7 +63,7 @@ public final class DataDirectory implements AutoCloseable {
         this.file = file;
     }
 
-    /** Raft knows a group by a number; we know it by a name. Its directory is named so, too. */
+    /** Derives the numeric Raft group id from the cluster's name. The id also names the group's directory. */
     public static RaftGroupId groupId(String clusterId) {
         return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(("ratis-kv/" + clusterId).getBytes(StandardCharsets.UTF_8)));
     }
@@ -79,9 +79,9 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * As above.
+     * Opens the directory with a custom source of incarnations.
      *
-     * @param newIncarnations who the member of a name is that begins anew
+     * @param newIncarnations creates the identity for a member name that starts a new incarnation
      */
     public static DataDirectory open(
             Path root, String clusterId, String name, Function<String, MemberId> newIncarnations) {
@@ -112,10 +112,11 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Before {@link #open} on a secured member: a directory that is missing is made for this process's user alone.
-     * One that others can read stays as it is, and the log says so: its keys, values and password verifiers are theirs, too.
+     * Call before {@link #open} on a secured member. Creates a missing directory with access for this process's user
+     * only. An existing directory that other users can read is left unchanged, with a warning, because they can read
+     * its keys, values and password verifiers.
      *
-     * @throws DataDirectoryException if it cannot be made
+     * @throws DataDirectoryException if the directory cannot be created
      */
     public static void keepFromOthers(Path root) {
         PosixFileAttributeView view = Files.getFileAttributeView(root, PosixFileAttributeView.class);
@@ -133,12 +134,12 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Who this member is on this disk. */
+    /** The identity that this disk records. */
     public MemberId memberId() {
         return file.member();
     }
 
-    /** Whether Raft was started on this disk: what it promised is here. */
+    /** Whether Raft has been started on this disk, which then holds the member's votes and acknowledged entries. */
     public boolean begun() {
         return file.stage() == MemberFile.Stage.BEGUN;
     }
@@ -148,17 +149,22 @@ public final class DataDirectory implements AutoCloseable {
         return file.stage() == MemberFile.Stage.REMOVED;
     }
 
-    /** Who formed the group together with this member; empty if it joined one, or if its disk is older than that. */
+    /**
+     * The members that formed the group with this one; empty if it joined an existing group, or if its disk predates
+     * this record.
+     */
     public List<MemberAddresses> group() {
         return file.group();
     }
 
     /**
-     * Before Raft is started here for the first time: as one of those who form the group, or (empty) to join one.
+     * Call before Raft first starts on this disk, with the members that form the group, or with none to join an
+     * existing one.
      *
-     * <p>From here on others count on this incarnation. Raft's directory is made first, so that a process that dies before
-     * Raft has written anything comes back as who it was. Taken for one that has lost its log, it would be another
-     * incarnation; two such of three, and the group that they had just formed has no majority, for ever.
+     * <p>From now on other members rely on this incarnation. Raft's directory is created first, so that a process that
+     * crashes before Raft has written anything restarts with the same identity. Otherwise it would appear to have lost
+     * its log and become a new incarnation; if that happened to two of three members, their new group would never have
+     * a majority.
      */
     public void begin(List<MemberAddresses> group) throws IOException {
         Path ofGroup = raft().resolve(groupId(file.clusterId()).getUuid().toString());
@@ -171,7 +177,9 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** The cluster has removed this member: started again here it is another one, and waits to be added. */
+    /**
+     * Records that the cluster has removed this member. After a restart it is a new incarnation, and waits to be added.
+     */
     public void leave() throws IOException {
         replace(new MemberFile(file.clusterId(), file.member(), MemberFile.Stage.REMOVED, List.of(), ""));
     }
@@ -181,7 +189,10 @@ public final class DataDirectory implements AutoCloseable {
         return Math.max(LogEnd.of(raft()), ReceivedSnapshots.recoverableEnd(raft(), file.clusterId()));
     }
 
-    /** What is on this disk is older than what this member has promised since: it begins anew, as if it had lost it. */
+    /**
+     * Starts a new incarnation as if the disk had been lost, because the disk is older than what this member has
+     * acknowledged.
+     */
     public void beginAnew() throws IOException {
         file = startIncarnation(
                 root, file.clusterId(), newIncarnations.apply(file.member().name()), MemberFile.Stage.NEW);
@@ -205,7 +216,7 @@ public final class DataDirectory implements AutoCloseable {
         return root.resolve(STORE);
     }
 
-    /** Where copies for clients lie. */
+    /** The directory of the backups that clients fetch. */
     public Path backups() {
         return root.resolve(BACKUPS);
     }
@@ -302,7 +313,7 @@ public final class DataDirectory implements AutoCloseable {
             return startIncarnation(root, clusterId, newIncarnation, MemberFile.Stage.REMOVED);
         }
         if (file.stage() == MemberFile.Stage.BEGUN && !holdsRaft(root)) {
-            LOG.warn("The Raft log of {} is gone from {}: what it promised is forgotten.", file.member(), root);
+            LOG.warn("The Raft log of {} is gone from {}: its votes and acknowledged entries are lost.", file.member(), root);
             return startIncarnation(root, clusterId, newIncarnation, MemberFile.Stage.NEW);
         }
         return file;
@@ -318,7 +329,10 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Nothing of the earlier incarnation may be taken for this one's; kept aside until this one is whole. */
+    /**
+     * The earlier incarnation's files must not be mistaken for this one's. They are set aside until this one has caught
+     * up.
+     */
     private static MemberFile startIncarnation(
             Path root, String clusterId, MemberId newIncarnation, MemberFile.Stage stage) throws IOException {
         Path earlier = root.resolve(EARLIER);
@@ -329,7 +343,7 @@ public final class DataDirectory implements AutoCloseable {
                 Files.move(root.resolve(part), earlier.resolve(part));
             }
         }
-        // What was restored and never used is still what the member begins with.
+        // A restored state that was never used is still the member's initial state.
         String origin =
                 Files.exists(root.resolve(RESTORED)) ? MemberFile.read(root).origin() : "";
         MemberFile file = new MemberFile(clusterId, newIncarnation, stage, List.of(), origin);

@@ -1,7 +1,7 @@
 package io.ratiskv.server.raft.disk;
 
 /**
- * The data directory cannot be used by this member; the message has the reason and what to do. Nothing in it was
+ * Signals that this member cannot use the data directory. The message says why and what to do. The directory was not
  * changed.
  */
 public final class DataDirectoryException extends RuntimeException {

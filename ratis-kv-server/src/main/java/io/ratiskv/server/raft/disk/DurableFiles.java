@@ -11,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/** Small file operations that must survive a power cut. Thread: any. */
+/** Small file operations that must survive a power failure. Thread: any. */
 public final class DurableFiles {
     private DurableFiles() {}
 

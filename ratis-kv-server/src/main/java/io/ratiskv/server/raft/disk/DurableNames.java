@@ -9,13 +9,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the names in one directory durable: which files there are, and which one a name means. Ratis 3.3.0 syncs the files
- * of its log, of its term and vote and of its configuration, and never the directory that names them: after a power cut a
- * synced file may be gone, or have its earlier content.
+ * Makes the entries of one directory durable: which files exist, and which file each name refers to. Ratis 3.3.0 syncs
+ * the files of its log, its term and vote, and its configuration, but never their directory. After a power failure, a
+ * synced file could therefore be missing or have its earlier content.
  *
- * <p>Costs a look at the directory's time of change as long as nothing was created, renamed or deleted in it.
+ * <p>While nothing is created, renamed or deleted, a call only reads the directory's modification time.
  *
- * <p>Thread: any; who comes while another syncs waits for that.
+ * <p>Thread: any. A caller waits for a sync that is already in progress.
  */
 public final class DurableNames {
     /** Longest time for which a file system may give two changes the same time. */

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Makes durable what is read from the Raft log, before Ratis opens it.
+ * Syncs the existing files of the Raft log before Ratis opens it.
  *
- * <p>A crash between write and fsync leaves entries in the kernel's cache only. The next process finds them in the file
- * and counts them as its own, so the leader may commit by them; but Ratis goes on in a new segment and never syncs the
- * old one again. A power cut soon after would then lose entries that were acknowledged, and leave a gap that the member
- * cannot start over.
+ * <p>A crash between write and fsync leaves entries only in the kernel's page cache. The next process reads them from
+ * the file and counts them as stored, so the leader may commit on that basis. Ratis, however, continues in a new
+ * segment and never syncs the old one again. A power failure soon afterwards would lose acknowledged entries, and leave
+ * a gap that prevents the member from starting.
  */
 public final class LogDurability {
     // Ratis' layout: <group>/current/{log_…,raft-meta…}; snapshots, elsewhere, are synced when they are made.

@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Where the Raft log on disk ends, before Ratis opens it: with its last whole record, or with the newest snapshot. */
+/** Finds the end of the Raft log on disk before Ratis opens it: the last complete record, or the newest snapshot. */
 final class LogEnd {
     /** There is neither log nor snapshot. */
     static final long NOTHING = -1;

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the Raft log takes on disk. Any thread. */
+/** Measures the size of the Raft log on disk. Thread: any. */
 public final class LogSize {
     private static final Logger LOG = LoggerFactory.getLogger(LogSize.class);
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_\\d+|\\d+-(\\d+))");

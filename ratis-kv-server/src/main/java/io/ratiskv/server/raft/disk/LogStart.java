@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the Raft log on disk begins. Snapshots let its beginning go; if the snapshot that did is damaged later, nothing leads
- * to the state any more. The log itself is whole and fits the leader's, so the leader sends no snapshot, and Ratis waits for
- * ever for an entry that is gone: a member that votes and acknowledges, and never serves.
+ * Checks and repairs the start of the Raft log on disk. A snapshot allows the start of the log to be deleted; if that
+ * snapshot is damaged later, the state can no longer be reconstructed. The log itself is intact and matches the
+ * leader's, so the leader sends no snapshot, and Ratis would wait forever for a deleted entry. Such a member would vote
+ * and acknowledge entries, but never serve clients.
  */
 public final class LogStart {
     private static final Logger LOG = LoggerFactory.getLogger(LogStart.class);
@@ -158,10 +159,10 @@ public final class LogStart {
     }
 
     /**
-     * Refuses a log that begins behind the entry from which it is to be replayed.
+     * Refuses a log that starts after the entry from which it must be replayed.
      *
      * @param current Ratis' directory of segments
-     * @param replayFrom first index that is not in the snapshot; 0: there is none
+     * @param replayFrom the first index that is not in the snapshot; 0 if there is no snapshot
      */
     public static void check(Path current, long replayFrom) throws IOException {
         OptionalLong first = first(current);

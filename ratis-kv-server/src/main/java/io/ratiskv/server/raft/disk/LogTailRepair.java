@@ -12,14 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repairs exactly one kind of damage to the Raft log, before Ratis opens it: a last record that a power cut has torn.
+ * Repairs exactly one kind of damage to the Raft log before Ratis opens it: a last record torn by a power failure.
  *
- * <p>Ratis preallocates segments with zeros and refuses to start on a record whose bytes are partly missing. Such a
- * record was never fsynced, hence never acknowledged, so it may go. It is recognised by what a torn write leaves: only
- * zeros from somewhere inside the record to the end of the file. Everything else (a flipped bit, a hole in the middle)
- * may have been acknowledged: it is left as it is and the member refuses to start.
+ * <p>Ratis preallocates segments with zeros, and refuses to start if a record is incomplete. Such a record was never
+ * fsynced and therefore never acknowledged, so it can be removed. A torn write is recognized by a run of zeros from
+ * inside the record to the end of the file. Any other damage, such as a flipped bit or a hole in the middle, may affect
+ * acknowledged entries; it is left unchanged and the member refuses to start.
  *
- * <p>Layout of a segment: 8 bytes {@code RaftLog1}, then {@link SegmentRecord}s, then zeros.
+ * <p>A segment consists of the 8 bytes {@code RaftLog1}, then {@link SegmentRecord}s, then zeros.
  */
 public final class LogTailRepair {
     private static final Logger LOG = LoggerFactory.getLogger(LogTailRepair.class);

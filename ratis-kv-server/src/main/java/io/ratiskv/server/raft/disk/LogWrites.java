@@ -13,17 +13,17 @@ import org.apache.ratis.thirdparty.com.codahale.metrics.Counting;
 import org.apache.ratis.thirdparty.com.codahale.metrics.MetricRegistry;
 
 /**
- * For how long this member's disk has been at one write that Raft waits for, fsync included: of entries, or of a term and the vote
- * in it. Ratis 3.3.0 times a write of entries when it ends, and the others never: one that hangs is in none of its times.
- *
+ * Measures how long the disk write that Raft is waiting for has been in progress, including its fsync. It covers writes
+ * of entries and of the term and vote. Ratis 3.3.0 times a write of entries only when it ends, and never times the
+ * others, so a hanging write appears in none of its metrics.
  * <ul>
- *   <li>It counts an entry when its write begins, and one thread does them in turn: as long as one more has begun than ended, a
- *       write is under way.
- *   <li>It takes up a new term in memory, then writes it: as long as the one on disk is older, that write is under way. Only a
- *       second candidate's vote in the same term is not seen.
+ *   <li>Ratis counts an entry when its write starts, and one thread performs these writes in order. A write is in
+ *       progress while more have started than ended.
+ *   <li>Ratis adopts a new term in memory and then writes it. That write is in progress while the term on disk is
+ *       older. Only the write of a vote for a second candidate of the same term goes unnoticed.
  * </ul>
  *
- * <p>Thread: any; never waits. Has to be looked at again and again: a write is as old as the look that first saw it.
+ * <p>Thread: any; never blocks. It must be polled, because a write's age counts from the poll that first saw it.
  */
 public final class LogWrites {
     private static final String COMPONENT = "log_worker";
@@ -41,7 +41,7 @@ public final class LogWrites {
         private long endedBefore = -1;
         private long sinceNanos;
 
-        /** @param begun the newest one that was begun, by any number that grows */
+        /** @param begun identifies the most recently started write by any increasing number */
         Writes(LongSupplier begun, LongSupplier ended) {
             this.begun = begun;
             this.ended = ended;
@@ -75,7 +75,7 @@ public final class LogWrites {
                 nanoTime);
     }
 
-    /** Zero = none is under way. */
+    /** Zero if no write is in progress. */
     public synchronized Duration unfinished() {
         long now = nanoTime.getAsLong();
         return Duration.ofNanos(Math.max(entries.unfinishedNanos(now), terms.unfinishedNanos(now)));

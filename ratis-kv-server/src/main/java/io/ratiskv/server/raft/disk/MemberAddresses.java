@@ -1,8 +1,9 @@
 package io.ratiskv.server.raft.disk;
 
 /**
- * A member of the group as others reach it: host names are kept as they are and resolved at every connect.
+ * The addresses at which other members reach a member. Host names are stored as given, and resolved for every
+ * connection attempt.
  *
- * @param id as Raft knows it
+ * @param id the member's Raft id
  */
 public record MemberAddresses(String id, String raftAddress, String clientAddress) {}

@@ -11,12 +11,12 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * {@code member.properties}: whose directory this is, and how far this incarnation of the member has come. Written
- * whole, and durable before anybody learns what stands in it.
+ * The file {@code member.properties}, which records the owner of the directory and the stage that its incarnation has
+ * reached. It is written atomically, and is durable before any other member learns its content.
  *
  * @param stage whether Raft has been started on this disk
- * @param group who formed the group that this member helped to form; empty if it joined one
- * @param origin from which backup this disk was made, and for which cluster; empty: it began with nothing
+ * @param group the members that formed the group with this one; empty if it joined an existing group
+ * @param origin the backup from which this disk was restored, and for which cluster; empty if it started empty
  */
 public record MemberFile(String clusterId, MemberId member, Stage stage, List<MemberAddresses> group, String origin) {
     static final String NAME = "member.properties";
@@ -25,7 +25,7 @@ public record MemberFile(String clusterId, MemberId member, Stage stage, List<Me
     private static final String OLD_FORMAT = "1";
 
     enum Stage {
-        /** No Raft yet: this incarnation has promised nothing. */
+        /** Raft has not started yet, so this incarnation has neither voted nor acknowledged entries. */
         NEW,
         /** As {@link #NEW}, but the member was in a cluster and was removed: it forms no other. */
         REMOVED,

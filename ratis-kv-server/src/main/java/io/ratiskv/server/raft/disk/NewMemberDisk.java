@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Makes the data directory of a member whose cluster begins with a given state instead of an empty one. Offline. The
- * directory counts once its {@code member.properties} is there, which is written last.
+ * Creates, offline, the data directory of a member whose cluster starts from a given state instead of an empty one. The
+ * directory becomes valid with its {@code member.properties}, which is written last.
  *
  * <p>Thread: one.
  */
@@ -58,7 +58,8 @@ public final class NewMemberDisk {
         if (!Files.isDirectory(root)) {
             throw new NotDirectoryException(root.toString());
         }
-        // What is held here is not looked at: that would open the lock's file, and closing it would let go of the lock.
+        // Do not probe a lock that this process holds: that would open the lock file, and closing it would release the
+        // lock.
         if (!held && isLocked()) {
             return Obstacle.IN_USE;
         }
@@ -82,10 +83,10 @@ public final class NewMemberDisk {
     }
 
     /**
-     * Keeps members, and whoever else restores, away from the directory until what is returned is closed; makes it if it is
-     * not there, for this process's user alone, as a backup's file is.
+     * Locks the directory against members and other restores until the result is closed. A missing directory is created
+     * with access for this process's user only, like a backup file.
      *
-     * @throws DataDirectoryException if somebody is there already
+     * @throws DataDirectoryException if another process holds the lock
      */
     public Closeable hold() throws IOException {
         DataDirectory.makeForOwner(root);
@@ -97,7 +98,10 @@ public final class NewMemberDisk {
         };
     }
 
-    /** Whether what was restored is of a run that did not come to its end, and not somebody's who chose the same name. */
+    /**
+     * Whether the restored state was left by an interrupted run, rather than being an unrelated directory of the same
+     * name.
+     */
     private boolean isHalfMade() {
         return Files.exists(root.resolve(DataDirectory.RESTORED).resolve(SnapshotManifests.FILE_NAME));
     }
@@ -111,7 +115,7 @@ public final class NewMemberDisk {
         return file.clusterId().equals(clusterId) && file.member().name().equals(name);
     }
 
-    /** Whose directory it is, for people; empty if no member's. */
+    /** A human-readable description of the directory's owner; empty if it belongs to no member. */
     public String owner() throws IOException {
         if (!Files.exists(root.resolve(MemberFile.NAME))) {
             return "";

@@ -15,12 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes snapshots that a leader sends durable before anything rests on them. Ratis 3.3.0 writes one to {@code
- * tmp/snapshot-<id>/}, renames {@code sm/} to {@code sm.tmp<time>}, the received directory to {@code sm/}, deletes the former
- * and then the log that the snapshot replaces, and syncs nothing of it.
+ * Makes a snapshot received from the leader durable before anything depends on it. Ratis 3.3.0 writes the snapshot to
+ * {@code tmp/snapshot-<id>/}, renames {@code sm/} to {@code sm.tmp<time>} and the received directory to {@code sm/},
+ * and then deletes the old directory and the log that the snapshot replaces. It syncs none of this.
  *
- * <p>Here all of it is synced before the first rename: from then on the snapshot is on disk under one of these names, whichever
- * renames and deletions a power cut takes back, and {@link #recover} puts it where it belongs.
+ * <p>This class syncs the whole snapshot before the first rename. From then on it is on disk under one of these names,
+ * whichever renames and deletions a power failure undoes, and {@link #recover} moves it into place.
  *
  * <p>Thread: gRPC's; {@link #recover} before Ratis starts.
  */
@@ -39,8 +39,8 @@ public final class ReceivedSnapshots {
     }
 
     /**
-     * Deletes what transfers before this one left, if this is its first piece. Ratis 3.3.0 begins each that broke off anew under
-     * another name and deletes none: they would fill the disk.
+     * On the first chunk of a transfer, deletes what earlier transfers left behind. Ratis 3.3.0 restarts each
+     * interrupted transfer under a new name and deletes none, so they would fill the disk.
      */
     public void deleteEarlier(InstallSnapshotRequestProto piece) throws IOException {
         if (piece.getSnapshotChunk().getRequestIndex() > 0) {
@@ -48,7 +48,7 @@ public final class ReceivedSnapshots {
         }
         for (Path transfer : list(group.resolve(RECEIVED))) {
             if (!transfer.getFileName().toString().equals(nameOf(piece))) {
-                LOG.info("Deleting {}: the transfer broke off, and another has begun.", transfer);
+                LOG.info("Deleting {}: the transfer was interrupted, and another has started.", transfer);
                 DurableFiles.deleteTree(transfer);
             }
         }

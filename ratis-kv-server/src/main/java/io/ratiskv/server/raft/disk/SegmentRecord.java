@@ -7,14 +7,14 @@ import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * One record of a Raft log segment as its bytes claim to be: a varint length, that many bytes of entry, and a big-endian
- * CRC-32C over both.
+ * One record of a Raft log segment, parsed without assuming that it is intact: a varint length, an entry of that many
+ * bytes, and a big-endian CRC-32C over both.
  */
 final class SegmentRecord {
     static final int CRC_BYTES = 4;
     private static final int VARINT_BYTES_MAX = 5;
 
-    /** Every entry begins with its term: protobuf field 1, a varint. */
+    /** Every entry starts with its term: protobuf field 1, a varint. */
     private static final byte ENTRY_FIRST_BYTE = 0x08;
 
     private final byte[] bytes;

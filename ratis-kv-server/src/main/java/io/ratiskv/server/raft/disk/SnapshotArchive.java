@@ -26,12 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots on disk: directories {@code sm/snapshot.<term>_<index>} of RocksDB files and a manifest with a checksum
- * of each. A snapshot without a whole manifest does not exist; one whose files do not match it is set aside; one that a
- * later version wrote stays, and stops the member.
+ * Manages the snapshots on disk. Each is a directory {@code sm/snapshot.<term>_<index>} with RocksDB files and a
+ * manifest of their checksums. A snapshot without a complete manifest is ignored. One whose files do not match the
+ * manifest is set aside. One written by a later version is kept, and stops the member.
  *
- * <p>Ratis sends the files of {@link #getLatestSnapshot()} to a member that lags, and replaces the whole {@code sm/}
- * directory of the receiver by what it got. It never checks what it loads; {@link #loadLatest()} does.
+ * <p>Ratis sends the files of {@link #getLatestSnapshot()} to a lagging member, and replaces the receiver's whole
+ * {@code sm/} directory with them. Ratis never verifies what it loads; {@link #loadLatest()} does.
  *
  * <p>Thread: {@link #publish} on {@code snapshot}, {@link #loadLatest} on {@code apply}; the rest on any.
  */
@@ -54,7 +54,9 @@ public final class SnapshotArchive implements StateMachineStorage {
         this(clusterId, kept, null);
     }
 
-    /** @param beginning the snapshot that the group begins with, which becomes the first one here; null: with nothing */
+    /**
+     * @param beginning the group's initial snapshot, which becomes the first one here; null if the group starts empty
+     */
     public SnapshotArchive(String clusterId, int kept, @Nullable Path beginning) {
         this.clusterId = clusterId;
         this.kept = kept;
@@ -161,7 +163,7 @@ public final class SnapshotArchive implements StateMachineStorage {
         Files.move(beginning, target, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(sm);
         DurableFiles.syncDirectory(requireNonNull(beginning.toAbsolutePath().getParent()));
-        LOG.info("The group begins with the restored state in {}.", target);
+        LOG.info("The group starts from the restored state in {}.", target);
     }
 
     @Override

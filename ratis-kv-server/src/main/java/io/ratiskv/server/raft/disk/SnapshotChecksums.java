@@ -12,11 +12,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
 
 /**
- * CRC-32C of files. RocksDB's sorted tables never change once written, and a checkpoint hard-links them, so a table that
- * an earlier snapshot has already counted is recognised by name, inode, size and time and not read again.
+ * Computes the CRC-32C of files. RocksDB's SST files are immutable and a checkpoint hard-links them. A file that was
+ * checksummed for an earlier snapshot is therefore recognized by name, inode, size and time, and is not read again.
  */
 final class SnapshotChecksums {
-    /** Most tables remembered; beyond it the memory starts anew and files are read again. */
+    /** The maximum number of cached checksums. Beyond it, the cache is cleared and files are read again. */
     private static final int REMEMBERED_MAX = 100_000;
 
     private static final int BUFFER_BYTES = 1 << 20;

@@ -1,9 +1,10 @@
 /**
- * The files of a member below its data directory, but for the store: whose directory it is, the Raft log, snapshots. Read
- * {@link DataDirectory} first, then {@link SnapshotArchive}.
+ * Manages the files in a member's data directory other than the store: its identity, the Raft log and snapshots. Start
+ * with {@link DataDirectory}, then read {@link SnapshotArchive}.
  *
- * <p>Invariant: what a start relies on is durable, content and name, before anybody learns of it; the table of what is
- * synced when stands at the package {@code raft}.
+ * <p>Invariant: every file on which a restart depends is durable, both content and name, before another process learns
+ * of it. The documentation of the package {@code raft} has a table of what is synced when.
+ *
  * <p>Not here: the running Raft server ({@code raft}), the store ({@code storage}).
  */
 @NullMarked

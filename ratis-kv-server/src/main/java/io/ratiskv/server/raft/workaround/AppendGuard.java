@@ -14,22 +14,21 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an AppendEntries request from affecting the part of the log that it says nothing about.
- *
+ * Prevents an AppendEntries request from affecting parts of the log that it does not cover.
  * <ul>
- *   <li>Without a previous entry, Ratis 3.3.0 commits one entry more than the request contains. A heartbeat thus commits
- *       entry 0, even if that entry conflicts with the leader's.
- *   <li>Ratis 3.3.0 forgets every configuration from the request's first index on, even if the log is not truncated.
- *       A delayed copy of earlier entries thus reverts the configuration.
+ *   <li>Without a previous entry, Ratis 3.3.0 commits one entry more than the request contains. A heartbeat thus
+ *       commits entry 0, even if that entry conflicts with the leader's.
+ *   <li>Ratis 3.3.0 forgets every configuration from the request's first index on, even if the log is not truncated. A
+ *       delayed copy of earlier entries thus reverts the configuration.
  *   <li>Ratis 3.3.0 adopts the request's configurations before it truncates the log, and the truncation forgets them
  *       together with those of the removed entries. The member then keeps an earlier configuration.
- *   <li>Ratis 3.3.0 starts the election timer of a joining member before the entry that adds the member has arrived.
- *       If the timer expires, the member concludes that it was removed, and the cluster has a voter that never returns.
+ *   <li>Ratis 3.3.0 starts the election timer of a joining member before the entry that adds the member has arrived. If
+ *       the timer expires, the member concludes that it was removed, and the cluster has a voter that never returns.
  * </ul>
  *
  * <p>Test: {@code AppendGuardIT}. Can go when Ratis does none of these.
  *
- * <p>Thread: any; requests with entries come one at a time.
+ * <p>Thread: any; requests with entries arrive one at a time.
  */
 final class AppendGuard {
     private final RaftServer.Division division;

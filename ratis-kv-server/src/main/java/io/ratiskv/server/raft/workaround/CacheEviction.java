@@ -3,15 +3,16 @@ package io.ratiskv.server.raft.workaround;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * The thread by which Ratis drops older segments of the log from memory.
+ * Stops the thread with which Ratis evicts older log segments from memory.
  *
- * <p>Ratis 3.3.0 waits for its end while it holds the log's lock, which that thread needs once it has been woken up: a deadlock.
- * Each new term wakes it up, and a leader that stops has just handed over. So it is ended before Ratis is closed.
+ * <p>Ratis 3.3.0 waits for that thread to terminate while holding the log's lock, which the thread needs once it has
+ * been woken, so they deadlock. Each new term wakes the thread, and a leader that is stopping has just transferred
+ * leadership. The thread is therefore stopped before Ratis is closed.
  *
- * <p>Test: {@code StoppingMemberIT}. Can go when Ratis ends it before it takes the lock.
+ * <p>Test: {@code StoppingMemberIT}. Can go when Ratis stops the thread before it takes the lock.
  */
 public final class CacheEviction {
-    /** It takes longer only while somebody has the lock who waits for a disk that hangs. */
+    /** It takes longer only while the lock's holder waits for a hanging disk. */
     private static final long END_MILLIS_MAX = 1_000;
 
     private CacheEviction() {}

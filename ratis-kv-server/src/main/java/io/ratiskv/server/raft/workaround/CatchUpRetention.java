@@ -12,23 +12,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps files that followers still need to catch up: the snapshot that is being sent to them, and the log after it.
+ * Retains the files that followers still need to catch up: the snapshot that is being sent to them, and the log after
+ * it.
  *
- * <p>Ratis 3.3.0 keeps neither. Under steady writes, new snapshots would delete the files of each transfer, or the log
- * would begin too late when it ends, and the transfer would be useless.
+ * <p>Ratis 3.3.0 retains neither. Under steady writes, new snapshots would delete the files of each transfer, or the
+ * log would start too late when the transfer ends, and the transfer would be useless.
  *
- * <p>Retention is bounded. A follower loses its claim if it does not answer for {@link #SILENCE_MAX}, if the log kept
- * for it grows beyond {@link Bounds}, or if this member's disk runs short; it is then sent a newer snapshot. All
- * followers that catch up at the same time are sent the same snapshot, so at most one is kept besides the newest.
+ * <p>Retention is bounded. A follower loses its claim if it does not respond for {@link #SILENCE_MAX}, if the log
+ * retained for it exceeds {@link Bounds}, or if this member is short of disk space; it then receives a newer snapshot.
+ * All followers that catch up at the same time receive the same snapshot, so at most one is retained besides the
+ * newest.
  *
- * <p>Tests: {@code CatchUpRetentionTest}, {@code FillUnderWritesIT}. Can go when Ratis keeps what it sends.
+ * <p>Tests: {@code CatchUpRetentionTest}, {@code FillUnderWritesIT}. Can go when Ratis retains what it sends.
  *
  * <p>Thread: any. Log appenders claim; snapshots and log are deleted on {@code snapshot}.
  */
 public final class CatchUpRetention {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUpRetention.class);
 
-    /** Longer than Ratis waits for an answer to a piece of a snapshot, 24 s. */
+    /** Longer than the 24 s that Ratis waits for the response to a snapshot chunk. */
     static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
     private final SnapshotArchive archive;
@@ -74,15 +76,15 @@ public final class CatchUpRetention {
     }
 
     /**
-     * Up to which entry the log may be dropped.
+     * Returns the entry up to which the log may be dropped.
      *
-     * @param wanted up to which it would be, if nobody were being filled
-     * @param last newest entry that was applied
+     * @param wanted the entry up to which it would be dropped if no follower were catching up
+     * @param last the newest applied entry
      */
     public synchronized long droppable(long wanted, long last) {
         long droppable = wanted;
         for (Claim claim : List.copyOf(claims)) {
-            // The entry before goes along: the follower is asked whether it has that one.
+            // Also retain the previous entry, which the follower is asked to match.
             long needed = claim.neededFrom() - 1;
             if (needed <= wanted) {
                 String reason = claim.refusal(needed, last);
@@ -90,8 +92,8 @@ public final class CatchUpRetention {
                     droppable = Math.min(droppable, needed - 1);
                 } else {
                     LOG.warn(
-                            "{} is being filled and lacks {} entries, which are not kept for it any longer: {}. It is"
-                                    + " sent a newer snapshot when it answers.",
+                            "{} is catching up and lacks {} entries, which are no longer kept for it: {}. It will"
++ " receive a newer snapshot when it responds.",
                             claim.follower.name(),
                             last - needed,
                             reason);
@@ -134,7 +136,7 @@ public final class CatchUpRetention {
             }
         }
 
-        /** The follower has caught up, or is not this member's to fill any more. */
+        /** The follower has caught up, or this member no longer replicates to it. */
         public void end() {
             synchronized (CatchUpRetention.this) {
                 release();
@@ -164,10 +166,10 @@ public final class CatchUpRetention {
 
         private @Nullable String refusal(long needed, long last) {
             if (follower.silence().compareTo(SILENCE_MAX) > 0) {
-                return "it has not answered for " + follower.silence().toSeconds() + " s";
+                return "it has not responded for " + follower.silence().toSeconds() + " s";
             }
             if (diskIsShort) {
-                return "the disk here runs short";
+                return "this member is short of disk space";
             }
             if (last - needed > bounds.entries()) {
                 return "more than " + bounds.entries() + " entries";

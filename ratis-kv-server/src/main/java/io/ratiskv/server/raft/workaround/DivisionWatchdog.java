@@ -19,17 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds a member that runs but no longer takes part in its group, and repairs it.
+ * Detects that a member is running but no longer participates in its group, and repairs it.
  *
- * <p>Ratis 3.3.0 reports its division as RUNNING after threads of it have ended. What {@link RaftThreads} finds missing
- * is restarted in place where that is safe, so that elections continue as soon as the disk accepts votes again. The
- * process ends with a message if that cannot help, if the division has been closed although the server reports RUNNING,
- * and if the server closed itself (after a long pause of the process).
+ * <p>Ratis 3.3.0 reports its division as RUNNING even after some of its threads have terminated. A part that
+ * {@link RaftThreads} finds missing is restarted in place where that is safe, so that elections continue as soon as the
+ * disk accepts votes again. The process exits with a message if that cannot help, if the division has been closed
+ * although the server reports RUNNING, or if the server closed itself (after a long process pause).
  *
  * <p>Test: {@code DivisionWatchdogIT}. Can go, with {@link RaftThreads}, {@link LostPart} and {@link RoleReset}, when
  * Ratis restarts its threads or closes the division.
  *
- * <p>Thread: {@code watchdog}, which never waits; {@code role-reset}, which waits for the disk and for Ratis.
+ * <p>Thread: {@code watchdog}, which never blocks; {@code role-reset}, which waits for the disk and for Ratis.
  */
 public final class DivisionWatchdog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DivisionWatchdog.class);
@@ -39,10 +39,10 @@ public final class DivisionWatchdog implements AutoCloseable {
     /** Ratis reports that a member was removed only after it has closed the division. */
     private static final int CLOSED_LOOKS_MAX = 2;
 
-    /** What is gone in so many looks in a row is no change of role. */
+    /** A part that is missing in this many consecutive checks is not explained by a role change. */
     private static final int LOST_LOOKS = 2;
 
-    /** What is gone for so many looks in a row does not come back in place. */
+    /** A part that is missing in this many consecutive checks cannot be restored in place. */
     private static final int LOST_LOOKS_MAX = 20;
 
     /** The same loss is logged once in that time: a disk may refuse votes for long. */
@@ -100,7 +100,7 @@ public final class DivisionWatchdog implements AutoCloseable {
         thread.scheduleWithFixedDelay(this::look, LOOK_EVERY_MILLIS, LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Whether this member takes no part and does not come back in place. Any thread. */
+    /** Whether this member has stopped participating and cannot be restored in place. Thread: any. */
     public boolean takesNoPart() {
         return takesNoPart;
     }
@@ -110,8 +110,8 @@ public final class DivisionWatchdog implements AutoCloseable {
             checkLifeCycle();
             lookAtThreads();
         } catch (IOException | RuntimeException | Error e) {
-            // The next look is due all the same.
-            LOG.error("Could not look after this member's part in its group", e);
+            // The next check must run regardless.
+            LOG.error("Could not check this member's Raft threads", e);
         }
     }
 
@@ -151,14 +151,14 @@ public final class DivisionWatchdog implements AutoCloseable {
             try {
                 resets.execute(() -> bringBack(now, last));
             } catch (RejectedExecutionException closed) {
-                LOG.debug("Nothing is brought back while this member stops", closed);
+                LOG.debug("Raft threads are not restored while this member is stopping", closed);
             }
         }
     }
 
     private void bringBack(LostPart part, boolean last) {
         try {
-            synchronized (division) { // No role changes meanwhile: what is gone now is gone.
+            synchronized (division) { // The role cannot change here, so a part that is missing now is really lost.
                 if (threads.lost() != part) {
                     return;
                 }
@@ -173,7 +173,7 @@ public final class DivisionWatchdog implements AutoCloseable {
                 return;
             }
             if (isNews(part)) {
-                LOG.warn("This member {}: it becomes a follower anew.", part.sentence());
+                LOG.warn("This member {}: resetting it to follower.", part.sentence());
             }
             reset.becomeFollower();
             if (threads.lost() == part) {

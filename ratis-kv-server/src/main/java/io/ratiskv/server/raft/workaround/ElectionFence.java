@@ -40,7 +40,7 @@ import org.apache.ratis.util.function.CheckedSupplier;
  * <p>Thread: any. Except where stated, the caller must not hold the division's lock.
  */
 public final class ElectionFence {
-    /** An interrupted election terminates at once unless the disk hangs. */
+    /** An interrupted election terminates immediately unless the disk hangs. */
     private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(2);
 
     private static final long POLL_MILLIS = 1;

@@ -9,10 +9,10 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the entries of one request to a follower from a log that may be purged meanwhile.
+ * Reads the entries for one request to a follower from a log that may be purged concurrently.
  *
- * <p>Ratis 3.3.0 fails at an entry that was purged after it had looked where the log begins. What it had read stays in a
- * buffer, because of which that log appender fails from then on.
+ * <p>Ratis 3.3.0 fails on an entry that was purged after it checked the start of the log. The entries already read stay
+ * in a buffer, which makes that log appender fail from then on.
  *
  * <p>Test: {@code EntriesToSendTest}. Can go when Ratis sends a snapshot instead of failing.
  *

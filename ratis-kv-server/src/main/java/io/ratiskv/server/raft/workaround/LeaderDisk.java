@@ -18,10 +18,12 @@ import java.util.Arrays;
  * <p>Thread: {@code timer}.
  */
 public final class LeaderDisk {
-    /** Late looks, those in time taken off, that count as slow: two seconds of nothing else. */
+    /**
+     * The number of late samples, less those in time, at which the disk counts as slow: two seconds of only late ones.
+     */
     static final int LATE_MAX = 400;
 
-    /** One look in time outweighs so many late ones. */
+    /** One sample in time offsets this many late ones. */
     private static final int IN_TIME_COUNTS = 2;
 
     private long othersHad = -1;
@@ -47,7 +49,7 @@ public final class LeaderDisk {
         othersHad = -1;
     }
 
-    /** Whether the others would be faster without it. If so, it is looked at anew from now on. */
+    /** Whether the others would be faster without this disk. If so, the measurement restarts. */
     public boolean holdsUp() {
         if (lateWrites < LATE_MAX) {
             return false;

@@ -15,10 +15,10 @@ public enum LostPart {
 
     /** What brings it back. */
     enum Cure {
-        /** Becoming a follower anew, with all that belongs to it. */
+        /** Becoming a follower again, with a new set of that role's threads. */
         NEW_ROLE,
         WRITE_TERM,
-        /** Only the process's: what was under way in that thread may be half done. */
+        /** Only a process restart, because that thread's work may be half done. */
         RESTART
     }
 

@@ -5,18 +5,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that a follower's answers to entries were lost: everything was sent, the follower has reported nothing new
+ * Detects that a follower's responses to entries were lost: everything was sent, the follower has reported no progress
  * for a while, and something still waits for it.
  *
- * <p>Ratis 3.3.0 never sends an entry again whose answer was lost with a connection. Sending the last one again is
- * enough: the follower answers with the end of its log, or with the entry that it needs next.
+ * <p>Ratis 3.3.0 never resends an entry whose response was lost with a connection. Resending the last entry is enough,
+ * because the follower responds with the end of its log or with the entry that it needs next.
  *
- * <p>Test: {@code LostReplyDetectorTest}. Can go when Ratis sends such entries again.
+ * <p>Test: {@code LostReplyDetectorTest}. Can go when Ratis resends such entries.
  *
  * <p>Thread: the appender's.
  */
 public final class LostReplyDetector {
-    /** Longer than an answer mostly takes; one entry too many does no harm. */
+    /** Longer than a response usually takes. An unnecessary resend is harmless. */
     static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final LongSupplier nanoTime;

@@ -19,28 +19,29 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Stands between Raft's transport and Ratis: requests of other members that change this disk are handled one at a time,
- * and answered once everything that the answer promises is durable.
+ * Serializes the requests of other members that modify this member's disk, and delays each response until everything
+ * that it acknowledges is durable. It sits between Raft's transport and Ratis.
  *
- * <p><b>One at a time</b>, as in the Raft paper. Ratis 3.3.0 checks under its lock whether entries fit, and appends
- * them outside of it. In between, another connection's entries may be appended, even the next leader's; these would
- * then truncate them although they were acknowledged. Or a vote may be given that these entries would have forbidden.
- * Two appends that meet within the log fail with an error, which happens after a leader reconnects to a member whose
- * disk stalled. A leader's request to start an election waits as well, or entries could be appended after this member
- * has won. Heartbeats pass: they append nothing, and must arrive while entries wait for the disk.
+ * <p><b>One request at a time</b>, as in the Raft paper. Ratis 3.3.0 checks under its lock whether entries match the
+ * log, but appends them outside it. In between, entries from another connection may be appended, even from the next
+ * leader, and the delayed entries would then truncate them although they were acknowledged. Or the member may grant a
+ * vote that the delayed entries would have forbidden. Two appends that overlap inside the log fail with an error, which
+ * happens after a leader reconnects to a member whose disk stalled. A leader's request to start an election also waits,
+ * or entries could be appended after this member has won. Heartbeats bypass the queue: they append nothing, and must
+ * arrive while entries wait for the disk.
  *
- * <p><b>Durable first.</b> Ratis 3.3.0 immediately acknowledges entries that it finds in its log, even if their first
- * copy is still to be written; so an answer waits for all earlier entries, whichever connection brought them. After a
- * truncation it takes new entries for written that are not; so the log is asked, too. It never syncs the directory of
- * its files (see {@code DurableNames}). And it keeps a term in memory that it could not write, and accepts entries in
- * it: after a restart it would be in the earlier term, whose leader might truncate them.
+ * <p><b>Durable before acknowledged.</b> Ratis 3.3.0 immediately acknowledges entries that it finds in its log, even if
+ * their first copy has not been written yet; a response therefore waits for all earlier entries, from any connection.
+ * After a truncation, Ratis treats new entries as written when they are not, so the log is checked too. It never syncs
+ * the directory of its files (see {@code DurableNames}). It also keeps a term in memory that it failed to write, and
+ * accepts entries in that term; after a restart it would be back in the earlier term, whose leader might truncate them.
  *
- * <p>A refused vote is answered without a write, because it promises nothing.
+ * <p>A vote is rejected without a write, because a rejection promises nothing.
  *
- * <p>Tests: {@code PeerRequestsTest}, {@code HangingVoteIT}. Can go when Ratis appends, votes and answers under one
+ * <p>Tests: {@code PeerRequestsTest}, {@code HangingVoteIT}. Can go when Ratis appends, votes and responds under one
  * lock.
  *
- * <p>Thread: gRPC's and those of {@code DirectPort}; one waits while another's request is handled.
+ * <p>Thread: gRPC's and those of {@code DirectPort}; each waits while another's request is handled.
  */
 public final class PeerRequests {
     private static final Executor SOON = CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS);
@@ -102,7 +103,7 @@ public final class PeerRequests {
                 });
     }
 
-    /** Whether somebody waits now. */
+    /** Whether a request is waiting for its turn. */
     boolean isAwaited() {
         return turn.hasQueuedThreads();
     }
@@ -146,7 +147,7 @@ public final class PeerRequests {
         } finally {
             turn.unlock();
         }
-        // A pre-vote binds nobody. And this member may stand for election meanwhile, which writes its newer term
+        // A pre-vote is not binding. This member may also start an election meanwhile, which writes its newer term
         // itself.
         if (reply.getServerReply().getSuccess() && !request.getPreVote()) {
             disk.sync(request.getCandidateTerm());

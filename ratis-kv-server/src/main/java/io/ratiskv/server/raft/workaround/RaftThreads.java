@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * Finds threads of Ratis that have ended although the member needs them.
  *
  * <p>Ratis 3.3.0 does not supervise them: most catch exceptions but no errors, and its division reports RUNNING without
- * them. How each can end, by Ratis' source, and what is seen then:
+ * them. The table lists how each can terminate, according to Ratis' source, and the symptoms:
  *
  * <table>
  * <caption>Ratis' threads</caption>
- * <tr><th>thread</th><th>ends or stalls</th><th>from outside</th><th>see</th></tr>
+ * <tr><th>thread</th><th>ends or stalls</th><th>symptom</th><th>see</th></tr>
  * <tr><td>{@code LeaderElection}</td><td>by any exception, above all if the vote for itself cannot be written; the role
  *     stays CANDIDATE</td><td>no leader, though all members run</td><td>{@link LostPart#ELECTION}</td></tr>
  * <tr><td>{@code FollowerState}, the election timer</td><td>by an error; by a change of role that failed half-way</td>
@@ -32,18 +32,18 @@ import org.jspecify.annotations.Nullable;
  *     is to step down cannot be written</td><td>a leader that commits nothing and never steps down</td>
  *     <td>{@link LostPart#LEADERSHIP}</td></tr>
  * <tr><td>{@code LogAppenderDaemon}, one for each follower</td><td>by any throwable; Ratis makes another, unless that fails,
- *     too</td><td>the follower stands for election again and again, or lags for ever</td>
+ *     too</td><td>the follower stands for election repeatedly, or lags forever</td>
  *     <td>{@link LostPart#REPLICATION}</td></tr>
  * <tr><td>{@code StateMachineUpdater}, which applies</td><td>by any throwable; closes the division, unless that fails, too</td>
  *     <td>entries are committed and not applied</td><td>{@link LostPart#APPLYING}</td></tr>
  * <tr><td>{@code SegmentedRaftLogWorker}, which writes the log</td><td>by an error or an interrupt, caught by its executor,
  *     whose thread continues. After an exception it refuses every entry: {@code KvStateMachine.notifyLogFailed}</td>
- *     <td>appends wait for ever</td><td>{@link LostPart#LOG}</td></tr>
- * <tr><td>gRPC's and those of {@code DirectPort}, which take votes and entries</td><td>replaced by their pools, or go on. If a term or vote could not be written, Ratis
- *     keeps it in memory, goes on in that term and does not write it again</td><td>{@link PeerRequests} acknowledges
+ *     <td>appends wait forever</td><td>{@link LostPart#LOG}</td></tr>
+ * <tr><td>gRPC's and those of {@code DirectPort}, which take votes and entries</td><td>replaced by their pools, or continue. If a term or vote could not be written, Ratis
+ *     keeps it in memory, continues in that term and does not write it again</td><td>{@link PeerRequests} acknowledges
  *     nothing in it: after a restart the member would follow a leader of an earlier term, and drop that</td><td>{@link LostPart#TERM}</td></tr>
- * <tr><td>{@code JvmPauseMonitor}</td><td>by an exception while it reads the collectors' figures</td><td>a leader does not
- *     step down after a long pause; nothing here rests on that</td><td>-</td></tr>
+ * <tr><td>{@code JvmPauseMonitor}</td><td>by an exception while it reads the collectors' statistics</td><td>a leader does not
+ *     step down after a long pause; nothing here depends on that</td><td>-</td></tr>
  * <tr><td>the division as a whole</td><td>closed by Ratis after any of several faults</td><td>its life cycle</td>
  *     <td>{@link DivisionWatchdog}</td></tr>
  * </table>
@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any.
  */
 public final class RaftThreads {
-    /** An append that is under way for so long, without a message from the leader, has ended. */
+    /** An append that seems to be in progress for this long, without a message from the leader, has failed. */
     private static final long APPEND_MILLIS_MAX = 10_000;
 
     private static final String LOG_WORKER = "SegmentedRaftLogWorker";
@@ -73,8 +73,9 @@ public final class RaftThreads {
     }
 
     /**
-     * What is gone now; null: nothing. While a role changes something may seem to be: what is gone is so for several
-     * looks, or under the division's lock, which Ratis holds while it changes a role.
+     * Returns the part that is missing now, or null. A part may appear to be missing during a role change. It is really
+     * lost only if it is missing in several checks, or under the division's lock, which Ratis holds while it changes
+     * roles.
      */
     @Nullable
     public LostPart lost() throws IOException {

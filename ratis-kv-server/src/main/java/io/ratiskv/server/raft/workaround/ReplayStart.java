@@ -7,15 +7,15 @@ import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has Ratis hand over only entries that the live store does not hold when a member starts.
+ * Makes Ratis replay only the entries that the live store does not contain when a member starts.
  *
- * <p>Ratis 3.3.0 begins behind the newest snapshot, up to 256 MiB of log earlier, and reads these entries once more, only
- * for them to be skipped. It asks for that snapshot once while it opens its log, and takes all entries up to there for
- * committed and applied. Those in the store are both, so that question is answered with the store's position.
+ * <p>Ratis 3.3.0 starts after the newest snapshot, which is up to 256 MiB of log earlier, and rereads those entries
+ * only for them to be skipped. It asks for that snapshot once while opening its log, and treats all entries up to it as
+ * committed and applied. The entries in the store are both, so that call is given the store's position instead.
  *
- * <p>Test: {@code RatisMemberIT}. Can go when Ratis begins behind what the state machine has applied.
+ * <p>Test: {@code RatisMemberIT}. Can go when Ratis starts after what the state machine has applied.
  *
- * <p>Thread: {@link #behind} and the first {@link #position} one after the other on the one that starts Raft; then any.
+ * <p>Thread: {@link #behind} and then the first {@link #position} on the thread that starts Raft; afterwards any.
  */
 public final class ReplayStart {
     private volatile @Nullable SnapshotInfo position;
@@ -36,7 +36,10 @@ public final class ReplayStart {
         return applied;
     }
 
-    /** The answer to Ratis' first question for the newest snapshot; null: that snapshot, as ever after. */
+    /**
+     * The result for Ratis' first request for the newest snapshot. Null means the real snapshot, as for all later
+     * requests.
+     */
     public @Nullable SnapshotInfo position() {
         SnapshotInfo first = position;
         if (first != null) {

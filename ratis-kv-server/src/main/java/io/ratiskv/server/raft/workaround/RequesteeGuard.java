@@ -17,10 +17,10 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses Raft requests that are meant for another member, or for an earlier incarnation of this one.
+ * Refuses Raft requests that are addressed to another member, or to an earlier incarnation of this one.
  *
- * <p>Ratis 3.3.0 only checks the group. A member that has lost its disk, or got another's address, would vote and
- * acknowledge in the name of one whose promises it does not know.
+ * <p>Ratis 3.3.0 checks only the group. A member that has lost its disk, or has taken over another's address, would
+ * vote and acknowledge entries on behalf of a member whose earlier votes and entries it does not have.
  *
  * <p>Test: {@code RequesteeGuardTest}. Can go when Ratis compares the id.
  *

@@ -8,10 +8,11 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Restores a member's role without a restart, by what any member may do at any time: becoming a follower.
+ * Restores a member's role without a restart by making it a follower, which is safe for any member at any time.
  *
- * <p>Ratis 3.3.0 has no call for that, but does it when it is asked for a vote. So the member is asked, in the name of
- * the member that it would vote for anyway, and with an empty log, which gets no vote.
+ * <p>Ratis 3.3.0 has no method for this, but does it when it receives a vote request. This class therefore sends the
+ * member such a request, on behalf of the member that it would vote for anyway and with an empty log, so that no vote
+ * is granted.
  *
  * <p>Test: {@code DivisionWatchdogIT}. Can go with {@link DivisionWatchdog}.
  *
@@ -24,7 +25,7 @@ public final class RoleReset {
         this.division = division;
     }
 
-    /** Becomes a follower with a new election timer, in the same term: a living leader goes on. */
+    /** Becomes a follower with a new election timer, in the same term, so a healthy leader is not disturbed. */
     void becomeFollower() throws IOException {
         RaftPeerId leader = division.getInfo().getLeaderId();
         ask(leader == null ? division.getId() : leader, division.getInfo().getCurrentTerm());
@@ -36,9 +37,9 @@ public final class RoleReset {
     }
 
     /**
-     * Writes the term that this member follows in, and no vote: if it has given one in this term, that could not be written
-     * either, and whoever asked for it was answered with an error. To be called under the division's lock, while no election
-     * runs here.
+     * Writes the term in which this member follows, without a vote. Any vote in this term could not be written either,
+     * and the candidate received an error. Call it under the division's lock, while no election is running on this
+     * member.
      */
     void writeTerm() throws IOException {
         TermFile.write(

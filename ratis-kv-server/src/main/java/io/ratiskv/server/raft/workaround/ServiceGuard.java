@@ -8,14 +8,13 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Serves members only: refuses every call on the members' port that is not of the service for members, before anything
- * of it is read.
+ * Refuses every call on the Raft port that is not for the member-to-member service, before any of it is read.
  *
- * <p>Ratis 3.3.0 always serves its own clients and administrators on the same port. Their requests append entries that
- * are not ours, change the group without {@code membership}, and delete a member's log. This process calls its own
- * Ratis for such things directly, never over the network.
+ * <p>Ratis 3.3.0 always serves its own client and admin services on the same port. Their requests could append foreign
+ * entries, change the group without {@code membership}, and delete a member's log. This process calls its own Ratis
+ * directly for such operations, never over the network.
  *
- * <p>Test: {@code RaftPortIT}. Can go when Ratis can switch these services off.
+ * <p>Test: {@code RaftPortIT}. Can go when Ratis can disable these services.
  *
  * <p>Thread: gRPC's.
  */

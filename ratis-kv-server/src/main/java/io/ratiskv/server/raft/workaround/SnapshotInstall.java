@@ -1,12 +1,12 @@
 package io.ratiskv.server.raft.workaround;
 
 /**
- * Which entries need not be applied because a snapshot that is being installed contains them.
+ * Determines which entries need not be applied because the snapshot being installed contains them.
  *
- * <p>Ratis 3.3.0 closes the state for an installation, but continues to apply entries that it learns to be committed: a
- * member that had stalled would stop, because an entry cannot be applied. A leader sends a snapshot only when its own
- * log begins after the member's, so every entry that the member had by then is in it. Later entries must be applied:
- * they come only if the leader has given up.
+ * <p>Ratis 3.3.0 closes the state for an installation, but continues to apply entries that it learns are committed. A
+ * member that had stalled would then halt, because it cannot apply them. A leader sends a snapshot only when its own
+ * log starts after the end of the member's, so the snapshot contains every entry that the member had at that time.
+ * Later entries must be applied; they arrive only if the leader has abandoned the transfer.
  *
  * <p>Test: {@code SnapshotInstallTest}. Can go when Ratis stops applying while it installs.
  *

@@ -13,14 +13,14 @@ public final class TermFile {
     private TermFile() {}
 
     /**
-     * Without a vote, since a vote that was given in this term would have been written with it, or not answered; after a
-     * restart the member votes for nobody in it. Done before an acknowledgement, and by {@link DivisionWatchdog} for a
-     * member that is sent no entries.
+     * Writes the term without a vote. A vote in this term would either have been written with it or never been granted,
+     * so after a restart the member has not voted in it. Called before an acknowledgement, and by
+     * {@link DivisionWatchdog} for a member that receives no entries.
      *
-     * <p>A candidate's election writes its later term, with the vote for itself, without any lock. An earlier term that
-     * is written meanwhile could replace it, and after a restart the member would vote in the later one again.
+     * <p>A candidate's election writes its later term and its own vote without any lock. A concurrent write of an
+     * earlier term could overwrite that, and after a restart the member would vote in the later term again.
      *
-     * @param role cannot change meanwhile: the caller has the division's lock
+     * @param role cannot change during the call, because the caller holds the division's lock
      */
     public static void write(long term, RaftStorageMetadataFile file, RaftPeerRole role) throws IOException {
         if (file.getMetadata().getTerm() >= term) {

@@ -5,13 +5,13 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * What a log appender waits for between two rounds.
+ * The signal for which a log appender waits between two rounds.
  *
- * <p>Ratis 3.3.0 loses a signal that comes while nobody waits: an entry that was appended after the appender looked at
- * the log and before it waits would be sent with the next heartbeat, or when another signal happens to come. This one
- * keeps the signal.
+ * <p>Ratis 3.3.0 loses a signal that arrives while no thread is waiting. An entry that is appended after the appender
+ * has checked the log and before it waits would be sent only with the next heartbeat or signal. This class retains the
+ * signal.
  *
- * <p>Test: {@code WakeupsTest}. Can go when Ratis keeps signals.
+ * <p>Test: {@code WakeupsTest}. Can go when Ratis retains signals.
  *
  * <p>Thread: one waits, any signals.
  */
@@ -31,7 +31,7 @@ public final class Wakeups extends AwaitForSignal {
     @Override
     public boolean await(long time, TimeUnit unit) throws InterruptedException {
         boolean signalled = signals.tryAcquire(time, unit);
-        // One round looks at everything that was signalled so far.
+        // One round handles all signals so far.
         signals.drainPermits();
         return signalled;
     }
