@@ -4,7 +4,7 @@ import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.server.consensus.Refusal;
 import java.time.Duration;
 
-/** A copy that is not made, or a piece that is not there, and what to do instead. */
+/** Signals that a backup cannot be created or a piece does not exist. The message says what to do instead. */
 public final class BackupRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -26,8 +26,7 @@ public final class BackupRefused extends RuntimeException {
     static BackupRefused gone(String id) {
         return of(
                 "gone",
-                "this member does not hold backup '" + id
-                        + "' any more: it was not asked for in time, or the member was restarted; begin a new one");
+                "this member no longer holds backup '" + id + "': it was not fetched in time, or the member was restarted; start a new one");
     }
 
     static BackupRefused tooMany(int limit) {

@@ -25,17 +25,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes copies of the store, hands out their pieces, and drops them. A copy shares its files with the store and costs disk
- * space only as far as the store gives files up meanwhile. What all copies read together is bounded in bytes per second.
+ * Creates copies of the store, serves them in pieces, and deletes them. A copy shares its files with the store, so it
+ * uses disk space only for files that the store replaces in the meantime. The total read rate of all copies is limited.
  *
- * <p>Thread: {@link #handle} and {@link #tick} by any, never block; copies are made and deleted on {@code backup}, pieces
- * are read on {@code read-*}.
+ * <p>Thread: {@link #handle} and {@link #tick} on any, and they never block. Copies are created and deleted on
+ * {@code backup}; pieces are read on {@code read-*}.
  */
 public final class BackupService {
     private static final Logger LOG = LoggerFactory.getLogger(BackupService.class);
     /** Where the member remembers when a backup was fetched whole; next to the copies. */
     private static final String LAST_STREAMED = "last-streamed";
-    /** A piece that would have to wait longer is to be asked for again. */
+    /** A piece that would have to wait longer must be requested again. */
     private static final long PIECE_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9-]{1,64}");
@@ -48,13 +48,13 @@ public final class BackupService {
     private final BackupTime time;
     private final SaveRate rate;
     private final LastStreamed lastStreamed;
-    /** One for each copy that is on disk, or may come to be: also of those that nobody wants any more. */
+    /** One permit for each copy that is or may soon be on disk, including abandoned ones. */
     private final Semaphore places;
 
     private final ReentrantLock lock = new ReentrantLock();
     /** Those that are being made, too. */
     private final Map<String, CompletableFuture<OpenBackup>> copies = new ConcurrentHashMap<>();
-    /** Pieces that wait for their turn or are read; at most one for each request under way. */
+    /** The pieces that are waiting or being read; at most one for each request in flight. */
     private final Map<BackupRead, CompletableFuture<BackupResponse>> pieces = new ConcurrentHashMap<>();
 
     /**
@@ -76,7 +76,7 @@ public final class BackupService {
         copier.execute(this::lookAtWhatIsThere);
     }
 
-    /** Answers a step; a failed future carries {@link BackupRefused}, or what the source threw. */
+    /** Handles one step of a backup. The future fails with {@link BackupRefused}, or with the source's exception. */
     public CompletableFuture<BackupResponse> handle(BackupRequest request, long deadlineNanos) {
         return switch (request.getStepCase()) {
             case OPEN -> open(request.getOpen().getId(), deadlineNanos);
@@ -98,7 +98,7 @@ public final class BackupService {
         return lastStreamed.seconds();
     }
 
-    /** Drops copies that nobody has asked for lately, and all when the disk is nearly full. Called now and then. */
+    /** Deletes idle copies, and all copies when the disk is nearly full. Called periodically. */
     public void tick() {
         long now = time.nanos();
         boolean noSpace = source.noSpace().isPresent();
@@ -109,7 +109,7 @@ public final class BackupService {
                 LOG.info(
                         "Dropping backup {}: {}.",
                         id,
-                        noSpace ? "its disk space is needed" : "nobody has asked for it lately");
+                        noSpace ? "its disk space is needed" : "it has not been requested recently");
                 drop(id);
             }
         });
@@ -181,7 +181,9 @@ public final class BackupService {
         }
     }
 
-    /** A copy that is being made holds the disk's space as much as one that is made, and the thread that deletes. */
+    /**
+     * A copy in progress uses as much disk space as a finished one, and also occupies the thread that deletes copies.
+     */
     private void goOn(String id, int bytes) {
         var noSpace = source.noSpace();
         if (noSpace.isPresent()) {
@@ -209,14 +211,14 @@ public final class BackupService {
         CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
         CompletableFuture<BackupResponse> underWay = pieces.putIfAbsent(request, answer);
         if (underWay != null) {
-            // Asked again because it waits: it is read, and counted, once.
+            // A retry of a waiting request: the piece is read and counted only once.
             return underWay;
         }
         answer.whenComplete((piece, failure) -> pieces.remove(request, answer));
         OptionalLong wait = rate.takeWithin(wanted, time.nanos(), PIECE_WAIT_NANOS_MAX);
         if (wait.isEmpty()) {
             answer.completeExceptionally(
-                    new RejectedExecutionException("more is asked for than backup.bytes-per-second lets through"));
+                    new RejectedExecutionException("the requests exceed backup.bytes-per-second"));
             return answer;
         }
         Runnable reading = () -> run(reads, () -> answer.complete(piece(backup, request, wanted)), answer);
@@ -289,7 +291,7 @@ public final class BackupService {
                     LOG.warn("A backup could not be made or read", e);
                     answer.completeExceptionally(BackupRefused.unreadable(e.toString()));
                 } catch (RuntimeException | Error e) {
-                    // Whatever it is: whoever waits gets an answer, and the copy's place is free again.
+                    // For any failure, the caller gets a response and the copy's permit is released.
                     answer.completeExceptionally(e);
                 }
             });

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What copies are made of. Implemented by the composition root. */
+/** Provides the state that backups copy. Implemented by the composition root. */
 public interface BackupSource {
     /**
      * Runs {@code ready} once the state here holds everything that was acknowledged before this call, or {@code refused}.

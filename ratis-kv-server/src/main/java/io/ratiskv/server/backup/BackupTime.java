@@ -1,11 +1,11 @@
 package io.ratiskv.server.backup;
 
-/** How time passes for copies. Implemented by the composition root. */
+/** The clocks and timers that backups use. Implemented by the composition root. */
 public interface BackupTime {
     /** Of a clock that only goes forward. */
     long nanos();
 
-    /** In seconds since 1970, for people. */
+    /** Seconds since 1970, for display. */
     long wallSeconds();
 
     /** Runs a task that does not block, later. Never blocks. */

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /**
- * When a backup was fetched whole from this member; known again after a restart. For people and alerts only: a file that cannot
- * be read counts as never.
+ * Records, across restarts, when a complete backup was last fetched from this member. It serves only operators and
+ * alerts, so an unreadable file counts as never.
  *
- * <p>Thread: {@code backup}; {@link #seconds} any.
+ * <p>Thread: {@code backup}; {@link #seconds} on any.
  */
 final class LastStreamed {
     private final Path file;
@@ -34,7 +34,7 @@ final class LastStreamed {
         }
     }
 
-    /** Counts at once, whether or not the disk remembers it. */
+    /** Takes effect immediately, even if it cannot be written to disk. */
     void happened(long nowSeconds) throws IOException {
         seconds = nowSeconds;
         Path draft = file.resolveSibling(file.getFileName() + ".tmp");

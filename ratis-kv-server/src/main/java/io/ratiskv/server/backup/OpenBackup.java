@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/** One copy on disk. Thread: any. */
+/** One backup copy on disk. Thread: any. */
 final class OpenBackup {
     private static final int BUFFER_BYTES = 1 << 20;
 
@@ -64,7 +64,7 @@ final class OpenBackup {
         return directory;
     }
 
-    /** Somebody is interested. */
+    /** Records an access by a client, which resets the idle timeout. */
     void use(long nowNanos) {
         usedNanos = nowNanos;
     }
@@ -74,9 +74,9 @@ final class OpenBackup {
     }
 
     /**
-     * How many bytes such a request reads.
+     * Returns the number of bytes that the request reads.
      *
-     * @throws BackupRefused if nothing begins there
+     * @throws BackupRefused if there is no data at the requested position
      */
     int wanted(BackupRead request, int bytesMax) {
         int number = request.getFile();

@@ -4,8 +4,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Spreads over time what copies read from the disk, so that they leave it to those who wait for it. Bytes are taken in
- * the order in which they are asked for; each caller learns how long to wait.
+ * Limits the rate at which backups read from the disk, to leave it to latency-sensitive work. Bytes are reserved in
+ * request order, and each caller is told how long to wait.
  *
  * <p>Thread: any.
  */

@@ -1,9 +1,9 @@
 /**
- * Copies of the store that clients fetch piece by piece. Read {@link BackupService} first.
+ * Serves copies of the store, which clients fetch in pieces. Start with {@link BackupService}.
  *
- * <p>Invariant: a copy never changes while it is there, so that a client goes on after a lost connection where it stopped;
- * and none stays for long when nobody asks for it.
- * <p>Never here: what is in the copy ({@code apply}), how a new cluster is made from it ({@code restore}).
+ * <p>Invariants: a copy never changes, so a client can resume after a lost connection. An idle copy is deleted soon.
+ *
+ * <p>Not here: the content of a copy ({@code apply}), creating a new cluster from it ({@code restore}).
  */
 @NullMarked
 package io.ratiskv.server.backup;

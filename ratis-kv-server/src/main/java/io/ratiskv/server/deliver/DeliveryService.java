@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests of consumers, each of which waits until there is something to answer, or for its deadline. One a consumer: what it
- * asks later takes the place of what it asked before.
+ * Serves the long-poll requests of consumers. Each request waits until there is something to deliver or its deadline
+ * expires. A consumer has at most one waiting request; a newer one replaces it.
  *
- * <p>Thread: any; never blocks. The state is asked on the pool.
+ * <p>Thread: any; never blocks. The state is read on the pool.
  */
 public final class DeliveryService {
     /** Requests that wait: more than the cluster may have consumers. */
@@ -61,7 +61,7 @@ public final class DeliveryService {
         this.alarm = alarm;
     }
 
-    /** Answers with what a consumer has that the client does not know, as soon as there is something. */
+    /** Responds as soon as the consumer holds something that the client does not know yet. */
     public void take(TakeRequest request, long deadlineNanos, ReadReply<TakeResponse> reply) {
         if (waiting.size() >= WAITING_MAX) {
             reply.refused(Refusal.overloaded("too many consumers wait at this member", WAITING_MAX, RETRY_AFTER));
@@ -95,7 +95,7 @@ public final class DeliveryService {
         delivered(List.copyOf(waiting.keySet()));
     }
 
-    /** Refuses all that wait: their clients go on at another member. Further ones may wait. */
+    /** Refuses all waiting requests, so that their clients continue on another member. New requests may still wait. */
     public void endAll(Refusal why) {
         waiting.values().forEach(request -> request.refuse(why));
     }
@@ -106,7 +106,7 @@ public final class DeliveryService {
         endAll(why);
     }
 
-    /** Answers requests whose time is over. Called by the alarm. */
+    /** Responds to requests whose deadline has expired. Called by the alarm. */
     public void tick() {
         long now = nanoTime.getAsLong();
         Earliest due = new Earliest();
@@ -171,7 +171,7 @@ public final class DeliveryService {
             } catch (ReadRefusedException e) {
                 refuse(e.refusal());
             } catch (RuntimeException | Error e) {
-                LOG.error("what a consumer has could not be read", e);
+                LOG.error("Could not read a consumer's messages", e);
                 refuse(Refusal.of(ErrorCode.INTERNAL, "the read failed on this member: " + e));
             }
         }

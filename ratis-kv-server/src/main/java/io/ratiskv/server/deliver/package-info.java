@@ -1,9 +1,10 @@
 /**
- * Gives consumers the messages that the replicated state has handed out to them: {@link DeliveryService}.
+ * Sends consumers the messages that the replicated state has assigned to them. See {@link DeliveryService}.
  *
- * <p>Invariant: nothing is decided and nothing is kept here. What a client was not sent, or lost with its connection,
- * it gets by asking again, at any member.
- * <p>Not here: who gets which message ({@code queue}); sockets ({@code transport}).
+ * <p>Invariant: this package makes no decisions and stores nothing. A client obtains any message that it was not sent,
+ * or lost with its connection, by repeating its request on any member.
+ *
+ * <p>Not here: which consumer gets which message ({@code queue}); sockets ({@code transport}).
  */
 @NullMarked
 package io.ratiskv.server.deliver;

@@ -10,8 +10,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Directories that nobody else may have meanwhile: a member that was started on one of them would go on from an empty disk, and
- * what is restored would then be written over it.
+ * Locks the target directories for the duration of a restore. Otherwise a member could start on one of them with an
+ * empty disk, and the restore would then overwrite its data.
  *
  * <p>Thread: one.
  */

@@ -23,9 +23,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * From a backup file to the data directories of a new cluster's members. The members that are started on them form the
- * cluster as members on empty disks do, and all begin with the same state; made on several machines, from the same file
- * with the same options, they fit together.
+ * Creates the data directories of a new cluster's members from a backup file. Members that start on them form a cluster
+ * just as members on empty disks do, all with the same initial state. Directories that are restored on different
+ * machines, from the same file and with the same options, can form one cluster.
  *
  * <p>Thread: one.
  */
@@ -44,7 +44,7 @@ final class Restore {
     /**
      * @param revisionsForward see {@link RestoredStateInit}
      * @param sameClusterAllowed whether the new cluster may have the old one's name
-     * @param resetAccess whether the new cluster begins without the users and roles of the old one
+     * @param resetAccess whether the new cluster starts without the users and roles of the old one
      */
     Restore(
             Path file,
@@ -134,9 +134,8 @@ final class Restore {
         if (!sameClusterAllowed && manifest.getClusterId().equals(clusterId)) {
             throw new RestoreRefused(
                     Reason.SAME_CLUSTER,
-                    "the backup is of cluster '" + clusterId
-                            + "', and the new cluster would have the same name: clients could take one for the other."
-                            + " Choose another one, or give --same-cluster-id if the old cluster is gone for good");
+                    "the backup is of cluster '" + clusterId + "', and the new cluster would have the same name: clients could take one for the other."
++ " Choose another one, or give --same-cluster-id if the old cluster is permanently gone");
         }
     }
 
@@ -178,7 +177,7 @@ final class Restore {
         }
     }
 
-    /** The same for everybody who restores the same file in the same way. */
+    /** The same for every restore of the same file with the same options. */
     private String origin(byte[] sha256) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The process that checks and restores backups, for {@code kvctl snapshot}, which reports to people. It prints on
- * standard output, a line each with tabs between the fields: {@code progress WHAT BYTES TOTAL}, {@code done FIELDS…},
+ * The process that verifies and restores backups for {@code kvctl snapshot}, which presents the results to the user. It
+ * prints lines of tab-separated fields on standard output: {@code progress WHAT BYTES TOTAL}, {@code done FIELDS…},
  * {@code refused REASON SENTENCE}, {@code failed SENTENCE}.
  *
  * <pre>

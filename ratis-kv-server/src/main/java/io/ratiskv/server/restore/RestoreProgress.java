@@ -1,6 +1,6 @@
 package io.ratiskv.server.restore;
 
-/** Notified of how far it is. */
+/** Receives the progress of a restore. */
 @FunctionalInterface
 interface RestoreProgress {
     /**

@@ -2,17 +2,17 @@ package io.ratiskv.server.restore;
 
 import io.ratiskv.protocol.backup.BackupFileException;
 
-/** What is not restored, or not a good backup, and what to do instead. Nothing was changed. */
+/** Signals that a restore was refused or that a backup is invalid. The message says what to do. Nothing was changed. */
 final class RestoreRefused extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** Why; whoever started this process gets the name. */
+    /** The reason, whose name is reported to the calling process. */
     enum Reason {
         NOT_A_BACKUP,
         UNKNOWN_FORMAT,
         CUT_OFF,
         DAMAGED,
-        /** Its bytes are what was written, but not what a store is. */
+        /** The backup's bytes are intact, but are not a valid store. */
         WRONG_STATE,
         /** A member runs on the directory. */
         IN_USE,

@@ -19,7 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A backup's files in a directory of their own, once every byte of the backup was found to be right. */
+/** The files of a backup, unpacked into their own directory after every byte of the backup has been verified. */
 final class UnpackedBackup implements AutoCloseable {
     /** Format of a member's snapshot, which the files of a backup are. */
     static final int FORMAT = 1;

@@ -1,8 +1,10 @@
 /**
- * Offline: checks a backup file, and makes the data directories of a new cluster from it. Read {@link Restore} first.
+ * Verifies a backup file and creates the data directories of a new cluster from it, offline. Start with
+ * {@link Restore}.
  *
- * <p>Invariant: nothing that is there is overwritten, and a directory that is not finished is no member's.
- * <p>Never here: a running member ({@code backup} is).
+ * <p>Invariants: existing data is never overwritten, and an unfinished directory is not a valid member directory.
+ *
+ * <p>Not here: anything that involves a running member ({@code backup}).
  */
 @NullMarked
 package io.ratiskv.server.restore;

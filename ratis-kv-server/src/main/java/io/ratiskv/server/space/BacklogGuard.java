@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds sends that would let one unattended queue take the room of all others. Judges by the applied state. Thread: any. */
+/**
+ * Detects sends that would let one unattended queue use up the capacity of all the others. It decides from the applied
+ * state. Thread: any.
+ */
 final class BacklogGuard {
     private final QueueFacts queues;
 

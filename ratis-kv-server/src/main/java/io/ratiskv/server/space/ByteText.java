@@ -2,7 +2,7 @@ package io.ratiskv.server.space;
 
 import java.util.Locale;
 
-/** Bytes for people. */
+/** Formats byte counts for display. */
 final class ByteText {
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
 

@@ -13,7 +13,9 @@ import io.ratiskv.server.mvcc.HistorySize;
  * <p>Thread: one.
  */
 public final class EarlyCompaction {
-    /** At least this part of the store is compacted at once, so that rewriting tables afterwards is worthwhile. */
+    /**
+     * At least this fraction of the store is compacted in one step, so that rewriting tables afterwards is worthwhile.
+     */
     private static final int STEP_SHARE = 32;
 
     private final SpacePolicy afterRewrite;

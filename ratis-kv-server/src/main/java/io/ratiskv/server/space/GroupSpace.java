@@ -12,21 +12,21 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * How much space the members of the group have, as the leader knows: itself, and the others' last reports. From that, why
- * writes that grow the data are refused, if they are:
- *
+ * Tracks the space of the group's members on the leader, from its own measurements and the others' latest reports.
+ * Writes that grow the data are refused in these cases:
  * <ul>
- *   <li>the leader's own store has reached the quota, or its own disk is full;
- *   <li>the disks of a majority are full: nobody better could lead;
- *   <li>the disk of anybody who votes and answers is critical. Going on would end that member's process and leave the group
- *       without its margin, which nothing brings back by itself; refusing ends by itself. Who prefers to go on without the
- *       member takes it out of the group. One that does not answer is not waited for: it is filled from a snapshot later.
+ *   <li>The leader's own store has reached the quota, or its own disk is full.
+ *   <li>The disks of a majority are full, so no better leader is available.
+ *   <li>The disk of any responsive voter is critical. Continuing would halt that member and cost the group its fault
+ *       tolerance, which does not recover automatically, whereas the refusal does. An operator who prefers to continue
+ *       without the member removes it from the group. An unresponsive member is ignored; it catches up from a snapshot
+ *       later.
  * </ul>
  *
  * <p>Thread: any.
  */
 public final class GroupSpace {
-    /** Members are asked twice a second; one that was silent for so long is taken for gone. */
+    /** Members are polled twice a second. One that has not responded for this long is considered down. */
     static final Duration FRESH = Duration.ofSeconds(5);
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -34,7 +34,7 @@ public final class GroupSpace {
     private record Received(SpaceReport report, long atNanos) {}
 
     private final LongSupplier nanoTime;
-    // One entry per member that ever answered this process.
+    // One entry for each member that has ever responded to this process.
     private final Map<String, Received> reports = new ConcurrentHashMap<>();
     private volatile Optional<Refusal> closed = Optional.empty();
     private volatile long movableBytes = SpaceReport.ANY;
@@ -50,7 +50,7 @@ public final class GroupSpace {
         reports.put(memberId, new Received(report, nanoTime.getAsLong()));
     }
 
-    /** Evaluates anew. Called several times a second. */
+    /** Reevaluates the group's space. Called several times a second. */
     public void look(String self, SpaceReport own, Collection<String> voters) {
         reports.keySet().retainAll(voters);
         reports.put(self, new Received(own, nanoTime.getAsLong()));
@@ -66,17 +66,19 @@ public final class GroupSpace {
         return closed;
     }
 
-    /** What deletes may move into history on every member that answers. */
+    /** The bytes that deletes may move into history on every responsive member. */
     long movableBytes() {
         return movableBytes;
     }
 
-    /** Whether any member that answers should be given space back. */
+    /** Whether any responsive member needs space reclaimed. */
     public boolean pressed() {
         return pressed;
     }
 
-    /** Up to which revision history must be compacted for every member that answers to have enough space; 0 = none. */
+    /**
+     * The revision up to which history must be compacted for every responsive member to have enough space; 0 if none.
+     */
     public long compactRevisionNeeded() {
         return compactRevisionNeeded;
     }

@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How much space this member has. Looked at often enough that writers cannot fill up between two looks what the bounds
- * leave.
+ * Measures this member's space. It is polled often enough that writers cannot use up the margin left by the limits
+ * between two measurements.
  *
- * <p>Thread: {@link #look} by {@code timer}; {@link #report} by any.
+ * <p>Thread: {@link #look} on {@code timer}; {@link #report} on any.
  */
 public final class MemberSpace {
     private static final Logger LOG = LoggerFactory.getLogger(MemberSpace.class);
@@ -38,7 +38,7 @@ public final class MemberSpace {
         this.report = policy.evaluate(figures);
     }
 
-    /** As of the last look. */
+    /** The result of the last measurement. */
     public SpaceReport report() {
         return report;
     }
@@ -89,7 +89,7 @@ public final class MemberSpace {
     private static void logChange(SpaceLevel now, SpaceLevel before, String what) {
         switch (now) {
             case ROOMY -> LOG.info("Space is {} again, was {}: {}.", now, before, what);
-            case PRESSED -> LOG.info("Space is {}, was {}: {}. What can be given back is.", now, before, what);
+            case PRESSED -> LOG.info("Space is {}, was {}: {}. Reclaiming space where possible.", now, before, what);
             case FULL -> LOG.warn("Space is {}, was {}: {}. Writes that grow the data are refused.", now, before, what);
             case CRITICAL ->
                 LOG.warn(

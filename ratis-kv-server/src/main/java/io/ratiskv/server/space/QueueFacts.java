@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link MessageAdmission} needs to know of the applied queues. Thread: any; no method waits for an entry. */
+/**
+ * The facts about the applied queues that {@link MessageAdmission} needs. Thread: any; no method waits for an entry.
+ */
 public interface QueueFacts {
     /**
      * @param queue where dead messages go; empty if they are deleted

@@ -3,13 +3,13 @@ package io.ratiskv.server.space;
 import io.ratiskv.server.storage.StoreSize;
 
 /**
- * What was found, in bytes.
+ * A measurement of a member's space, in bytes.
  *
- * @param usedBytes of the database: tables, and what is in none yet
- * @param bufferedBytes of these, what is in no table yet and so will still take disk
- * @param compactingBytes what is being rewritten now, and so may still take as much again
- * @param freeBytes of the disk, and promised to no compaction: less {@code compactingBytes}
- * @param totalBytes of the disk
+ * @param usedBytes the size of the database: its tables, and the rows not yet flushed to one
+ * @param bufferedBytes the part of that which is not flushed yet, and will still need disk space
+ * @param compactingBytes the tables being rewritten, which may need as much space again
+ * @param freeBytes the free disk space, less {@code compactingBytes}
+ * @param totalBytes the size of the disk
  */
 public record SpaceFigures(long usedBytes, long bufferedBytes, long compactingBytes, long freeBytes, long totalBytes) {
     /** With a newer measurement of the store; what the disk has free stays. */

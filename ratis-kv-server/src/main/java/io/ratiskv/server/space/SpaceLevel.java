@@ -3,11 +3,13 @@ package io.ratiskv.server.space;
 /** How short of space a member is; each level includes the ones before it. */
 public enum SpaceLevel {
     ROOMY,
-    /** Space is given back beforehand; nothing is refused. */
+    /** Space is reclaimed preemptively; nothing is refused. */
     PRESSED,
     /** Writes that grow the data are refused. */
     FULL,
-    /** Of the disk only what the reserve needs is left: nobody grows for this member's sake, deletes go step by step. */
+    /**
+     * Only the disk reserve is left. The cluster refuses all growth because of this member, and deletes are throttled.
+     */
     CRITICAL;
 
     public boolean isAtLeast(SpaceLevel other) {

@@ -1,11 +1,11 @@
 package io.ratiskv.server.space;
 
 /**
- * Bounds of a member's space, in bytes.
+ * Limits on a member's space, in bytes.
  *
- * @param quotaBytes most of the database; 0 = no bound
- * @param minFreeBytes free on the disk, below which it is full; 0 = never
- * @param criticalFreeBytes free on the disk, below which it is critical; at most half of {@code minFreeBytes}
+ * @param quotaBytes the maximum size of the database; 0 for no limit
+ * @param minFreeBytes the free space below which the disk is full; 0 for never
+ * @param criticalFreeBytes the free space below which the disk is critical; at most half of {@code minFreeBytes}
  */
 public record SpaceLimits(long quotaBytes, long minFreeBytes, long criticalFreeBytes) {
     /** The share of a bound at which space is given back beforehand, and by which a level must be left to end. */

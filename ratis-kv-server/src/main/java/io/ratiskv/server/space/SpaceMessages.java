@@ -2,7 +2,7 @@ package io.ratiskv.server.space;
 
 import io.ratiskv.protocol.Space;
 
-/** The wire form of a member's space, for other members and clients. */
+/** Converts a member's space to and from the protocol messages for other members and clients. */
 public final class SpaceMessages {
     private static final long ANY = -1;
 

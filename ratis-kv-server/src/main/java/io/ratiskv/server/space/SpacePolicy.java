@@ -1,8 +1,8 @@
 package io.ratiskv.server.space;
 
 /**
- * Turns figures into levels. A level is taken at once and left only when there is a little more space than it asks
- * for, so that writers at the brim do not make it come and go.
+ * Maps space measurements to levels, with hysteresis. A level is entered immediately, and left only when there is
+ * somewhat more space than its threshold, so that writes near the limit do not make it flap.
  *
  * <p>Thread: one.
  */

@@ -1,11 +1,12 @@
 package io.ratiskv.server.space;
 
 /**
- * How much space one member has, as it reports it to the others.
+ * A member's space, as it reports it to the other members.
  *
- * @param movableBytes what deletes may move into history until that is given back; {@link #ANY} = any amount,
- *     {@link #ONE_STEP} = one small delete at a time, {@link #NOTHING} = not even that
- * @param compactRevisionNeeded up to which history must be compacted for the member to have enough space; 0 = none
+ * @param movableBytes how much deletes may move into history before that space is reclaimed: {@link #ANY} for any
+ *     amount, {@link #ONE_STEP} for one small delete at a time, {@link #NOTHING} for none
+ * @param compactRevisionNeeded the revision up to which history must be compacted for the member to have enough space;
+ *     0 if none
  */
 public record SpaceReport(
         SpaceLevel quotaLevel,

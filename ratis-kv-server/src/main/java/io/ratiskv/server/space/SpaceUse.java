@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a command does to the space that is used. Only what it may do counts, not what it will find: a transaction with a put
- * in one of its branches grows the data.
+ * The effect that a command may have on space. It is judged from the command alone, not from the state: a transaction
+ * with a put in either branch grows the data.
  *
- * @param grows whether it may add something that stays
- * @param deletes keys whose values it moves into history before they are given back
+ * @param grows whether it may add lasting data
+ * @param deletes the keys whose values it moves into history, until that space is reclaimed
  */
 record SpaceUse(boolean grows, List<KeyInterval> deletes) {
     /** What keeps clients and leases alive, ends them, or forgets: small, bounded, and needed to free space. */

@@ -11,12 +11,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 
 /**
- * Whether a leader takes a command while space is short. What grows the data is refused; what frees it goes. A delete
- * first moves the values that it deletes into history, from where they are given back within seconds, so on a disk that
- * is nearly full deletes share what may be moved until the next look, and the first small one after each look goes.
- * Only into the reserve none does: the log needs it, and what is applied already.
+ * Decides whether a leader accepts a command while space is short. Commands that grow the data are refused, and those
+ * that free space are accepted. A delete first moves the deleted values into history, from which the space is reclaimed
+ * within seconds. On a nearly full disk, deletes therefore share a budget until the next refill, and the first small
+ * delete after each refill is accepted. No delete may use the reserve, which the log and the already applied data need.
  *
- * <p>Thread: {@link #refusal} any; {@link #refill} one.
+ * <p>Thread: {@link #refusal} on any; {@link #refill} on one.
  */
 public final class WriteAdmission {
     /** A delete of one key moves no more. */
@@ -36,8 +36,8 @@ public final class WriteAdmission {
     }
 
     /**
-     * Shares out anew what may be moved. What members report is up to half a second old, and this is called as often:
-     * half of it at a time is safe.
+     * Refills the budget for deletes. The members' reports are up to half a second old, and this is called at the same
+     * interval, so it is safe to grant half of the reported amount each time.
      */
     public void refill() {
         long movable = group.movableBytes();
@@ -95,7 +95,7 @@ public final class WriteAdmission {
             if (bytes > now && !first) {
                 return false;
             }
-            // The first one may take more than there is: then nothing follows it until the next look.
+            // The first delete may exceed the budget, in which case no other is accepted until the next refill.
             if (left.compareAndSet(now, first ? Math.min(share - 1, now - bytes) : now - bytes)) {
                 return true;
             }

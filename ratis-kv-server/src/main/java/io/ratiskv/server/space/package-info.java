@@ -1,13 +1,13 @@
 /**
- * How much space there is, and who may still write. Read {@link SpacePolicy}, then {@link GroupSpace}, then
- * {@link WriteAdmission}.
+ * Tracks available space and decides which writes are still accepted. Read {@link SpacePolicy}, then
+ * {@link GroupSpace}, then {@link WriteAdmission}.
  *
- * <p>Two bounds: the quota of the database, which each leader holds to by its own store, and the free space of every
- * member's disk. The leader refuses what would grow the data before it enters the log, so that local figures may
- * decide; what frees space always goes, at worst step by step, on what the bounds leave in reserve.
+ * <p>There are two limits: the database quota, which each leader enforces on its own store, and the free space on every
+ * member's disk. The leader refuses growth before it enters the log, so the decision can use local measurements.
+ * Commands that free space are always accepted, throttled at worst, using the margin that the limits leave.
  *
- * <p>Never here: reading the disk or the store (the composition root hands figures in), giving space back (it has that
- * done).
+ * <p>Not here: measuring the disk or the store (the composition root passes measurements in), reclaiming space (the
+ * composition root arranges that too).
  */
 @NullMarked
 package io.ratiskv.server.space;

@@ -8,15 +8,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches that count as written and are not in the database yet. Several go in together, with the
- * {@link DeferredRows}: of a key that is written again and again only the last row, and rows in the order of their
- * keys, which the database finds the places for in a fraction of the time. They are written by another thread, or by
- * whoever reads: whoever adds waits only if as much waits again before that has ended.
+ * A write-behind buffer for batches that count as written but are not in the database yet. Several batches are written
+ * together with the {@link DeferredRows}. A frequently updated key is then written only once, and rows arrive in key
+ * order, which the database inserts in a fraction of the time. A background thread or a reader performs the write; the
+ * thread that adds batches blocks only if the buffer fills up again before that write has finished.
  *
- * <p>No reader can notice, since whoever reads has everything written first. A crash takes away what waits, as it
- * does with what the database has not flushed: all of it together, so that what is left is the state after some batch.
+ * <p>Readers cannot observe the delay, because every read first writes the buffer. A crash loses the buffered batches,
+ * as it loses whatever the database has not flushed. They are lost together, so the remaining state is the state after
+ * some batch.
  *
- * <p>Thread: any; one is in here at a time, but for the time that the database takes.
+ * <p>Thread: any, one at a time, except during the database write.
  */
 final class Backlog {
     /** A buffer that one large batch made larger than that many times the bound is given back. */
@@ -27,17 +28,17 @@ final class Backlog {
     private final Executor writer;
     private final ReentrantLock lock = new ReentrantLock();
     private StoreBatch waiting;
-    /** For what waits next while a write is under way. */
+    /** The buffer that collects batches while a write is in progress. */
     private StoreBatch spare;
 
     private @Nullable Write underWay;
     private DeferredRows deferred = DeferredRows.NONE;
-    /** Batches that were ever added, and those of them that are in the database. Changed by whoever has the lock. */
+    /** The number of batches ever added, and of those in the database. Changed only under the lock. */
     private final AtomicLong added = new AtomicLong();
 
     private final AtomicLong written = new AtomicLong();
 
-    /** Rows on their way into the database. Whoever runs it first writes them, the others wait for that. */
+    /** A pending write to the database. The first thread that runs it performs it, and the others wait. */
     private final class Write implements Runnable {
         private final StoreBatch rows;
         private final long upTo;
@@ -49,7 +50,7 @@ final class Backlog {
             this.upTo = upTo;
         }
 
-        /** Tries again if it failed: whoever needs it written learns why it cannot be. */
+        /** Retries after a failure, so that each thread that needs the write gets the exception. */
         @Override
         public synchronized void run() {
             if (!isDone) {
@@ -111,7 +112,7 @@ final class Backlog {
         return written.get() >= added.get();
     }
 
-    /** Everything that was added before this was called is in the database when it returns. Adding goes on meanwhile. */
+    /** Returns when everything added before this call is in the database. Other threads may add batches meanwhile. */
     void settle() {
         long all = added.get();
         while (written.get() < all) {
@@ -121,7 +122,7 @@ final class Backlog {
         }
     }
 
-    /** What is under way, else all that waits. */
+    /** The write in progress, or else a write of everything that is buffered. */
     private Write next() {
         lock.lock();
         try {
@@ -164,7 +165,7 @@ final class Backlog {
         try {
             write.run();
         } catch (RuntimeException e) {
-            // It stays under way. Whoever needs it next tries again, and gets the failure.
+            // The write stays pending. The next thread that needs it retries and gets the failure.
         }
     }
 }

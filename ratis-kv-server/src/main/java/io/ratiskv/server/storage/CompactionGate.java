@@ -8,15 +8,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a compaction begin only if all that it reads could be written once more into what is free: it gives nothing
- * back before it has ended, and one that meets the end of the disk takes a flush at the same time along, which stops
- * the store.
+ * Lets a compaction start only if a second copy of all its input would fit into the free disk space. A compaction frees
+ * nothing until it has finished, and one that fills the disk also fails a concurrent flush, which stops the store.
  *
- * <p>RocksDB asks its {@link SstFileManager} before each compaction whether tables, what compactions under way read,
- * what this one reads, and a buffer stay within a bound. So the bound is out of reach, and the buffer is set to what
- * lies between it and the free space, several times a second. RocksDB could call back instead when compactions begin
- * and end; but a process that is halted while one of its threads calls into Java waits for that thread, and that one
- * for the process.
+ * <p>Before each compaction, RocksDB asks its {@link SstFileManager} whether the tables, the input of running
+ * compactions, this compaction's input and a buffer stay within a limit. The limit is therefore set out of reach, and
+ * several times a second the buffer is set to the difference between it and the free space. RocksDB could instead call
+ * back when compactions start and end, but a process that halts while a RocksDB thread is calling into Java deadlocks
+ * with that thread.
  *
  * <p>Thread: any.
  */
@@ -38,17 +37,17 @@ final class CompactionGate implements AutoCloseable {
     }
 
     /**
-     * Compactions leave so many bytes free from now on. Before the first call they take what they want.
+     * Makes compactions leave this many bytes free from now on. They are unrestricted before the first call.
      *
-     * @param underWayBytes what compactions under way read. When one ends, RocksDB counts as given back what it has
-     *     replaced; but snapshots may hold on to that, so until the next call it is taken for as good as lost
+     * @param underWayBytes the input of running compactions. RocksDB counts it as freed when a compaction ends, but
+     *     snapshots may still pin it, so it is treated as used until the next call
      */
     synchronized void leave(long bytes, long underWayBytes) {
         long left;
         try {
             left = Math.max(0, free.bytes() - bytes - underWayBytes);
         } catch (IOException e) {
-            LOG.warn("The space for compactions is not known, so none begins: {}", e.toString());
+            LOG.warn("The space for compactions is unknown, so none starts: {}", e.toString());
             left = 0;
         }
         tables.setCompactionBufferSize(BOUND_BYTES - tables.getTotalSize() - Math.min(left, BOUND_BYTES / 2));

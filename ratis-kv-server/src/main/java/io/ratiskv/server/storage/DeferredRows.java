@@ -1,10 +1,10 @@
 package io.ratiskv.server.storage;
 
 /**
- * Rows that change so often that they are not put into each batch, but once into what several batches are written with;
- * see {@link RocksStore#writeLater}.
+ * Rows that change so often that they are not put into every batch, but only once into the combined write of several
+ * batches. See {@link RocksStore#writeLater}.
  *
- * <p>Thread: one at a time, called by whoever has the store written.
+ * <p>Thread: one at a time; called by the thread that triggers the write.
  */
 public interface DeferredRows {
     /** There are none. */

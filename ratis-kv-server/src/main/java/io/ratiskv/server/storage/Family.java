@@ -1,6 +1,6 @@
 package io.ratiskv.server.storage;
 
-/** Column families. Their names are on disk; the package's note describes what lies in them. */
+/** The column families. Their names are stored on disk; the package documentation describes their content. */
 public enum Family {
     /** RocksDB wants a family of this name, so the smallest gets it. */
     META(0, "default"),

@@ -2,7 +2,7 @@ package io.ratiskv.server.storage;
 
 import java.io.IOException;
 
-/** What the store's disk has left. */
+/** Reports the free space on the store's disk. */
 @FunctionalInterface
 interface FreeSpace {
     long bytes() throws IOException;

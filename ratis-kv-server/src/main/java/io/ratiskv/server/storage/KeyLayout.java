@@ -6,12 +6,11 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Keys as bytes that sort as they should.
- *
+ * Encodes keys as bytes that sort in the required order.
  * <ul>
- *   <li>{@code versions}: the key with each 0x00 as 0x00 0xFF, then 0x00 0x01, then the complement of the revision. No
- *       escaped key is the beginning of another one, so the states of one key lie together, newest first.
- *   <li>{@code changes}: revision (8 bytes), number of the event in it (4 bytes), both big-endian.
+ *   <li>{@code versions}: the key with each 0x00 escaped as 0x00 0xFF, then 0x00 0x01, then the complement of the
+ *       revision. No escaped key is a prefix of another, so the states of one key are adjacent, newest first.
+ *   <li>{@code changes}: the revision (8 bytes) and the number of the event in it (4 bytes), both big-endian.
  * </ul>
  */
 public final class KeyLayout {

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * RocksDB's native code, which has to be a file of its own. By itself RocksDB unpacks 17 MB at every start and takes
- * them away at the end, unless the process is killed. Here it is unpacked once, and whoever starts later finds it.
+ * Loads RocksDB's native library, which must be a separate file. On its own, RocksDB unpacks 17 MB at every start and
+ * deletes them at exit, unless the process is killed. This class unpacks the library once, and later processes reuse
+ * it.
  *
  * <p>Thread: any.
  */
@@ -31,11 +32,11 @@ public final class NativeCode {
     private NativeCode() {}
 
     /**
-     * Loads it for this process. To be called before the first store is opened; if the directory cannot be used, the
-     * log reports it, and RocksDB unpacks its own copy.
+     * Loads the library. Call it before the first store is opened. If the directory cannot be used, this is logged and
+     * RocksDB unpacks its own copy.
      *
-     * @param directory where it is kept, for any number of processes; made if it is not there. Nobody who is not trusted
-     *     may write to it
+     * @param directory caches the library for any number of processes, and is created if missing. It must not be
+     *     writable by untrusted users
      */
     public static void load(Path directory) {
         Path kept = keptIn(directory);
@@ -81,7 +82,7 @@ public final class NativeCode {
                     : null;
         } catch (IOException e) {
             LOG.warn(
-                    "RocksDB's native code is unpacked anew, since it cannot be kept in {}: {}",
+                    "RocksDB's native code is unpacked again, since it cannot be kept in {}: {}",
                     directory,
                     e.toString());
             return null;

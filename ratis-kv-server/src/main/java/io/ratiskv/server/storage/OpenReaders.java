@@ -11,9 +11,9 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
 
 /**
- * What readers hold open of a store: cursors and snapshots. Each is closed once, by its reader or with the store.
+ * Tracks the open cursors and snapshots of a store. Each is closed exactly once, by its reader or with the store.
  *
- * <p>Thread: any. Whoever opens something holds the store's gate; whoever closes all of it holds it alone.
+ * <p>Thread: any. Opening one holds the store's gate in shared mode; closing all of them holds it exclusively.
  */
 final class OpenReaders {
     private final RocksStore store;
@@ -22,7 +22,7 @@ final class OpenReaders {
     private final Set<RocksIterator> iterators = ConcurrentHashMap.newKeySet();
     private final Map<Snapshot, ReadOptions> snapshots = new ConcurrentHashMap<>();
 
-    /** @param gate shared with everybody but who closes the store */
+    /** @param gate the shared side of the store's gate */
     OpenReaders(RocksStore store, RocksDB database, Lock gate) {
         this.store = store;
         this.database = database;

@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One open store.
+ * An open RocksDB database that holds a member's state.
  *
- * <p>Thread: any; {@link #write} from one at a time. Native memory is safe from use after {@link #close}, see
- * {@link StoreGate}; what is still open then is closed with the store.
+ * <p>Thread: any; {@link #write} from one thread at a time. {@link StoreGate} prevents the use of native memory after
+ * {@link #close}. Cursors and snapshots that are still open are closed with the store.
  */
 public final class RocksStore implements StoreReader, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
@@ -152,10 +152,10 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     }
 
     /**
-     * As {@link #write}, but into the database together with other batches, and with these rows, as they are then. Everybody
-     * who reads sees the batch all the same, but for {@link #getWritten}.
+     * Like {@link #write}, but the batch is buffered and written together with other batches and with the deferred rows
+     * as they are at that time. All reads except {@link #getWritten} see the batch immediately.
      *
-     * @param change changes the late rows as this batch needs it
+     * @param change updates the deferred rows for this batch
      */
     public void writeLater(StoreBatch batch, Runnable change) {
         requireOpen();
@@ -205,8 +205,8 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     }
 
     /**
-     * The store as the database has it, without what waits to be written: as it was after some batch. For those who
-     * pass over much and are in no hurry: nobody who writes waits for them, and what others read stays in the cache.
+     * A reader of the database without the buffered batches, which shows the state after some batch. It is meant for
+     * large background scans: writers do not wait for it, and it does not evict other readers' data from the cache.
      */
     public StoreReader written() {
         return new StoreReader() {
@@ -238,7 +238,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         backlog.settle();
     }
 
-    /** Writes every family to disk, all as of one batch. Writing goes on meanwhile. */
+    /** Flushes all column families to disk, as of the same batch. Writes may continue meanwhile. */
     public void flush() {
         settle();
         enter();
@@ -251,7 +251,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         }
     }
 
-    /** Writes a copy that shares files with this store. The target must not exist. No write may be under way. */
+    /** Writes a copy that shares files with this store. The target must not exist, and no write may be in progress. */
     public void checkpoint(Path target) {
         settle();
         enter();
@@ -292,23 +292,23 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     }
 
     /**
-     * Flushes and closes. Waits for operations under way, not for open cursors and snapshots.
+     * Flushes and closes the store. Waits for operations in progress, but not for open cursors and snapshots.
      *
-     * @throws StoreException if an operation did not end in time; the store then stays open, because closing it under an
-     *     operation would crash the process
+     * @throws StoreException if an operation did not finish in time; the store then stays open, because closing it
+     *     during an operation would crash the process
      */
     @Override
     public void close() {
         if (gate.isClosed()) {
             return;
         }
-        // A compaction that is under way would hold up closing for as long as it takes.
+        // A running compaction would delay closing until it has finished.
         space.cancelCompactions();
         try {
             // Only for a faster restart: what it leaves out is applied again from the Raft log.
             flush();
         } catch (StoreClosedException e) {
-            return; // somebody else closed it
+            return; // another thread closed it
         } catch (StoreException e) {
             LOG.warn("What was written last is applied again after the next start: {}", e.getMessage());
         }
@@ -346,7 +346,9 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         }
     }
 
-    /** @throws StoreClosedException if it is closed: for those who would answer without asking the store */
+    /**
+     * @throws StoreClosedException if the store is closed; for callers that would otherwise respond without reading it
+     */
     public void requireOpen() {
         gate.requireOpen();
     }

@@ -6,10 +6,12 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Changes that are written together, in RocksDB's own form, so that the whole batch crosses into native code once.
+ * A set of changes that are written atomically. It is encoded in RocksDB's own format, so that the whole batch needs
+ * only one call into native code.
  *
- * <p>The form (RocksDB {@code write_batch.cc}): sequence (8 bytes, filled in by RocksDB), count (4 bytes,
- * little-endian), then per record a tag, the family's number unless it is 0, and length-prefixed parts.
+ * <p>The format (RocksDB's {@code write_batch.cc}) is a sequence number (8 bytes, filled in by RocksDB) and a count (4
+ * bytes, little-endian), followed for each record by a tag, the column family's number unless it is 0, and
+ * length-prefixed parts.
  */
 public final class StoreBatch {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -87,9 +89,9 @@ public final class StoreBatch {
     }
 
     /**
-     * Empties it, to be filled anew.
+     * Empties the batch for reuse.
      *
-     * @param bufferBytesMax a larger buffer is given back
+     * @param bufferBytesMax a larger buffer is released
      */
     void clear(long bufferBytesMax) {
         if (bytes.length > bufferBytesMax) {

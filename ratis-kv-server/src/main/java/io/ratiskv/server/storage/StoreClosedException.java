@@ -1,6 +1,6 @@
 package io.ratiskv.server.storage;
 
-/** The store is closed, or being closed: ask again later, or elsewhere. Not a fault. */
+/** Signals that the store is closed or closing. This is not a fault: retry later or on another member. */
 public final class StoreClosedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

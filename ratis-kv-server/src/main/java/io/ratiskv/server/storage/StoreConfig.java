@@ -3,13 +3,13 @@ package io.ratiskv.server.storage;
 import java.time.Duration;
 
 /**
- * Bounds of one store's memory, files and patience.
+ * Limits on a store's memory, files and threads, and its close timeout.
  *
- * @param blockCacheBytes memory for blocks read from disk, index and filter blocks included
- * @param writeBufferBytes memory for rows not yet flushed, all families together
- * @param openFilesMax most table files held open
- * @param backgroundJobs most threads that flush and compact
- * @param closeWait longest time that closing waits for operations that are under way
+ * @param blockCacheBytes memory for blocks read from disk, including index and filter blocks
+ * @param writeBufferBytes memory for rows not yet flushed, for all column families together
+ * @param openFilesMax the maximum number of open table files
+ * @param backgroundJobs the maximum number of threads that flush and compact
+ * @param closeWait how long closing waits for operations in progress
  */
 public record StoreConfig(
         long blockCacheBytes, long writeBufferBytes, int openFilesMax, int backgroundJobs, Duration closeWait) {
@@ -32,8 +32,8 @@ public record StoreConfig(
     }
 
     /**
-     * Most bytes of rows that wait to be written together. A sixteenth of the write buffer: many batches share what a write
-     * costs by itself, and whoever has to wait for it waits for milliseconds.
+     * The maximum bytes of buffered rows. At a sixteenth of the write buffer, many batches share the fixed cost of a
+     * write, and a thread that has to wait for it waits only milliseconds.
      */
     public long backlogBytes() {
         return writeBufferBytes / BACKLOG_PART;

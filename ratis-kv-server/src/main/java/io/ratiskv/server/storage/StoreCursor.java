@@ -4,8 +4,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * A walk over one family, in order of the keys, frozen at the moment it was made. Close it: it keeps old files alive.
- * Thread: one at a time.
+ * Iterates over one column family in key order, as of the moment when the cursor was created. Close it, because it pins
+ * old files. Thread: one at a time.
  */
 public final class StoreCursor implements AutoCloseable {
     private final RocksStore store;

@@ -14,7 +14,7 @@ import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where the store lies, and the flag that forbids to open it again. */
+/** The store's directory, and the marker file that prevents a damaged store from being opened again. */
 final class StoreDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
 

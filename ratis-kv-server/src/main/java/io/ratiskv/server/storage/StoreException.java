@@ -3,8 +3,8 @@ package io.ratiskv.server.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local fault: the store could not be read or written as it should. The message is a sentence for the operator. A
- * member that meets one must stop: going on would let it diverge from the others.
+ * Signals a local fault: the store could not be read or written. The message is addressed to the operator. The member
+ * must stop, because it could diverge from the others if it continued.
  */
 public final class StoreException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -1,13 +1,13 @@
 package io.ratiskv.server.storage;
 
 /**
- * The condition of RocksDB at one moment; bytes, except where noted.
+ * RocksDB statistics at one moment, in bytes unless noted.
  *
- * @param size what the store takes
- * @param pendingCompactionBytes to be rewritten until everything is in shape
- * @param runningCompactions how many
- * @param levelZeroFiles tables that are not sorted into levels yet
- * @param stalled whether writes are held up or slowed down until compaction has caught up
+ * @param size the size of the store
+ * @param pendingCompactionBytes the data that compactions still have to rewrite
+ * @param runningCompactions the number of running compactions
+ * @param levelZeroFiles the number of tables that are not sorted into levels yet
+ * @param stalled whether writes are stopped or throttled until compaction has caught up
  */
 public record StoreFigures(
         StoreSize size,

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The number that shows which build can read the store: that of the newest log entry in it. Rows have a meaning as
- * entries do, so one number stands for both, and a store is as old as what was ever written to it, not as the build
- * that has it open.
+ * The store's format number, which determines the builds that can read it. It is the newest format of any log entry
+ * applied to the store. Rows and entries share one number, so a store's format depends on what was written to it, not
+ * on the build that has it open.
  */
 public final class StoreFormat {
     /** What an empty store has, and the oldest that this build reads. */
@@ -25,8 +25,8 @@ public final class StoreFormat {
     }
 
     /**
-     * The newest format of the build with which the state began, however old what was written to it is: nobody has to
-     * find the way back from there to an older build. {@link #OLDEST} if it began with a build that did not record it.
+     * The newest format known to the build that created the state, regardless of what was written to it; such a state
+     * never needs a downgrade to an older build. Returns {@link #OLDEST} if that build did not record it.
      */
     public static int began(StoreReader store) {
         return number(store.get(Family.META, BEGAN_ROW));

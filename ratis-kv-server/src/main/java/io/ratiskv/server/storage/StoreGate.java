@@ -6,8 +6,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * Keeps a store's native memory from being used after it was freed: every operation holds the shared side for its own
- * duration, closing takes the exclusive side.
+ * Prevents the use of a store's native memory after it has been freed. Every operation holds the shared lock while it
+ * runs, and closing takes the exclusive lock.
  *
  * <p>Thread: any.
  */
@@ -45,9 +45,9 @@ final class StoreGate {
     }
 
     /**
-     * Waits for operations under way, then frees what they used; once.
+     * Waits for operations in progress, and then frees the native memory, only once.
      *
-     * @return false if an operation did not end in time: nothing is freed
+     * @return false if an operation did not finish in time, in which case nothing is freed
      */
     boolean close(Duration wait, Runnable free) {
         boolean alone = false;

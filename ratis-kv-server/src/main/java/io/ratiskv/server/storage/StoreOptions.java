@@ -19,7 +19,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteOptions;
 
-/** RocksDB's options, and everything native that must outlive the open store. */
+/** Holds RocksDB's options, and all native objects that must outlive the open store. */
 final class StoreOptions implements AutoCloseable {
     private static final int BLOOM_BITS_PER_KEY = 10;
     /** Of the memtable's memory. */
@@ -36,7 +36,10 @@ final class StoreOptions implements AutoCloseable {
      */
     private static final long MEMTABLES_PER_BUFFER = 4;
 
-    /** Flushed tables that are merged at once: twice the write buffer, see {@link StoreConfig#compactionBytes()}. */
+    /**
+     * The number of flushed tables that are merged together: twice the write buffer. See
+     * {@link StoreConfig#compactionBytes()}.
+     */
     private static final int FIRST_LEVEL_TABLES = 8;
 
     /**
@@ -107,7 +110,7 @@ final class StoreOptions implements AutoCloseable {
         return gate;
     }
 
-    /** Compactions asked for end soon, and new ones do not begin. */
+    /** Makes running manual compactions end soon, and prevents new ones. */
     void cancelCompactions() {
         manualCompaction.setCanceled(true);
     }
@@ -146,8 +149,8 @@ final class StoreOptions implements AutoCloseable {
     }
 
     /**
-     * Tables in which many rows in a row are deletions are compacted at once: what history leaves behind goes by itself,
-     * not only when the next writes of the same keys come by.
+     * Tables with long runs of deletions are compacted immediately, so that the space of compacted history is reclaimed
+     * without waiting for later writes to the same keys.
      */
     private Options denseDeletions() {
         TablePropertiesCollectorFactory dense =

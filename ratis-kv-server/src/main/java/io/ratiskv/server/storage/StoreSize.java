@@ -1,11 +1,11 @@
 package io.ratiskv.server.storage;
 
 /**
- * What a store takes, in bytes.
+ * The size of a store, in bytes.
  *
- * @param tableBytes tables in use; snapshots may hold on to more
- * @param bufferedBytes written and in no table yet
- * @param compactingBytes of the tables, what is being rewritten now and may take as much again meanwhile
+ * @param tableBytes the tables in use; snapshots may pin more
+ * @param bufferedBytes the rows that are written but not yet flushed to a table
+ * @param compactingBytes the tables being rewritten, which may temporarily need as much space again
  */
 public record StoreSize(long tableBytes, long bufferedBytes, long compactingBytes) {
     public long usedBytes() {

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 
-/** The store as it was at one moment. Close it: it keeps old rows alive. Thread: one at a time. */
+/** A point-in-time view of the store. Close it, because it pins old rows. Thread: one at a time. */
 public final class StoreSnapshot implements StoreReader, AutoCloseable {
     private final RocksStore store;
     private final OpenReaders readers;

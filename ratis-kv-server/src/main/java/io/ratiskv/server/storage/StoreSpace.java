@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What an open store takes of memory and disk, and how it is made smaller.
+ * Measures an open store's use of memory and disk, and reclaims space.
  *
  * <p>Thread: any.
  */
@@ -86,8 +86,8 @@ public final class StoreSpace {
     }
 
     /**
-     * Compactions begin from now on only if what they read fits into what is free beyond this reserve and what is in
-     * no table yet. To be called several times a second. Before the first call they take what they want.
+     * From now on, a compaction starts only if its input fits into the free space that remains after this reserve and
+     * the unflushed rows. Call it several times a second. Compactions are unrestricted before the first call.
      */
     public void leaveFree(long reserveBytes) {
         store.enter();
@@ -114,9 +114,10 @@ public final class StoreSpace {
     }
 
     /**
-     * Rewrites the family without what is deleted, step by step as far as there is space; reading and writing go on.
+     * Rewrites the column family without its deleted rows, in steps and as far as space allows. Reads and writes
+     * continue.
      *
-     * @return whether all was done; else the store is being closed, or there was no space for the next step
+     * @return whether it completed; false if the store is closing or there was no space for the next step
      */
     public boolean compact(Family family) {
         store.settle();
@@ -155,7 +156,7 @@ public final class StoreSpace {
         options.cancelCompactions();
     }
 
-    // RocksDB itself gives compactions up for want of space, and goes on; only what cannot be written stops it.
+    // RocksDB aborts a compaction for lack of space and keeps running; only a failed write stops it.
     private static boolean isGivenUp(RocksDBException e) {
         Status status = e.getStatus();
         return status != null

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One page to be read for all watches that need the very same one. Thread: {@code watch}, but for what is final. */
+/**
+ * One page of history or state, read once for all watches that need the same page. Thread: {@code watch}, except for
+ * the final fields.
+ */
 final class CatchUp {
     /**
      * What to read.

@@ -22,11 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads history for watches that are behind, a page at a time, on the threads that serve reads: they touch the disk, and
- * the store is closed only after them. Few pages are read at a time, so that a read never waits behind many. Watches that
- * have fallen behind together are at the same place and share what is read.
+ * Reads history for lagging watches, one page at a time. It uses the read pool, because it accesses the disk and the
+ * store is closed only after that pool. Few pages are read concurrently, so an ordinary read never waits behind many.
+ * Watches that fell behind together are at the same position and share their pages.
  *
- * <p>Thread: {@code watch}; reading itself on the pool.
+ * <p>Thread: {@code watch}; the reads themselves run on the pool.
  */
 final class CatchUpReader {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUpReader.class);
@@ -80,7 +80,7 @@ final class CatchUpReader {
         open.values().forEach(catchUp -> catchUp.watchers.clear());
     }
 
-    /** Begins to read what waits, as far as may be read at a time; events up to {@code upTo}. */
+    /** Starts the waiting reads, up to the concurrency limit. They read events up to {@code upTo}. */
     void start(long upTo) {
         while (running < limits.catchUpsMax() && !queue.isEmpty()) {
             CatchUp catchUp = queue.remove();

@@ -4,11 +4,11 @@ import io.ratiskv.server.mvcc.KeyEvent;
 import java.util.List;
 
 /**
- * Everything that happened to keys between two revisions of a store, in order.
+ * All key events between two revisions of a store, in order.
  *
- * @param after the revision that the first event's follows
- * @param revision where the store was when all of this was visible
- * @param compactRevision oldest readable revision then; 0 if nothing was compacted
+ * @param after the revision before that of the first event
+ * @param revision the store's revision when all these events were visible
+ * @param compactRevision the oldest readable revision at that time; 0 if nothing was compacted
  */
 public record EventBatch(long after, long revision, long compactRevision, List<KeyEvent> events) {
     /** Memory that the events keep, about. */

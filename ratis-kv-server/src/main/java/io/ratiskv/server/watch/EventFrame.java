@@ -3,13 +3,13 @@ package io.ratiskv.server.watch;
 import io.ratiskv.server.mvcc.HistoryPosition;
 
 /**
- * Some events. Immutable.
+ * An encoded frame of events, with its position in history. Immutable.
  *
- * @param events how many
- * @param covers everything after this revision that a watch is to be sent and that was not sent before is in it, up to
- *     {@code next}
- * @param firstRevision of the first event in it
- * @param next where to go on after it
+ * @param events the number of events
+ * @param covers the frame contains every event after this revision, up to {@code next}, that the watch needs and has
+ *     not been sent before
+ * @param firstRevision the revision of its first event
+ * @param next the position at which the watch continues after it
  */
 record EventFrame(Frame frame, int events, long covers, long firstRevision, HistoryPosition next) {
     /** Last revision of which it holds events, some or all. */

@@ -3,7 +3,10 @@ package io.ratiskv.server.watch;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.WatchResponse;
 
-/** An encoded answer, shared by all watches that are sent the same. Immutable, but for an array nobody may change. */
+/**
+ * An encoded response, shared by all watches that receive the same content. Immutable, provided that callers do not
+ * modify its array.
+ */
 final class Frame {
     private final byte[] answer;
     private final int windowBytes;
@@ -13,7 +16,7 @@ final class Frame {
         this.windowBytes = windowBytes;
     }
 
-    /** More answers follow. */
+    /** A frame that further responses will follow. */
     static Frame of(WatchResponse response) {
         return of(response, true);
     }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Encodes the answers of watches. Thread: any; keeps nothing. */
+/** Encodes watch responses. Thread: any; stateless. */
 final class FrameEncoder {
     private final int frameBytes;
     private final UnaryOperator<WatchResponse> encoded;
@@ -83,7 +83,7 @@ final class FrameEncoder {
     EventFrame history(ChangePage page, boolean previous, HistoryPosition from) {
         HistoryPosition next = page.next();
         if (!page.more() && next.isInside()) {
-            // Looked at in part, and nothing of it sent: it is not a revision sent in parts.
+            // The revision was partly scanned, but none of it was sent, so it does not count as sent in parts.
             next = new HistoryPosition(next.revision(), 0);
         }
         return frame(page.events(), previous, from.revisionBefore(), next);
@@ -123,13 +123,13 @@ final class FrameEncoder {
         return message.build();
     }
 
-    /** An answer without events: CREATED, PROGRESS. */
+    /** A response without events: CREATED or PROGRESS. */
     static Frame withoutEvents(Kind kind, long revision) {
         return Frame.of(
                 WatchResponse.newBuilder().setKind(kind).setRevision(revision).build());
     }
 
-    /** The last answer of a watch that its client has cancelled. */
+    /** The last response of a watch that its client has cancelled. */
     static Frame canceled(long revision) {
         return Frame.of(
                 WatchResponse.newBuilder()

@@ -3,7 +3,10 @@ package io.ratiskv.server.watch;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Frames with consecutive numbers: added at the end, dropped at the beginning. Bounded by whoever counts its bytes. */
+/**
+ * A ring buffer of consecutively numbered frames, added at the end and dropped from the start. The caller counts its
+ * bytes and bounds it.
+ */
 final class FrameRing {
     private static final int SIZE_MIN = 4;
 

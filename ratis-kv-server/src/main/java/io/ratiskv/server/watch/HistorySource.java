@@ -7,9 +7,9 @@ import io.ratiskv.server.mvcc.KeyInterval;
 import io.ratiskv.server.mvcc.RangePage;
 
 /**
- * What has happened, from the store. Thread: any; may touch the disk.
+ * Reads past events and states from the store. Thread: any; may access the disk.
  *
- * <p>Both methods throw {@link io.ratiskv.server.mvcc.CompactedException} if what is asked for is compacted, and
+ * <p>Both methods throw {@link io.ratiskv.server.mvcc.CompactedException} if the requested data has been compacted, and
  * {@link HistoryUnavailableException} while there is no store to read.
  */
 public interface HistorySource {

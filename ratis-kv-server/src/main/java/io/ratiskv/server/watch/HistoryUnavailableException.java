@@ -1,6 +1,8 @@
 package io.ratiskv.server.watch;
 
-/** There is no store to read from now: the member is starting, stopping, or installing a snapshot. */
+/**
+ * Signals that there is currently no store to read, because the member is starting, stopping or installing a snapshot.
+ */
 public final class HistoryUnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -9,11 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What waits for the hub, in the order in which it came: applied events, at most so many bytes of them, and calls, each
- * of which somebody waits for or which comes at most once for each watch or connection. Events that do not fit leave a
- * gap in their place; whoever hands them over never waits.
+ * The hub's input queue, in arrival order. It holds applied events, bounded in bytes, and calls. Calls are bounded
+ * because each has a waiting caller or occurs at most once for a watch or connection. Events that do not fit are
+ * replaced by a gap, so the producer never blocks.
  *
- * <p>Thread: any; {@link #take} the hub's.
+ * <p>Thread: any; {@link #take} on the hub's.
  */
 final class Inbox {
     /** One thing to deal with: exactly one of the three that can be null is set. */

@@ -5,8 +5,9 @@ import io.ratiskv.server.watch.Watcher.State;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends watches their progress: when they ask and have come that far, and when they were sent nothing for long.
- * Never in the middle of a revision or a state. Encoded once for all that are equally far.
+ * Sends progress notifications: when a watch has requested one and has reached that revision, and when it has been idle
+ * for long. It never does so in the middle of a revision or a state. A notification is encoded once for all watches at
+ * the same revision.
  *
  * <p>Thread: {@code watch}.
  */

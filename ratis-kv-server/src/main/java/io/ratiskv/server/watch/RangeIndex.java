@@ -8,9 +8,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of many ranges hold a key. Most stand in an array sorted by beginning that is also a balanced tree (the middle of
- * each part is its root) and knows for each root the furthest end below it, so that only subtrees that can hold the key
- * are entered. New ranges wait in a list until there are enough of them to sort the array anew.
+ * Finds the ranges that contain a key (an interval tree). Most ranges are in an array sorted by start key, which also
+ * forms a balanced tree with the middle of each part as its root. Each root records the greatest end key below it, so a
+ * search enters only subtrees that can contain the key. New ranges wait in a list until there are enough to sort the
+ * array again.
  *
  * <p>Thread: {@code watch}.
  */

@@ -7,7 +7,10 @@ import io.ratiskv.server.mvcc.ChangeQuery;
 import io.ratiskv.server.mvcc.KeyEvent;
 import io.ratiskv.server.mvcc.KeyInterval;
 
-/** Which events, and what of them, a watch is sent: watches with equal selections share the same bytes. */
+/**
+ * Specifies which events a watch receives, and which parts of them. Watches with equal selections share the same
+ * encoded bytes.
+ */
 record Selection(ByteString key, ByteString rangeEnd, boolean puts, boolean deletes, boolean previous) {
     static Selection of(WatchRequest request) {
         return new Selection(

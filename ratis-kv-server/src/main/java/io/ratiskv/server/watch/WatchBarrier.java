@@ -3,7 +3,7 @@ package io.ratiskv.server.watch;
 import io.ratiskv.server.consensus.Refusal;
 import java.util.function.Consumer;
 
-/** How a watch gets to begin after everything that was acknowledged before it. */
+/** Makes a watch start after every write that was acknowledged before it. */
 @FunctionalInterface
 public interface WatchBarrier {
     /**

@@ -11,15 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides what a watch is sent next, from the first answer on: the way between the states of a {@link Watcher}.
+ * Decides what a watch is sent next, from its first response on. It implements the state transitions of a
+ * {@link Watcher}.
  *
- * <p>No watch has a queue. A watch that is sent changes as they are applied ({@code SYNCED}) takes the recent frames of
- * its interest, one after the other, as its window and its connection allow. If the next one is no longer kept, or events
- * were dropped on their way here, it is {@code BEHIND}: it reads history up to the newest sealed revision, and joins again
- * exactly where that ended. If history is compacted away, or it asked for it, it is sent the {@code STATE} of its range,
- * and goes on {@code BEHIND} after that.
+ * <p>A watch has no queue of its own. A {@code SYNCED} watch receives changes as they are applied: it is sent the
+ * recent frames of its group in order, as its window and its connection allow. If the next frame is no longer retained,
+ * or events were dropped on their way to the hub, the watch is {@code BEHIND}: it reads history up to the newest sealed
+ * revision, and rejoins the group exactly there. If that history has been compacted, or the client requested it, the
+ * watch is sent the {@code STATE} of its range and then continues as {@code BEHIND}.
  *
- * <p>Everything that was taken is sealed before anything here is called. Thread: {@code watch}.
+ * <p>All events taken so far are sealed before any method here is called. Thread: {@code watch}.
  */
 final class WatchDelivery {
     private final WatchGroups groups;
@@ -39,7 +40,7 @@ final class WatchDelivery {
 
     // ---- beginning --------------------------------------------------------------------------------------------
 
-    /** Sends the first answer, and as much as can be sent at once; a refusal if it is to begin in the future. */
+    /** Sends the first response and as much more as possible, or a refusal if the start revision is in the future. */
     void begin(Watcher watcher) {
         long sealed = groups.sealed();
         long start = watcher.request.getStartRevision();
@@ -75,7 +76,7 @@ final class WatchDelivery {
         watcher.resetBecause = because;
     }
 
-    // ---- going on ---------------------------------------------------------------------------------------------
+    // ---- continuing -------------------------------------------------------------------------------------------
 
     /** Sends the watch what it can be sent now, or has it read. */
     void advance(Watcher watcher) {
@@ -92,7 +93,7 @@ final class WatchDelivery {
         progress.sendIfRequested(watcher);
     }
 
-    /** Goes on with watches for which history could not be read when they wanted it. */
+    /** Resumes the watches for which history was unavailable. */
     void tryAgain() {
         List<Watcher> again = List.copyOf(retry);
         retry.clear();
@@ -107,10 +108,7 @@ final class WatchDelivery {
         watcher.state = State.BEHIND;
     }
 
-    /**
-     * Sends a synced watch the recent frames, as far as it takes them. It is behind if
-     * one of them is gone.
-     */
+    /** Sends a synced watch as many recent frames as it accepts. The watch falls behind if one of them was dropped. */
     void sendFrames(Watcher watcher) {
         if (!watcher.isSynced()) {
             return;
@@ -161,7 +159,7 @@ final class WatchDelivery {
         for (Watcher watcher : List.copyOf(catchUp.watchers)) {
             watcher.reading = null;
             read(watcher, outcome);
-            // Only now: as long as somebody may join, the recent frames are kept.
+            // Only now, because the recent frames are retained while a watch may still join.
             catchUp.page.group().joining(-1);
         }
         groups.trim(catchUp.page.group());
@@ -215,7 +213,7 @@ final class WatchDelivery {
         advance(watcher);
     }
 
-    /** Goes over to being sent changes as they are applied, if it is exactly where that begins. */
+    /** Switches the watch to live events, if its position is exactly where they start. */
     private void join(Watcher watcher) {
         if (watcher.next.isInside()) {
             return;

@@ -1,15 +1,15 @@
 package io.ratiskv.server.watch;
 
 /**
- * How the watches of this member are, at one moment.
+ * Statistics of this member's watches at one moment.
  *
- * @param open watches
- * @param lagging those that read history, or wait for their clients
- * @param groups different things that are watched
- * @param recentBytes memory of events kept for watches that are a little behind
- * @param sentEvents since the start, as the following
- * @param fallsBehind how often a watch that was up to date had to read history
- * @param overflows batches of events that did not fit on their way here
+ * @param open the number of open watches
+ * @param lagging the watches that are reading history or waiting for their clients
+ * @param groups the number of distinct selections
+ * @param recentBytes the memory of events retained for watches that are slightly behind
+ * @param sentEvents counted since the member started, like the following components
+ * @param fallsBehind how often a synced watch had to read history
+ * @param overflows the batches of events that did not fit into the hub's inbox
  */
 public record WatchFigures(
         int open,

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * What all watches of one {@link Selection} share: events that are not encoded yet, and the recent frames that one of
- * them still needs. A synced watch knows the number of the frame that comes next.
+ * The state that all watches with one {@link Selection} share: events that are not encoded yet, and the recent frames
+ * that one of the watches still needs. Each synced watch knows the number of its next frame.
  *
  * <p>Thread: {@code watch}.
  */
@@ -102,10 +102,10 @@ final class WatchGroup {
     }
 
     /**
-     * Where a watch that was sent everything up to a revision, and nothing after it, goes on; -1 if that is not known
-     * from the recent frames.
+     * Returns the frame at which a watch continues that has been sent exactly the events up to a revision; -1 if the
+     * recent frames do not determine it.
      *
-     * @param sealed the newest revision that is sealed
+     * @param sealed the newest sealed revision
      */
     long join(long revision, long sealed) {
         if (revision < complete || revision > sealed) {

@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Everything that anybody watches, and who is concerned by an event: watches of the same are one {@link WatchGroup}, single
- * keys are looked up by hash, ranges in a {@link RangeIndex}. Events are taken first, and later sealed: encoded, once for
- * each interest.
+ * Routes events to the watches that they match. Watches with equal selections form one {@link WatchGroup}; single keys
+ * are looked up by hash, and ranges in a {@link RangeIndex}. Events are first <i>taken</i> (assigned to their groups)
+ * and later <i>sealed</i> (encoded once for each group).
  *
- * <p>Also bounds the recent frames of all interests together, also while they are made: when there is one frame too many,
- * the interest that has held some for longest loses its oldest.
+ * <p>It also bounds the recent frames of all groups together, even while they are being encoded. When the bound is
+ * exceeded, the group that has held frames the longest loses its oldest one.
  *
  * <p>Thread: {@code watch}.
  */
@@ -57,7 +57,7 @@ final class WatchGroups {
         return all.size();
     }
 
-    /** The interest of all watches with this selection. */
+    /** The group of all watches with this selection. */
     WatchGroup of(Selection selection) {
         WatchGroup known = all.get(selection);
         if (known != null) {
@@ -73,7 +73,7 @@ final class WatchGroups {
         return group;
     }
 
-    /** Nobody watches it any more. */
+    /** Removes a group that has no watches left. */
     void remove(WatchGroup group) {
         Selection selection = group.selection();
         all.remove(selection);
@@ -89,7 +89,7 @@ final class WatchGroups {
         forget(group);
     }
 
-    /** Hands those events that are new to everybody whom they concern. */
+    /** Passes each new event to the groups that it matches. */
     void take(EventBatch batch) {
         for (KeyEvent event : batch.events()) {
             if (event.revision() > taken) {
@@ -150,7 +150,7 @@ final class WatchGroups {
         skipTo(revision);
     }
 
-    /** Nobody watches anything any more; goes on after {@code revision}. */
+    /** Forgets all groups, because no watches are left, and continues after {@code revision}. */
     void clear(long revision) {
         all.values().forEach(group -> group.breakAt(revision));
         all.clear();
@@ -162,13 +162,13 @@ final class WatchGroups {
         skipTo(revision);
     }
 
-    /** Goes on after {@code revision}. All that was taken is sealed. */
+    /** Continues after {@code revision}. All events taken so far are sealed. */
     private void skipTo(long revision) {
         taken = revision;
         sealed = revision;
     }
 
-    /** Drops frames that nobody needs, or that are too many. */
+    /** Drops the frames that no watch needs, or that exceed the bound. */
     void trim(WatchGroup group) {
         if (group.isHolding() && !group.isNeeded()) {
             forget(group);

@@ -19,12 +19,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends every watch its events. It works in rounds: events that were applied meanwhile are handed to the
- * {@link WatchGroups} that they concern, encoded once for each of these (sealed), and sent to the watches that take them;
- * then each connection that was sent something is flushed once.
+ * Sends every watch its events, in rounds. In each round, newly applied events are passed to the matching
+ * {@link WatchGroups}, encoded once for each group (sealed), and sent to the watches that can accept them. Each
+ * connection that was written to is then flushed once.
  *
- * <p>The hub keeps the order: whatever depends on how far a watch is comes after what was applied before it. Which watches
- * there are is known to {@link Watches}, what each is sent next to its {@link WatchDelivery}.
+ * <p>The hub preserves order: any action that depends on a watch's position runs after the events applied before it.
+ * {@link Watches} tracks the open watches, and {@link WatchDelivery} decides what each is sent next.
  *
  * <p>Thread: {@code watch}.
  */
@@ -147,7 +147,7 @@ final class WatchHub {
         }
     }
 
-    /** From here on others may read what they may: watches end whose callers may not go on. */
+    /** Permissions change at this point in the event order. Ends the watches whose callers are no longer permitted. */
     void accessChanged(Permissions now) {
         seal();
         permissions = now;
@@ -203,7 +203,7 @@ final class WatchHub {
         }
     }
 
-    /** It cannot be, or cannot go on. */
+    /** The watch cannot be opened, or cannot continue. */
     void refused(Watcher watcher, Refusal refusal) {
         watches.refused(watcher, refusal);
     }
@@ -213,7 +213,7 @@ final class WatchHub {
         watches.closed(link);
     }
 
-    /** Ends all watches, those to come included, so that their clients go elsewhere at once. */
+    /** Ends all watches, including future ones, so that their clients move to another member immediately. */
     void shutDown(Refusal why) {
         watches.shutDown(why);
     }
@@ -223,7 +223,7 @@ final class WatchHub {
         watches.endAll(why);
     }
 
-    /** Ends all watches after a failure, and begins anew: nothing of what is known here is to be trusted. */
+    /** Ends all watches after a failure and resets the hub, whose state can no longer be trusted. */
     void abandonAll(Refusal why) {
         watches.abandonAll(why);
         groups.clear(arrived);
@@ -262,13 +262,13 @@ final class WatchHub {
         List.copyOf(connected.watchers.values()).forEach(delivery::advance);
     }
 
-    // ---- figures ----------------------------------------------------------------------------------------------
+    // ---- statistics -------------------------------------------------------------------------------------------
 
     int size() {
         return watches.size();
     }
 
-    /** Looks at every watch. */
+    /** Scans all watches. */
     WatchFigures figures(long overflows) {
         int current = 0;
         for (Watcher watcher : watches.all()) {

@@ -3,19 +3,21 @@ package io.ratiskv.server.watch;
 import java.time.Duration;
 
 /**
- * Bounds of watches.
+ * Limits on watches.
  *
- * @param watchesPerConnection open watches of one connection
- * @param watchesMax open watches of this member
- * @param windowBytesMax answers sent to a watch and not yet consumed past which nothing more is sent; a watch may ask
- *     for less
- * @param progressDefault a watch that was sent nothing for so long is sent its progress, unless it asks otherwise
- * @param progressMin shortest such time; a watch that asks for less gets this
- * @param handOverBytesMax events that wait for the hub; what is more is dropped and read from history by those who want it
- * @param recentBytesMax encoded events kept for watches that are a little behind, so that they need not read history
- * @param frameBytes about how many bytes of events or keys stand in one frame; a single larger one comes alone
- * @param catchUpsMax readers of history at a time: an ordinary read never waits behind more of their pages
- * @param listBytesMax of the answer that lists watches; those that do not fit are left out
+ * @param watchesPerConnection the open watches of one connection
+ * @param watchesMax the open watches of this member
+ * @param windowBytesMax sending to a watch pauses beyond this many unconsumed bytes; a watch may request a smaller
+ *     window
+ * @param progressDefault the idle time after which a watch is sent a progress notification, unless it requests another
+ * @param progressMin the shortest such time; a smaller request is raised to this
+ * @param handOverBytesMax the events that may wait for the hub; further ones are dropped, and the watches that need
+ *     them read them from history
+ * @param recentBytesMax the encoded events retained for watches that are slightly behind, so that they need not read
+ *     history
+ * @param frameBytes the approximate bytes of events or keys in one frame; a single larger one gets its own frame
+ * @param catchUpsMax the concurrent history reads; an ordinary read never waits behind more of their pages
+ * @param listBytesMax the size of the response that lists watches; those that do not fit are omitted
  */
 public record WatchLimits(
         int watchesPerConnection,
@@ -29,7 +31,7 @@ public record WatchLimits(
         int catchUpsMax,
         int listBytesMax) {
 
-    /** What the product uses unless configured otherwise. */
+    /** The limits that apply unless configured otherwise. */
     public static WatchLimits defaults() {
         return new WatchLimits(
                 1_024,

@@ -2,7 +2,10 @@ package io.ratiskv.server.watch;
 
 import io.ratiskv.server.access.Caller;
 
-/** A client's connection, as far as its watches need it; one object for each connection. Thread: any. Never blocks. */
+/**
+ * The operations on a client's connection that its watches need. There is one instance for each connection. Thread:
+ * any; never blocks.
+ */
 public interface WatchLink {
     /** Sends what its watches were given since the last time. */
     void flush();
@@ -10,7 +13,10 @@ public interface WatchLink {
     /** Whether the client takes what it is sent. */
     boolean isWritable();
 
-    /** Runs {@code resume} once, on any thread, when the client takes more again or is gone. At once if so already. */
+    /**
+     * Runs {@code resume} once, on any thread, when the client can accept more or has disconnected; immediately if that
+     * is already so.
+     */
     void whenWritable(Runnable resume);
 
     /** Who the client is. */

@@ -3,11 +3,11 @@ package io.ratiskv.server.watch;
 import io.ratiskv.protocol.WatchResponse;
 
 /**
- * The mechanisms that the promises of watches stand on, as seams: tests put something weaker in their place and must see
- * the promise broken. No configuration reaches this; the product only ever uses {@link #STANDARD}.
+ * Test seams for the mechanisms on which the watch guarantees depend. A test replaces one mechanism with a weaker one
+ * and must observe the violation. No setting selects them; production always uses {@link #STANDARD}.
  */
 public interface WatchParts {
-    /** What the product runs with. */
+    /** The production mechanisms. */
     WatchParts STANDARD = new WatchParts() {};
 
     /** Where watches that are behind read. */

@@ -2,21 +2,21 @@ package io.ratiskv.server.watch;
 
 import io.ratiskv.server.consensus.Refusal;
 
-/** Where one watch's answers go. Thread: any, one call at a time. Never blocks. */
+/** Receives the responses of one watch. Thread: any, one call at a time; never blocks. */
 public interface WatchReply {
     /** The watch is there: from now on it counts as a watch and not as an open request. */
     void created();
 
     /**
-     * One answer; more follow. Goes out with {@link WatchLink#flush}.
+     * Sends one response, which more will follow. It is transmitted by {@link WatchLink#flush}.
      *
-     * @param answer an encoded {@code Response} without request id; shared, not to be changed
+     * @param answer an encoded {@code Response} without request id; shared, and must not be modified
      */
     void send(byte[] answer);
 
-    /** The last answer, encoded likewise. */
+    /** Sends the last response, encoded in the same way. */
     void ended(byte[] answer);
 
-    /** The last answer: why the watch cannot be, or cannot go on. */
+    /** Sends the last response, with the reason why the watch cannot be opened or cannot continue. */
     void refused(Refusal refusal);
 }

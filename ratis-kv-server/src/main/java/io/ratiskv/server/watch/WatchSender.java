@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Sends answers to watches: each one counts for its watch's window, and is flushed with the others
- * of its connection at the end of the round. Also knows which watches take something now. Keeps nothing back: whoever may
- * not send something now sends it later, by itself.
+ * Sends responses to watches, and knows which watches can accept one now. Each response counts against its watch's
+ * window, and is flushed with the others of its connection at the end of the round. Nothing is buffered here: a caller
+ * that may not send now must send later itself.
  *
  * <p>Thread: {@code watch}.
  */
@@ -74,7 +74,7 @@ final class WatchSender {
         return now - watcher.lastSentNanos >= watcher.progressNanos;
     }
 
-    // ---- figures ----------------------------------------------------------------------------------------------
+    // ---- statistics -------------------------------------------------------------------------------------------
 
     /** Since the start. */
     long sentEvents() {
@@ -98,7 +98,7 @@ final class WatchSender {
         send(watcher, frame.frame());
     }
 
-    /** Any answer. */
+    /** Sends any kind of response. */
     void send(Watcher watcher, Frame frame) {
         watcher.windowUsed += frame.windowBytes();
         watcher.bytes += frame.windowBytes();

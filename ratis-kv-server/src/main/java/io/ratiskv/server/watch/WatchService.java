@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This member's watches. Everything is done by the {@link WatchHub} on one thread of its own; this hands over to it.
+ * The entry point for this member's watches. It passes all work to the {@link WatchHub}, which runs on its own thread.
  *
- * <p>A watch begins after everything that was acknowledged before it was asked for: what is applied comes here before
- * anybody learns that it is applied, so the hub has it before the watch.
+ * <p>A watch starts after every write that was acknowledged before it was requested. Applied events arrive here before
+ * any other component learns that they are applied, so the hub receives them before the watch.
  *
- * <p>Thread: any. Nothing blocks.
+ * <p>Thread: any; never blocks.
  */
 public final class WatchService {
     private static final Logger LOG = LoggerFactory.getLogger(WatchService.class);
@@ -73,7 +73,7 @@ public final class WatchService {
 
     // ---- what is applied --------------------------------------------------------------------------------------
 
-    /** Whether somebody watches: else events need not be handed over. */
+    /** Whether any watch exists. If not, events need not be handed over. */
     public boolean isWanted() {
         return watches > 0;
     }
@@ -87,14 +87,17 @@ public final class WatchService {
     }
 
     /**
-     * The store is at {@code revision}; what happened until then is not handed over and can be read from history. Thread:
-     * apply, or whoever opens a store.
+     * Reports that the store is at {@code revision}, and that the events up to it are not handed over but can be read
+     * from history. Thread: apply, or the thread that opens a store.
      */
     public void skipped(long revision, long compactRevision) {
         inbox.gap(new Inbox.Gap(revision, compactRevision), isWanted());
     }
 
-    /** From here on others may read what they may. Thread: as {@link #changed}, in order with it. */
+    /**
+     * Reports that permissions change at this point in the event order. Thread: as {@link #changed}, and in order with
+     * it.
+     */
     public void accessChanged(Permissions now) {
         inbox.call(() -> hub.accessChanged(now));
     }
@@ -156,7 +159,7 @@ public final class WatchService {
         inbox.call(() -> hub.endAll(why));
     }
 
-    /** Lets time pass. Called by the alarm; without watches nobody needs it. */
+    /** Advances time. Called by the alarm; not needed while there are no watches. */
     public void tick() {
         long now = nanoTime.getAsLong();
         if (watches == 0) {
@@ -174,7 +177,7 @@ public final class WatchService {
         alarm.by(lastTickNanos + TICK_NANOS);
     }
 
-    // ---- figures ----------------------------------------------------------------------------------------------
+    // ---- statistics -------------------------------------------------------------------------------------------
 
     /** Open watches. */
     public int watches() {
@@ -191,7 +194,7 @@ public final class WatchService {
         return inbox.overflows();
     }
 
-    /** All of them as of the last look; each call asks for the next look, so that asking never waits. */
+    /** Returns the last computed statistics and requests the next computation, so that the caller never waits. */
     public WatchFigures figures() {
         if (looking.compareAndSet(false, true)) {
             inbox.call(() -> {
@@ -217,8 +220,8 @@ public final class WatchService {
             }
             hub.endRound();
         } catch (Throwable e) {
-            // Errors, too: a watch that neither goes on nor ends is the one thing that must not be. What the hub
-            // knows is no longer to be trusted: the clients begin anew where they were.
+            // Catch errors too: a watch must either continue or end. The hub's state can no longer be trusted, so
+            // clients reopen their watches at their last positions.
             hub.abandonAll(Refusal.of(ErrorCode.INTERNAL, "watching failed on this member: " + e));
             LOG.error("Sending events failed; all watches of this member have ended", e);
         } finally {

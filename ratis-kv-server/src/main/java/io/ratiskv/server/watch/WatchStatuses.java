@@ -5,7 +5,7 @@ import io.ratiskv.protocol.WatchStatus;
 import io.ratiskv.server.watch.Watcher.State;
 import java.util.List;
 
-/** The figures of watches, as whoever runs this member is shown them. Thread: {@code watch}; keeps nothing. */
+/** Builds the list of watches and their statistics for operators. Thread: {@code watch}; stateless. */
 final class WatchStatuses {
     private WatchStatuses() {}
 

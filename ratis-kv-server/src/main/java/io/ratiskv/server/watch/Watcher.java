@@ -5,7 +5,9 @@ import io.ratiskv.protocol.WatchRequest;
 import io.ratiskv.server.mvcc.HistoryPosition;
 import org.jspecify.annotations.Nullable;
 
-/** One watch: what it asked for, how far it is, and its figures. Decides nothing. Thread: {@code watch}. */
+/**
+ * The state of one watch: its request, its position and its statistics. It makes no decisions. Thread: {@code watch}.
+ */
 final class Watcher {
     enum State {
         /** Waits for the barrier. */
@@ -29,7 +31,7 @@ final class Watcher {
 
     State state = State.OPENING;
 
-    /** Its place among the watches of its interest, and among those of this member. */
+    /** Its index among the watches of its group, and among those of this member. */
     int place;
 
     int memberPlace;
@@ -103,7 +105,7 @@ final class Watcher {
     WatchGroup group() {
         WatchGroup joined = group;
         if (joined == null) {
-            throw new IllegalStateException("a watch that is " + state + " has no interest");
+            throw new IllegalStateException("a watch that is " + state + " has no group");
         }
         return joined;
     }

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The watches of this member, those that are opening included: takes them in as far as the limits allow, finds them by
- * their connection, and ends them. A watch that has ended is known to nobody any more: not to its connection, its interest
- * or the reader of history; it is sent nothing after its last answer.
+ * The registry of this member's watches, including those that are still opening. It admits watches within the limits,
+ * finds them by connection, and ends them. An ended watch is removed from its connection, its group and the history
+ * reader, and is sent nothing after its last response.
  *
  * <p>Thread: {@code watch}.
  */
@@ -115,7 +115,7 @@ final class Watches {
 
     // ---- finding ----------------------------------------------------------------------------------------------
 
-    /** All of them, in no order. Whoever goes through them ends none meanwhile. */
+    /** All watches, in no particular order. The caller must not end any while iterating. */
     List<Watcher> all() {
         return Collections.unmodifiableList(all);
     }
@@ -133,7 +133,7 @@ final class Watches {
 
     // ---- ending -----------------------------------------------------------------------------------------------
 
-    /** It cannot be, or cannot go on. */
+    /** The watch cannot be opened, or cannot continue. */
     void refused(Watcher watcher, Refusal refusal) {
         if (watcher.state != State.ENDED) {
             end(watcher);
@@ -150,7 +150,7 @@ final class Watches {
         }
     }
 
-    /** Ends all watches, those to come included, so that their clients go elsewhere at once. */
+    /** Ends all watches, including future ones, so that their clients move to another member immediately. */
     void shutDown(Refusal why) {
         shutDown = why;
         endAll(why);
@@ -164,8 +164,8 @@ final class Watches {
     }
 
     /**
-     * Ends all watches with this refusal, whatever else is known of them: something has failed in the middle, and that
-     * may be wrong. No watch stays without a last answer because of another one.
+     * Ends all watches with this refusal, ignoring their state, which a failure may have left inconsistent. A failure
+     * with one watch does not prevent the last response to another.
      */
     void abandonAll(Refusal why) {
         List<Watcher> abandoned = List.copyOf(all);
@@ -185,7 +185,7 @@ final class Watches {
         }
     }
 
-    /** Ends it without an answer. */
+    /** Ends the watch without a response. */
     void end(Watcher watcher) {
         if (watcher.reading != null && watcher.group != null) {
             watcher.group.joining(-1);

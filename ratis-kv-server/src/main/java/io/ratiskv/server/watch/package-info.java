@@ -1,11 +1,13 @@
 /**
- * Sends clients changes as they are applied. Read {@link WatchService} first, then {@code WatchHub} and
+ * Streams changes to clients as they are applied. Start with {@link WatchService}, then read {@code WatchHub} and
  * {@code WatchDelivery}.
  *
- * <p>Invariant: a watch is sent every event that it asked for, once, in the order of revisions, or is notified that it
- * is not (a reset, an error, the end of its connection). What waits for a slow client is bounded, and slows down nobody
- * else: events are encoded once for all watches that ask for the same, and a watch that falls behind reads history.
- * <p>Never here: changing state; sockets ({@code transport}); holding up whoever applies.
+ * <p>Invariants: a watch receives every event that it requested, once and in revision order, or is notified that it
+ * does not (by a reset, an error or the end of its connection). The data buffered for a slow client is bounded and does
+ * not slow down other clients: events are encoded once for all equal watches, and a watch that falls behind reads
+ * history.
+ *
+ * <p>Not here: changing state; sockets ({@code transport}); anything that blocks the apply thread.
  */
 @NullMarked
 package io.ratiskv.server.watch;
