@@ -19,7 +19,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** One change of users, roles or mode: made on a copy, which counts if it may be so. */
+/**
+ * Applies one change of users, roles or mode to a copy of the permissions, which takes effect only if the change is
+ * allowed.
+ */
 final class AccessChange {
     static final int USERS_MAX = 10_000;
     static final int ROLES_MAX = 1_000;
@@ -30,7 +33,7 @@ final class AccessChange {
     /** Of all users, roles and certificates: every member has them in memory. */
     static final long BYTES_MAX = 16 * 1024 * 1024;
 
-    /** Role and user with which a cluster begins that has certificates from the start. */
+    /** The initial role and user of a cluster that has certificates from the start. */
     static final String ADMIN = "admin";
 
     private final Permissions before;

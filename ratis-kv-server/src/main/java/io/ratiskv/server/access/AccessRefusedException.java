@@ -1,6 +1,9 @@
 package io.ratiskv.server.access;
 
-/** Users, roles or mode cannot be changed so; nothing was changed. The same on every member. */
+/**
+ * Signals that a change of users, roles or mode was refused and changed nothing. The outcome is the same on every
+ * member.
+ */
 public final class AccessRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

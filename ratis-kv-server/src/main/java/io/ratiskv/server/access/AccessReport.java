@@ -13,11 +13,11 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Answers questions about permissions. What proves passwords is in no answer. */
+/** Builds the responses to queries about permissions. No response contains a password verifier. */
 public final class AccessReport {
     private static final int PAGE_MAX = 1_000;
 
-    /** Unless a single role has more. */
+    /** Exceeded only if a single role is larger. */
     private static final int ANSWER_BYTES_MAX = 2 * 1024 * 1024;
 
     private final Permissions permissions;

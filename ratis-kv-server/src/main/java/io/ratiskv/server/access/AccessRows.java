@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Permissions between memory and the store's rows, which lie between those of queues and leases: builds that do not know them
- * never read them.
+ * Loads and saves the permissions. Their rows lie between those of queues and leases, where builds that do not know
+ * them never read.
  */
 final class AccessRows {
     private static final ByteString MODE = letter('H');
@@ -81,7 +81,7 @@ final class AccessRows {
         changed.clear();
     }
 
-    /** Revoked certificates stay so: whoever has lost his way in makes a new one. */
+    /** Certificates stay revoked; a locked-out administrator issues a new one. */
     static void reset(Permissions before, StoreBatch batch) {
         if (before.areUsed()) {
             batch.deleteRange(Family.LEASES, MODE.toByteArray(), CERTIFICATE.toByteArray());

@@ -7,10 +7,10 @@ import io.ratiskv.server.storage.StoreBatch;
 import java.util.function.Consumer;
 
 /**
- * The permissions as they are now. Replicated; every bound in it is the same on all members. In memory, and mirrored in the
- * store with the entry that changed them.
+ * Holds the current permissions. It is replicated, and all its limits are the same on every member. The permissions are
+ * kept in memory, and written to the store with the entry that changes them.
  *
- * <p>Thread: the writer; {@link #permissions} any.
+ * <p>Thread: the writer; {@link #permissions} on any.
  */
 public final class AccessTable {
     private final AccessRows rows = new AccessRows();
@@ -24,7 +24,7 @@ public final class AccessTable {
         return new AccessTable(AccessRows.load(store));
     }
 
-    /** As they are after the last change. Whatever readers find in the store, these are as new at least. */
+    /** The permissions after the last change. They are at least as new as anything that readers find in the store. */
     public Permissions permissions() {
         return permissions;
     }
@@ -52,8 +52,8 @@ public final class AccessTable {
     }
 
     /**
-     * Puts into the batch that there are no users and roles, as if access had never been administered. Only that ids of users go
-     * on, since leases may still name one, and that certificates stay revoked.
+     * Adds the removal of all users and roles to the batch, as if access had never been configured. User ids continue
+     * to increase, because leases may still refer to one, and certificates stay revoked.
      */
     public void reset(StoreBatch batch) {
         AccessRows.reset(permissions, batch);

@@ -1,20 +1,20 @@
 package io.ratiskv.server.access;
 
 /**
- * Who is at the other end of a connection. Says who somebody is, not what they may do.
+ * The identity of the peer of a connection. It says who the caller is, not what the caller may do.
  *
- * @param name of a user; of a member, as its certificate has it; empty for nobody
+ * @param name the user's name, or the member's name from its certificate; empty if unauthenticated
  */
 public record Caller(Kind kind, String name) {
-    /** How it is known who somebody is. */
+    /** How the caller authenticated. */
     public enum Kind {
-        /** Not at all: no certificate, no login. */
+        /** Unauthenticated: no certificate and no login. */
         NOBODY,
-        /** A certificate that the clients' authority has signed. */
+        /** A certificate signed by the clients' CA. */
         CERTIFICATE,
         /** A password, over TLS. */
         PASSWORD,
-        /** A certificate that the members' authority has signed. */
+        /** A certificate signed by the members' CA. */
         MEMBER
     }
 
@@ -36,7 +36,7 @@ public record Caller(Kind kind, String name) {
         return new Caller(Kind.PASSWORD, user);
     }
 
-    /** Another member of this cluster, or somebody who has a member's certificate. */
+    /** Another member of this cluster, or any other holder of a member's certificate. */
     public static Caller member(String name) {
         return new Caller(Kind.MEMBER, name);
     }
@@ -50,7 +50,7 @@ public record Caller(Kind kind, String name) {
         return kind == Kind.CERTIFICATE || kind == Kind.PASSWORD;
     }
 
-    /** For people. */
+    /** For display. */
     @Override
     public String toString() {
         return switch (kind) {

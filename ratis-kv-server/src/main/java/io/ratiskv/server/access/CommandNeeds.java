@@ -19,8 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What commands need: of a transaction, all of both branches, whichever runs. A new kind of command or operation does not
- * compile without its line here; {@link RequestNeeds} has those of everything that is not replicated.
+ * Determines the permissions that a command requires. A transaction requires those of both branches, whichever runs. A
+ * new kind of command or operation does not compile until it is handled here. {@link RequestNeeds} covers the requests
+ * that are not replicated.
  */
 public final class CommandNeeds {
     private final StateFacts facts;
@@ -60,7 +61,7 @@ public final class CommandNeeds {
                 all.add(Need.cluster(Verb.ADMIN));
                 from = command.getAccess().hasBegin() ? From.MEMBERS : From.USERS;
             }
-            // Leases and sessions belong to whoever made them: their tables see to that.
+            // Leases and sessions belong to their creator, which their tables enforce.
             case OPEN_SESSION, CLOSE_SESSION, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE -> {}
             case DENIED, BODY_NOT_SET -> from = From.ANYBODY;
         }
@@ -127,7 +128,7 @@ public final class CommandNeeds {
 
     private void settle(SettleRequest settle) {
         String queue = facts.queueOfDelivery(settle.getToken());
-        if (queue != null) { // Else there is nothing to settle, and that is the answer.
+        if (queue != null) { // Otherwise there is nothing to settle, and the response says so.
             all.add(Need.receiveFrom(queue));
         }
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What several ranges cover together: intervals in order, of which no two overlap or touch. Immutable. */
+/** The union of several ranges, as sorted intervals that neither overlap nor touch. Immutable. */
 public final class KeyRanges {
     static final KeyRanges NONE = new KeyRanges(List.of());
 

@@ -2,7 +2,7 @@ package io.ratiskv.server.access;
 
 import java.nio.charset.StandardCharsets;
 
-/** Keys in messages for people. */
+/** Formats keys for human-readable messages. */
 final class KeyText {
     private static final int SHOWN_MAX = 64;
 

@@ -8,11 +8,10 @@ import io.ratiskv.server.mvcc.KeyInterval;
 import java.util.Locale;
 
 /**
- * Something that a request needs, or that a role grants: a verb over a range. What concerns the whole cluster has the whole
- * range.
+ * A permission that a request requires or a role grants: a verb over a range. Cluster-wide verbs have the whole range.
  *
  * @param range of keys, or of names of queues and topics
- * @param isNamed whether the request names it; else a refusal does not either
+ * @param isNamed whether the request names the range; if not, a refusal does not reveal it either
  */
 public record Need(Verb verb, KeyInterval range, boolean isNamed) {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);

@@ -3,10 +3,10 @@ package io.ratiskv.server.access;
 import java.util.List;
 
 /**
- * All that one request needs before it does anything.
+ * All permissions that one request requires before it is executed.
  *
- * @param from who may ask for it at all
- * @param all each of these must be granted, unless a member asks
+ * @param from the kinds of callers that may send it
+ * @param all each of these must be granted, unless the caller is a member
  * @param alternatives any one of these is sufficient instead
  */
 public record Needs(From from, List<Need> all, List<Need> alternatives) {
@@ -16,7 +16,7 @@ public record Needs(From from, List<Need> all, List<Need> alternatives) {
 
     /** Who may ask for something at all. */
     public enum From {
-        /** Also who is not logged in. */
+        /** Includes unauthenticated callers. */
         ANYBODY,
         /** Users, as far as their roles allow it, and members. */
         USERS,

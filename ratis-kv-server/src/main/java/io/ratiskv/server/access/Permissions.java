@@ -20,14 +20,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may do what, as it is at one place of the log. Immutable: each change of access makes another.
+ * The users, roles and access mode at one position of the log, with the authorization checks on them. Immutable: each
+ * access change creates a new instance.
  *
- * <p>Commands name their user by a number, which the leader looks up when it proposes them ({@link #idOf}).
+ * <p>Commands identify their user by an id, which the leader looks up when it proposes them ({@link #idOf}).
  *
  * <p>Thread: any.
  */
 public final class Permissions {
-    /** Whoever is not logged in, or no user any more. */
+    /** The id of an unauthenticated caller, or of one who is no longer a user. */
     public static final long NOBODY = 0;
 
     /** Members: they may do everything. */
@@ -85,7 +86,7 @@ public final class Permissions {
         return user != null && user.firstNotCovered(new Need(verb, range)) == null;
     }
 
-    /** Whether only what roles allow may be done; else everybody may do everything but administer access. */
+    /** Whether requests need a role that allows them. If not, any caller may do everything except administer access. */
     public boolean areRequired() {
         return row.getMode() == AccessMode.REQUIRED;
     }
@@ -100,7 +101,7 @@ public final class Permissions {
         return row.getRevision() > 0;
     }
 
-    /** The number that stands for somebody in commands. */
+    /** The id that identifies the caller in commands. */
     public long idOf(Caller caller) {
         if (caller.isMember()) {
             return MEMBER;
@@ -115,8 +116,8 @@ public final class Permissions {
     }
 
     /**
-     * Random, the same at every member, and in no answer. Empty until access is changed for the first time by somebody: no
-     * user has a password before.
+     * A random value that is the same on every member and appears in no response. It is empty until a client first
+     * changes access; no user has a password before that.
      */
     public ByteString loginSecret() {
         return row.getLoginSecret();
@@ -153,7 +154,7 @@ public final class Permissions {
     }
 
     /**
-     * Whether nobody may use this certificate any more.
+     * Whether this certificate is revoked.
      *
      * @param fingerprint see {@link io.ratiskv.protocol.tls.CertificateFingerprint}
      */
@@ -198,7 +199,7 @@ public final class Permissions {
         return refusal(user, new Needs(Needs.From.USERS, List.of(Need.named(verb, name)))) == null;
     }
 
-    /** Whether somebody may see the figures of members. */
+    /** Whether the caller may see the members' statistics. */
     public boolean mayObserve(Caller caller) {
         return refusal(caller, OBSERVE) == null;
     }
@@ -228,14 +229,14 @@ public final class Permissions {
     }
 
     /**
-     * Whether somebody may use what belongs to a user: a lease, a session. What belongs to nobody is everybody's until
-     * permissions are required, and gets an owner when it is used; after that it is for administrators.
+     * Whether a user may use a lease or session of this owner. One without an owner is open to all users until
+     * permissions are required, and gets an owner when it is used; after that, only administrators may use it.
      */
     public boolean mayUse(long user, long owner) {
         return allowAll(user) || (owner != NOBODY && owner == user) || administers(user);
     }
 
-    /** Whether somebody may change users and roles: a member, or a user who has a role for it. */
+    /** Whether this id may change users and roles: a member, or a user with a role that allows it. */
     public boolean administers(long id) {
         User user = byId.get(id);
         return id == MEMBER || (user != null && user.administers());

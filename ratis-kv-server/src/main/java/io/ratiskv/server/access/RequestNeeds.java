@@ -11,8 +11,8 @@ import io.ratiskv.server.mvcc.KeyInterval;
 import java.util.List;
 
 /**
- * What requests need that are not replicated. A new kind of request does not compile without its line here; those of writes
- * are in {@link CommandNeeds}.
+ * Determines the permissions required by requests that are not replicated. A new kind of request does not compile until
+ * it is handled here. {@link CommandNeeds} covers writes.
  */
 public final class RequestNeeds {
     private static final Needs ANYBODY = new Needs(From.ANYBODY, List.of());
@@ -40,7 +40,7 @@ public final class RequestNeeds {
             case MEMBERSHIP -> membership(request.getMembership());
             case BACKUP -> cluster(Verb.BACKUP);
             case ACCESS_QUERY -> query(request.getAccessQuery());
-            // A session belongs to whoever opened it, a watch to its connection.
+            // A session belongs to the user who opened it, and a watch to its connection.
             case RESOLVE, WATCH_CONTROL, IDENTIFY -> LOGIN;
             case STATUS -> request.getStatus().getFigures() ? cluster(Verb.OBSERVE) : LOGIN;
             case TERM, READ_INDEX -> MEMBER;
@@ -62,7 +62,7 @@ public final class RequestNeeds {
         };
     }
 
-    /** Of whoever reads or watches these keys. */
+    /** The permissions required to read or watch these keys. */
     public static Needs read(ByteString key, ByteString rangeEnd) {
         return new Needs(From.USERS, List.of(Need.of(Verb.READ, key, rangeEnd)));
     }

@@ -4,7 +4,7 @@ import io.ratiskv.protocol.Grant;
 import io.ratiskv.protocol.RoleGrants;
 import java.util.List;
 
-/** A name for grants, which users have. Immutable. */
+/** A named set of grants that users can have. Immutable. */
 record Role(RoleGrants message) {
     String name() {
         return message.getRole();

@@ -3,9 +3,12 @@ package io.ratiskv.server.access;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the state knows about a request that the request itself does not contain. */
+/** Provides the facts from the state that a permission check needs and the request does not contain. */
 public interface StateFacts {
-    /** Nothing is known, so what depends on it needs no grant yet: for a first look at a command, before it is applied. */
+    /**
+     * Knows nothing, so permissions that depend on the state are not required yet. For the preliminary check of a
+     * command before it is applied.
+     */
     StateFacts UNKNOWN = new StateFacts() {
         @Override
         public @Nullable String queueOfDelivery(long token) {
@@ -23,7 +26,7 @@ public interface StateFacts {
         }
     };
 
-    /** From which queue the message was handed out that somebody has with this token; null if nobody has. */
+    /** The queue of the message that was delivered with this token; null if no consumer holds it. */
     @Nullable
     String queueOfDelivery(long token);
 

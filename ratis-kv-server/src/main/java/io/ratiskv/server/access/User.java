@@ -16,7 +16,7 @@ public final class User {
     private final UserRow row;
     private final List<Role> roles;
 
-    /** Made when it is first asked for: a role may have many grants and many users. Who is second makes the same. */
+    /** Computed lazily, because a role may have many grants and many users. A racing thread computes the same value. */
     private volatile @Nullable Map<Verb, KeyRanges> allowed;
 
     /** @param roles those that the row names */
@@ -25,7 +25,7 @@ public final class User {
         this.roles = roles;
     }
 
-    /** Which nobody had before, and nobody gets later. */
+    /** The user's id, which is never reused. */
     public long id() {
         return row.getId();
     }
@@ -43,7 +43,7 @@ public final class User {
         return row.getDisabled();
     }
 
-    /** What proves its password; null if it has none. */
+    /** The password verifier; null if the user has no password. */
     public @Nullable PasswordVerifier password() {
         return row.hasPassword() ? row.getPassword() : null;
     }

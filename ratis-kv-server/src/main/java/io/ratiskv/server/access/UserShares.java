@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How much each user has of something that all share. One may have half of it: nobody can take it from all others. Members,
- * and what belongs to nobody, are not counted.
+ * Tracks each user's share of a common resource. A user may take at most half, so no user can starve the others.
+ * Members and unowned items are not counted.
  *
  * <p>Thread: the owner's.
  */

@@ -1,8 +1,10 @@
 /**
- * Who may do what: callers, users, roles and grants. Read {@link Caller} first.
+ * Authorization: callers, users, roles and grants. Start with {@link Caller}.
  *
- * <p>Invariant: permissions add up and nothing forbids; a range that is not wholly granted is refused whole.
- * <p>Never here: how somebody proves who they are ({@code tls}, {@code transport}); doing what was asked ({@code apply}).
+ * <p>Invariants: permissions are additive, and there are no deny rules. A range that is only partly granted is refused
+ * as a whole.
+ *
+ * <p>Not here: authentication ({@code tls}, {@code transport}); executing requests ({@code apply}).
  */
 @NullMarked
 package io.ratiskv.server.access;

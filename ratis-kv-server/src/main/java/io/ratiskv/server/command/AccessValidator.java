@@ -17,7 +17,7 @@ import io.ratiskv.protocol.UserRoles;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a change of users, roles or mode makes sense by itself. Fields are relative to the message. */
+/** Validates a change of users, roles or mode without regard to the state. Field names are relative to the message. */
 final class AccessValidator {
     private static final int SALT_BYTES_MIN = 16;
     private static final int SALT_BYTES_MAX = 64;

@@ -1,17 +1,18 @@
 package io.ratiskv.server.command;
 
 /**
- * How large a request's parts may be.
+ * Size limits on the parts of a request.
  *
- * @param keyBytesMax longest key and range end
- * @param valueBytesMax longest value
- * @param txnOperationsMax of the longest of a transaction's three lists; a nested one gets what is left
- * @param commitOperationsMax of each list of an optimistic commit
+ * @param keyBytesMax the longest key or range end
+ * @param valueBytesMax the longest value
+ * @param txnOperationsMax the length of the longest of a transaction's three lists; a nested transaction gets the
+ *     remainder
+ * @param commitOperationsMax the length of each list of an optimistic commit
  */
 public record CommandLimits(int keyBytesMax, int valueBytesMax, int txnOperationsMax, int commitOperationsMax) {
     /**
-     * What every build allows, and all that {@code apply} looks at: a bound that a member's configuration could change
-     * would make members diverge. A member may refuse earlier, before it proposes.
+     * The limits of every build, and the only ones that {@code apply} uses: a configurable limit would make members
+     * diverge. A member may enforce lower limits before it proposes.
      */
     public static final CommandLimits PROTOCOL = new CommandLimits(16 * 1024, 3 * 1024 * 1024, 1_024, 16_384);
 

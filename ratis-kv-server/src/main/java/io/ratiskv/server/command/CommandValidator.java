@@ -27,10 +27,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a request makes sense by itself, whatever the state. Asked before proposing, and again when applying: what is
- * in the log is not trusted either.
+ * Validates a request without regard to the state. It runs before a command is proposed and again when it is applied,
+ * because the log's content is not trusted either.
  *
- * <p>Thread: any; keeps nothing.
+ * <p>Thread: any; stateless.
  */
 public final class CommandValidator {
     /** Longest name of a client, in UTF-8. */
@@ -69,44 +69,44 @@ public final class CommandValidator {
         return Optional.ofNullable(Problem.in("range", operations.range(range)));
     }
 
-    /** What is wrong with a question about one lease. */
+    /** Validates a query about one lease. */
     public Optional<Error> check(LeaseTimeToLiveRequest request) {
         return Optional.ofNullable(Problem.in("lease_time_to_live", Problem.unlessPositive("id", request.getId())));
     }
 
-    /** What is wrong with a question about all leases. */
+    /** Validates a request to list leases. */
     public Optional<Error> check(LeaseListRequest request) {
         Error problem = Problem.ifNegative("after", request.getAfter());
         return Optional.ofNullable(
                 Problem.in("lease_list", problem != null ? problem : Problem.ifNegative("limit", request.getLimit())));
     }
 
-    /** What is wrong with a question about queues. */
+    /** Validates a request to list queues. */
     public Optional<Error> check(QueueListRequest request) {
         return Optional.ofNullable(Problem.in("queue_list", QueueValidator.list(request)));
     }
 
-    /** What is wrong with a question about one queue. */
+    /** Validates a query about one queue. */
     public Optional<Error> check(QueueStatusRequest request) {
         return Optional.ofNullable(Problem.in("queue_status", QueueValidator.name("queue", request.getQueue())));
     }
 
-    /** What is wrong with a question about the messages of a queue. */
+    /** Validates a request to peek at the messages of a queue. */
     public Optional<Error> check(PeekRequest request) {
         return Optional.ofNullable(Problem.in("peek", QueueValidator.peek(request)));
     }
 
-    /** What is wrong with a question about topics. */
+    /** Validates a request to list topics. */
     public Optional<Error> check(TopicListRequest request) {
         return Optional.ofNullable(Problem.in("topic_list", Problem.ifNegative("limit", request.getLimit())));
     }
 
-    /** What is wrong with a consumer's wish for messages. */
+    /** Validates a consumer's request for messages. */
     public Optional<Error> check(TakeRequest request) {
         return Optional.ofNullable(Problem.in("take", QueueValidator.take(request)));
     }
 
-    /** What is wrong with a question about users, roles or mode. */
+    /** Validates a query about users, roles or mode. */
     public Optional<Error> check(AccessQueryRequest request) {
         return Optional.ofNullable(Problem.in("access_query", access.question(request)));
     }

@@ -5,9 +5,9 @@ import io.ratiskv.protocol.Error;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What keys and ranges of keys must be like, whoever names them.
+ * Validates keys and key ranges, for all kinds of requests.
  *
- * @param keyBytesMax longest key, in bytes
+ * @param keyBytesMax the longest key, in bytes
  */
 record KeyRules(int keyBytesMax) {
     /** What is wrong with a key ({@code rangeEnd} empty) or a range of keys; fields are {@code key} and {@code range_end}. */

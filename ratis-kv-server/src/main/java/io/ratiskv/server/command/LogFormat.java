@@ -6,29 +6,29 @@ import io.ratiskv.protocol.TxnRequest;
 import java.util.List;
 
 /**
- * The format of a Raft entry: the least one whose builds do with it what this build does. An entry names the format
- * that its commands need, so that builds which do not know a newer one go on next to this one for as long as nobody
- * uses it.
+ * Defines the formats of Raft entries. An entry's format is the lowest one whose builds apply it exactly as this build
+ * does. Because an entry declares only the format that its commands need, older builds can run alongside this one until
+ * a newer format is used.
  *
- * <p>A new kind of command, a new field in one, or another effect of an old one is a new format: raise
- * {@link #VERSION}, and have {@link #neededBy} return which commands need it. See docs/compatibility.md for what else
- * belongs to that.
+ * <p>A new kind of command, a new field, or a changed effect of an existing command requires a new format: raise
+ * {@link #VERSION}, and make {@link #neededBy} return it for the commands concerned. docs/compatibility.md lists the
+ * other steps.
  */
 public final class LogFormat {
     /** Oldest that this build reads; also what a member reads that does not report its formats. */
     public static final int OLDEST = 2;
 
     /**
-     * Newest that this build reads and writes.
+     * The newest format that this build reads and writes.
      *
-     * <p>From 3 on, what an entry supersedes stays with the change that superseded it: another layout of the store, which no
-     * command needs and nobody sees, but which an older build cannot read.
+     * <p>Format 3 stores a superseded state with the change that superseded it. No command needs this layout and
+     * clients cannot observe it, but an older build cannot read it.
      *
-     * <p>From 4 on, there are queues; and grants of leases are numbered, so that who keeps a lease alive or revokes it can name
-     * the grant. Clients learn the number from the answer, so nobody names one before the format is in use. And there are users
-     * and roles; once there are, commands name their user.
+     * <p>Format 4 adds queues, and users and roles; once users exist, commands identify their user. It also numbers
+     * lease grants, so that a keep-alive or revocation can name its grant. Clients learn the number from the response,
+     * so none sends one before the format is in use.
      *
-     * <p>From 5 on, see {@link #BOUNDED_APPLY} and {@link #OWNED_GRANTS}.
+     * <p>For format 5, see {@link #BOUNDED_APPLY} and {@link #OWNED_GRANTS}.
      */
     public static final int VERSION = 5;
 

@@ -3,12 +3,12 @@ package io.ratiskv.server.command;
 import java.util.function.ToIntFunction;
 
 /**
- * The formats of Raft entries that one build knows. The product only ever uses {@link #OURS}; tests put the next build's
- * in its place.
+ * The formats of Raft entries that one build supports. Production always uses {@link #OURS}; tests substitute those of
+ * a future build.
  *
- * @param oldest oldest that it reads
- * @param newest newest that it reads and writes
- * @param neededBy the format that a command needs
+ * @param oldest the oldest format that it reads
+ * @param newest the newest format that it reads and writes
+ * @param neededBy returns the format that a command needs
  */
 public record LogFormats(int oldest, int newest, ToIntFunction<Command> neededBy) {
     public static final LogFormats OURS = new LogFormats(LogFormat.OLDEST, LogFormat.VERSION, LogFormat::neededBy);
@@ -23,7 +23,7 @@ public record LogFormats(int oldest, int newest, ToIntFunction<Command> neededBy
         return oldest <= format && format <= newest;
     }
 
-    /** For people: "format 2", "formats 2 to 3". */
+    /** For display: "format 2", "formats 2 to 3". */
     public String words() {
         return oldest == newest ? "format " + newest : "formats " + oldest + " to " + newest;
     }

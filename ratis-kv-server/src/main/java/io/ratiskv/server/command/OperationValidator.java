@@ -14,7 +14,10 @@ import io.ratiskv.protocol.TxnRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Whether reads and writes of keys make sense by themselves, alone and in transactions. Fields are relative to the message. */
+/**
+ * Validates reads and writes of keys, alone and in transactions, without regard to the state. Field names are relative
+ * to the message.
+ */
 final class OperationValidator {
     /**
      * Transactions inside transactions. Far below the 100 messages at which protobuf refuses to parse: an entry that got

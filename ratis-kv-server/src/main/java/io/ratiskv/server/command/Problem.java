@@ -6,8 +6,8 @@ import io.ratiskv.protocol.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message about a problem with a request. Fields are relative until {@link #in} has put all their parents before
- * them.
+ * Builds the errors for invalid requests. Field names are relative until {@link #in} has prefixed them with all their
+ * parents.
  */
 final class Problem {
     private Problem() {}

@@ -15,7 +15,7 @@ import io.ratiskv.protocol.TopicBinding;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Whether what is asked of queues makes sense by itself. Fields are relative to the message. */
+/** Validates queue requests without regard to the state. Field names are relative to the message. */
 final class QueueValidator {
     static final int NAME_BYTES_MAX = 255;
     static final int BODY_BYTES_MAX = 1024 * 1024;

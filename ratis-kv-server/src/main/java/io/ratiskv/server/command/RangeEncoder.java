@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * Writes the last page of a range as the bytes of its {@link Response}, which are those that protobuf writes, without
- * building the messages: reads of one key are so many and so short that these cost more than the reading.
+ * Encodes the last page of a range directly as the bytes of its {@link Response}, identical to what protobuf would
+ * write. Single-key reads are so frequent and so short that building the message objects would cost more than the read.
  */
 public final class RangeEncoder {
     private RangeEncoder() {}

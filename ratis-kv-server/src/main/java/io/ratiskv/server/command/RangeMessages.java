@@ -11,7 +11,7 @@ import io.ratiskv.server.mvcc.KeyVersion;
 import io.ratiskv.server.mvcc.RangePage;
 import io.ratiskv.server.mvcc.RangeQuery;
 
-/** Range reads between the protocol's messages and the store's records. Values are wrapped, not copied. */
+/** Converts range reads between protocol messages and the store's records. Values are wrapped, not copied. */
 public final class RangeMessages {
     private RangeMessages() {}
 
@@ -35,7 +35,7 @@ public final class RangeMessages {
         return KeyInterval.of(key.toByteArray(), rangeEnd.toByteArray());
     }
 
-    /** One frame of the answer; whoever knows the age of the state adds it. */
+    /** One frame of the response. The caller adds the age of the state, if it knows it. */
     public static RangeResponse.Builder response(long revision, RangePage page) {
         RangeResponse.Builder response = RangeResponse.newBuilder().setRevision(revision);
         for (KeyVersion kv : page.keyVersions()) {

@@ -1,10 +1,11 @@
 /**
- * The replicated vocabulary: what a Raft entry holds ({@code command.proto}), what in it is valid
- * ({@link CommandValidator}), and how the protocol's messages are turned into records and back ({@link RangeMessages}).
+ * Defines the replicated commands: the content of a Raft entry ({@code command.proto}), its validation
+ * ({@link CommandValidator}), and the conversion between protocol messages and records ({@link RangeMessages}).
  *
- * <p>Invariant: the log's format carries a number ({@link LogFormat}); whether a command is valid depends on its content
- * and on fixed numbers alone.
- * <p>Never here: state.
+ * <p>Invariants: the log format is versioned ({@link LogFormat}). A command's validity depends only on its content and
+ * on constants.
+ *
+ * <p>Not here: state.
  */
 @NullMarked
 package io.ratiskv.server.command;

@@ -8,8 +8,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A walk over {@code changes}, from some place on: over all of them, or where {@link RecentChanges} knows which are
- * wanted only over these, since passing over a row costs as much as reading its value from the disk.
+ * Iterates over {@code changes} from a given position. Where {@link RecentChanges} knows which changes are wanted, it
+ * visits only those, because stepping over a row costs as much as reading its value from disk. Otherwise it visits all
+ * of them.
  *
  * <p>Thread: one at a time.
  */

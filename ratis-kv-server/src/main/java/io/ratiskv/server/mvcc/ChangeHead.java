@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * An event without the state that it superseded: read from {@code changes} without copying that, however large it is. To be
- * used for one event after the other.
+ * An event without the state that it superseded, read from {@code changes} without copying that state, however large it
+ * is. One instance is reused for successive events.
  */
 final class ChangeHead {
     /** Of nearly all events this is everything but the state. */

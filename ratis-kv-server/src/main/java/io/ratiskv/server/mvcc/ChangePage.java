@@ -3,10 +3,10 @@ package io.ratiskv.server.mvcc;
 import java.util.List;
 
 /**
- * A part of history.
+ * A page of history.
  *
  * @param events in order
- * @param next where to read on: everything before it was looked at
- * @param more further events of the last event's revision follow in the next page
+ * @param next the position at which to continue; everything before it has been scanned
+ * @param more whether further events of the last event's revision follow in the next page
  */
 public record ChangePage(List<KeyEvent> events, HistoryPosition next, boolean more) {}

@@ -10,20 +10,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads history page by page: the walk is over {@code changes}, which hold what each revision did, and the states are
- * looked up. Where {@link RecentChanges} knows which changes are wanted, others are not read. Holds nothing between two
- * pages.
+ * Reads history page by page. It iterates over {@code changes}, which records what each revision did, and looks up the
+ * states. Where {@link RecentChanges} knows which changes are wanted, it skips the others. It holds no resources
+ * between pages.
  *
- * <p>Events of a revision can be read as long as the compact revision is below it. Reading races with compaction and
- * freeing: it then answers {@link CompactedException}, never a wrong or a missing event.
+ * <p>The events of a revision are readable while the compact revision is below it. A read that races with compaction
+ * throws {@link CompactedException}; it never returns a wrong event or omits one.
  *
  * <p>Thread: any.
  */
 public final class ChangeReader {
-    /** Changes that one page looks at before it pauses, wanted or not; a revision once begun is looked through. */
+    /** The changes that one page scans, wanted or not, before it pauses. A revision is always scanned to its end. */
     static final int LOOKS_MAX = 8_192;
 
-    /** Bytes of the changes that one page looks at before it pauses, likewise. */
+    /** Likewise, the bytes of changes that one page scans before it pauses. */
     static final long LOOKED_BYTES_MAX = 16 * 1024 * 1024;
 
     private final MvccStore mvcc;
@@ -63,7 +63,7 @@ public final class ChangeReader {
         }
     }
 
-    /** Most keys rest most of the time: then one look-up saves the walk. */
+    /** Most keys are unchanged most of the time, and then one lookup replaces the scan. */
     private static boolean isQuiet(StoreSnapshot frozen, byte[] key, long since) {
         KeyVersion newest = RowCodec.decodeNullable(key, frozen.get(Family.LATEST, key));
         return newest == null || newest.modRevision() < since;

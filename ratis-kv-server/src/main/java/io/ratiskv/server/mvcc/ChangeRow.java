@@ -7,10 +7,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One event as it lies in {@code changes}. Without the state that it superseded ({@link HistoryLayout#MOVED}): 1 byte kind,
- * 8 bytes revision of that state (0 = there was none), then the key. With it ({@link HistoryLayout#WITH_CHANGES}): 1 byte
- * kind with a flag if the event has one of the {@link HistoryIndex}, 4 bytes length of the key, the key, then the row of that
- * state, or nothing.
+ * One event as it is stored in {@code changes}. There are two encodings.
+ *
+ * <p>{@link HistoryLayout#MOVED}, without the superseded state: the kind (1 byte), the revision of that state (8 bytes;
+ * 0 if there was none), and the key.
+ *
+ * <p>{@link HistoryLayout#WITH_CHANGES}, with the superseded state: the kind (1 byte, with a flag if the event has an
+ * entry in the {@link HistoryIndex}), the key's length (4 bytes), the key, and the row of that state, if any.
  */
 final class ChangeRow {
     private static final byte PUT = 0;
@@ -107,7 +110,7 @@ final class ChangeRow {
         return deletes;
     }
 
-    /** Whether the state that the event made has one of the {@link HistoryIndex}. */
+    /** Whether the state that the event produced has an entry in the {@link HistoryIndex}. */
     boolean signposted() {
         return signposted;
     }

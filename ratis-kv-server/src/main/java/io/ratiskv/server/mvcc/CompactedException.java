@@ -1,6 +1,6 @@
 package io.ratiskv.server.mvcc;
 
-/** The revision asked for is compacted. */
+/** Signals that the requested revision has been compacted. */
 public final class CompactedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -12,11 +12,12 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Lock;
 
 /**
- * Frees what compaction has made unreachable. Each change holds or names the state that it superseded, so walking over the
- * changes up to the compact revision finds exactly the rows to delete, without looking at any other.
+ * Deletes the rows that compaction has made unreachable. Each change contains or names the state that it superseded, so
+ * scanning the changes up to the compact revision finds exactly the rows to delete, without reading any other.
  *
- * <p>What it does depends on when it is called and so differs between members: it must never change an answer. Nobody
- * writes what it frees any more, so applying goes on meanwhile; but for keys that are gone, since they may come back.
+ * <p>Its progress depends on timing and differs between members, so it must never affect a response. The rows that it
+ * deletes are never written again, so it runs concurrently with applying. Tombstones are the exception, because their
+ * keys may be recreated.
  *
  * <p>Thread: one at a time.
  */
@@ -24,12 +25,14 @@ final class Compactor {
     /** Most bytes of what is deleted at one moment. */
     private static final int BATCH_BYTES_MAX = 1 << 20;
 
-    /** Most keys that are gone and forgotten at one moment: looking whether they came back holds up applying. */
+    /**
+     * The maximum tombstones removed in one batch, because checking whether their keys were recreated blocks applying.
+     */
     private static final int GONE_MAX = 256;
 
     private final RocksStore store;
 
-    /** First change not looked at yet, as far as this run of the process knows: what is before it is deleted. */
+    /** The first change that this process has not scanned yet. Everything before it is deleted. */
     private byte[] position = KeyLayout.change(0, 0);
 
     /** Compact revision up to which nothing is left to do. */
@@ -42,9 +45,9 @@ final class Compactor {
     }
 
     /**
-     * Looks at some changes, oldest first.
+     * Processes some changes, oldest first.
      *
-     * @param writer held by whoever applies an entry
+     * @param writer the lock that is held while an entry is applied
      * @return whether there is more to do
      */
     boolean scrub(long compactRevision, int changesMax, Lock writer) {
@@ -90,7 +93,7 @@ final class Compactor {
         return more;
     }
 
-    /** Changes whose leavings were freed by this run of the process; any thread. */
+    /** The number of changes whose rows this process has deleted. Thread: any. */
     long forgotten() {
         return forgotten.sum();
     }
@@ -109,7 +112,7 @@ final class Compactor {
         }
     }
 
-    /** All at one moment: who sees history without the tombstone that ended it would find a key alive. */
+    /** Atomically, because a reader that saw a key's history without its tombstone would find the key alive. */
     private void write(StoreBatch batch, NavigableMap<byte[], Long> gone, Lock writer) {
         if (gone.isEmpty()) {
             store.write(batch);

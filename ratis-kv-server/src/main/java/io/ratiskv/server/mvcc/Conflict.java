@@ -1,6 +1,6 @@
 package io.ratiskv.server.mvcc;
 
-/** What an optimistic commit has read and no longer holds. */
+/** A key that an optimistic commit has read and that has changed since. */
 public final class Conflict {
     private final byte[] key;
     private final long revision;

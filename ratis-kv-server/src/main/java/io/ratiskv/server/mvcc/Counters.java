@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What is counted over all keys, one row in {@code meta}.
+ * The counters over all keys, stored as one row in {@code meta}.
  *
- * @param revision newest revision
- * @param compactRevision oldest readable revision; 0 if nothing was compacted
- * @param keys keys that exist at the newest revision
+ * @param revision the newest revision
+ * @param compactRevision the oldest readable revision; 0 if nothing was compacted
+ * @param keys the number of keys that exist at the newest revision
  */
 record Counters(long revision, long compactRevision, long keys) {
     static final Counters EMPTY = new Counters(MvccStore.EMPTY_REVISION, 0, 0);

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys from one on of which none exists, as far as some end. It grows where keys are deleted in their order; a read of a moment ago
- * must not go as far as one of now, so a few earlier ends are kept: the longer ago, the fewer. Immutable.
+ * A key range in which no key exists. It grows as keys are deleted in key order. A read at a slightly older revision
+ * must not skip as far as a current one, so a few earlier ends are kept, more sparsely the older they are. Immutable.
  */
 final class EmptyRange {
     private static final int ENDS_MAX = 12;
@@ -76,7 +76,7 @@ final class EmptyRange {
         return with(new End(end.to(), Math.max(end.since(), reaches.since())));
     }
 
-    /** This and another range, which does not begin before this nor behind it. */
+    /** Merges this range with one that starts inside it. */
     EmptyRange with(EmptyRange next) {
         EmptyRange both = this;
         for (End end : next.ends) {

@@ -3,8 +3,9 @@ package io.ratiskv.server.mvcc;
 import io.ratiskv.server.storage.StoreReader;
 
 /**
- * Finds {@link EmptyRanges} before reads do: most members answer few, and may have to answer all of them soon. After a start it
- * goes over all keys once, then to where keys are deleted. A little at a time.
+ * Finds {@link EmptyRanges} in the background, before reads do: most members serve few reads, but may suddenly have to
+ * serve all of them. After a start it scans all keys once, and then the places where keys are deleted, a little at a
+ * time.
  *
  * <p>Thread: one at a time.
  */
@@ -23,7 +24,7 @@ final class EmptyRangeFinder {
         this.mvcc = mvcc;
     }
 
-    /** Goes on. */
+    /** Continues the scan. */
     void look() {
         if (!wasEverywhere) {
             goOn();

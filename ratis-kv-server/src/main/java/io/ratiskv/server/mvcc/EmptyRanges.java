@@ -8,17 +8,17 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where many keys came and went: ranges of keys of which none exists, so that walks over the newest states go around what
- * deleted keys leave in the store instead of through it. Walks find them ({@link EmptyRun}), writes of keys in them end them.
- * Which ones are known differs between members and changes nothing but time.
+ * Remembers key ranges in which many keys were deleted and none exists, so that scans of the newest states skip their
+ * tombstones. Scans discover the ranges ({@link EmptyRun}), and a write to a key inside a range invalidates it there.
+ * The known ranges differ between members, and affect only performance.
  *
- * <p>Right because of two orders. A key that is written leaves its range before its revision can be read ({@link
- * MvccStore#write}). And what a walk has found counts only if no key was written there since the walk's state was frozen, which
- * {@link RecentChanges} knows; both happen under the lock of this object.
+ * <p>Correctness depends on two orderings. A written key is removed from its range before its revision becomes readable
+ * ({@link MvccStore#write}). A range that a scan has found is recorded only if {@link RecentChanges} shows that no key
+ * was written there since the scan's snapshot. Both happen under this object's lock.
  *
- * <p>Bounded in number; when there are too many, they go in turn.
+ * <p>The number of ranges is bounded; beyond the bound they are evicted round-robin.
  *
- * <p>Thread: {@link #written} the writer, the others any. {@link #end} does not wait.
+ * <p>Thread: {@link #written} on the writer, the others on any. {@link #end} never blocks.
  */
 final class EmptyRanges {
     static final int RANGES_MAX = 1_024;
@@ -61,7 +61,7 @@ final class EmptyRanges {
         Map.Entry<byte[], EmptyRange> floor = ranges.floorEntry(from);
         boolean grows = floor != null && !EmptyRange.isBefore(floor.getValue().to(), from);
         EmptyRange range = grows ? floor.getValue().with(from, end) : EmptyRange.of(from, end);
-        // Ranges never meet: whoever writes a key looks for one that holds it.
+        // Ranges must not overlap, because the writer of a key looks up only one range that contains it.
         Map.Entry<byte[], EmptyRange> next = ranges.higherEntry(range.from());
         while (next != null && !EmptyRange.isBefore(range.to(), next.getKey())) {
             range = range.with(next.getValue());
@@ -95,7 +95,7 @@ final class EmptyRanges {
         }
     }
 
-    /** A key that was deleted, and that no known range holds; null if there is none to look at. */
+    /** A deleted key that is in no known range; null if there is none to examine. */
     synchronized byte @Nullable [] hint() {
         byte[] key = hints.poll();
         while (key != null && end(key, Long.MAX_VALUE) != null) {

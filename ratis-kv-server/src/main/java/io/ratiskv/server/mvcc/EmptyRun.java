@@ -4,17 +4,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one walk over the newest states: has it go around {@link EmptyRanges}, and adds to them where it passes many keys in a
- * row that do not exist. Some between them may have left nothing behind: compaction forgets deleted keys in the order in which they
- * were deleted, so these did not exist for even longer.
+ * Accompanies one scan of the newest states. It lets the scan skip {@link EmptyRanges}, and adds to them where the scan
+ * passes many consecutive deleted keys. Other deleted keys between these may have left no tombstone; compaction removes
+ * tombstones in deletion order, so those keys have been absent even longer.
  *
- * <p>Thread: that of the walk.
+ * <p>Thread: that of the scan.
  */
 final class EmptyRun {
-    /** Deleted keys in a row from which on they are worth remembering, and after which the walk looks whether others have. */
+    /**
+     * The number of consecutive tombstones that is worth recording, and after which the scan checks for a known range.
+     */
     static final int ROWS_MIN = 32;
 
-    /** A longer run is recorded in parts, so that a walk that gives up on the way spares the next one that part. */
+    /** A longer run is recorded in parts, so that a scan which pauses midway still saves the next one that part. */
     private static final int RECORDED_ROWS = 4_096;
 
     private final EmptyRanges ranges;
@@ -39,14 +41,17 @@ final class EmptyRun {
         return revision;
     }
 
-    /** The walk begins. Returns where. */
+    /** Starts the scan, and returns the key at which to start. */
     byte[] begin(byte[] key) {
         startAt(key);
         byte[] further = goesOn(key);
         return further == null ? key : further;
     }
 
-    /** The walk has passed a key that did not exist since {@code mod}. Returns where it may go on; null: with the next key. */
+    /**
+     * Records that the scan has passed a key that is deleted since {@code mod}. Returns the key at which it may
+     * continue; null for the next key.
+     */
     byte @Nullable [] passed(byte[] key, long mod) {
         if (from == null) {
             startAt(key);

@@ -1,6 +1,6 @@
 package io.ratiskv.server.mvcc;
 
-/** The revision asked for is newer than the store. */
+/** Signals that the requested revision is newer than the store's. */
 public final class FutureRevisionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

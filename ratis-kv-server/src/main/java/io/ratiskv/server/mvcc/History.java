@@ -8,9 +8,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Superseded states of keys. Each lies with the change that superseded it, so one goes from a newer state to the one
- * before it, step by step, with {@link HistoryIndex}; what was superseded under the older layout lies in {@code versions}. Its
- * cursor is made when first needed: most reads want only newest states, or those just before.
+ * Finds superseded states of keys. Each state is stored with the change that superseded it, so a lookup follows the
+ * chain from a newer state back to older ones, entering it through the {@link HistoryIndex}. States superseded under
+ * the older layout are in {@code versions}. The cursor is created lazily, because most reads need only the newest
+ * states or their direct predecessors.
  */
 final class History implements AutoCloseable {
     /** Charged for each step in addition to key and value: a lookup costs time even if its row is nearly empty. */

@@ -7,20 +7,23 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a key's chain of superseded states can be entered ({@link HistoryLayout#WITH_CHANGES}). Every eighth state of a key,
- * each of its tombstones, and each state of a key that was deleted and written again by one command has a row in {@code
- * versions}, which names the event that made it: no state is more than {@link #EVERY} steps below one that has, or below the
- * newest one.
+ * The entry points into a key's chain of superseded states ({@link HistoryLayout#WITH_CHANGES}). A row in
+ * {@code versions} names the event that produced a state. It exists for every eighth state of a key, for each
+ * tombstone, and for each state of a key that one command deleted and rewrote. No state is therefore more than
+ * {@link #EVERY} steps below an indexed state or the newest one.
  */
 final class HistoryIndex {
-    /** Steps between two at most. With a half of it, twice as many rows would be put at random places of the store. */
+    /**
+     * The maximum steps between two index rows. Halving it would double the rows written at random positions of the
+     * store.
+     */
     static final int EVERY = 8;
 
     private static final byte SIGNPOST = 8;
 
     private HistoryIndex() {}
 
-    /** Whether a state has one. A command that writes a key twice makes one state, and passes over a version. */
+    /** Whether a state needs an index row. A command that writes a key twice produces one state and skips a version. */
     static boolean isDue(@Nullable KeyVersion before, KeyVersion state) {
         long versionBefore = before == null ? 0 : before.version();
         boolean beganAnew = state.version() <= versionBefore;
@@ -35,7 +38,7 @@ final class HistoryIndex {
         batch.put(Family.VERSIONS, KeyLayout.version(state.key(), state.modRevision()), row);
     }
 
-    /** Takes away that of the state that a change made. */
+    /** Deletes the index row of the state that a change produced. */
     static void delete(StoreBatch batch, long revision, byte[] key) {
         batch.delete(Family.VERSIONS, KeyLayout.version(key, revision));
     }

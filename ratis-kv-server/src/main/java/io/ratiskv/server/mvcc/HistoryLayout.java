@@ -1,16 +1,16 @@
 package io.ratiskv.server.mvcc;
 
 /**
- * Where a state goes when it is superseded. A store may hold both: what was superseded lies where the layout of that time
- * had it, and is read there until compaction takes it.
+ * Specifies where a superseded state is stored. A store may contain both layouts: each state stays where the layout of
+ * its time put it, and is read there until it is compacted.
  */
 public enum HistoryLayout {
     /** Into {@code versions}, under its key. */
     MOVED,
 
     /**
-     * Into the row of the change that superseded it: rows that lie in the order in which they are written, which costs a
-     * store next to nothing to sort and nothing to compact. A key's past is a chain, with signposts.
+     * In the row of the change that superseded it. These rows are written in key order, so they cost almost nothing to
+     * sort and nothing to compact. A key's history is a chain with an index of entry points.
      */
     WITH_CHANGES;
 

@@ -1,9 +1,9 @@
 package io.ratiskv.server.mvcc;
 
 /**
- * A place in history, before an event.
+ * A position in history, before an event.
  *
- * @param event number of the event in the revision, from 0
+ * @param event the number of the event in the revision, from 0
  */
 public record HistoryPosition(long revision, int event) {
     /** Before everything that happened after {@code revision}. */

@@ -1,7 +1,7 @@
 package io.ratiskv.server.mvcc;
 
 /**
- * What history takes on one member's disk. The sizes are estimates and differ between members.
+ * Estimates the size of history on one member's disk. The estimates differ between members.
  *
  * <p>Thread: any.
  */

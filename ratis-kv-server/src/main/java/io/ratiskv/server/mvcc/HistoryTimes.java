@@ -11,10 +11,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Which revision the store had at which log time, in samples: fine for the recent past, coarser the longer ago. Only
- * proposes what to compact, so that members need not hold the same samples.
+ * Samples the store's revision over log time: densely for the recent past, and more sparsely further back. The samples
+ * only suggest what to compact, so members need not have the same ones.
  *
- * <p>Thread: the writer, and whoever holds its lock.
+ * <p>Thread: the writer, or a holder of its lock.
  */
 public final class HistoryTimes {
     /** Samples are at least this far apart. */

@@ -3,11 +3,11 @@ package io.ratiskv.server.mvcc;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One event: a key came into a new state.
+ * One event: the transition of a key to a new state.
  *
- * @param revision at which it did
- * @param before its state until then; null if it did not exist
- * @param after its state from then on, a tombstone if it was deleted
+ * @param revision the revision of the transition
+ * @param before the previous state; null if the key did not exist
+ * @param after the new state; a tombstone if the key was deleted
  */
 public record KeyChange(long revision, @Nullable KeyVersion before, KeyVersion after) {
     public byte[] key() {

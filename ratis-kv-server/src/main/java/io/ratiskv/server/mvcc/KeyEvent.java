@@ -23,7 +23,7 @@ public record KeyEvent(
         return state.isTombstone();
     }
 
-    /** What it adds to an answer, about. */
+    /** Its approximate size in a response. */
     public int sizeBytes(boolean withPrevious) {
         KeyVersion before = previous;
         return state.sizeBytes() + (withPrevious && before != null ? before.sizeBytes() : 0);

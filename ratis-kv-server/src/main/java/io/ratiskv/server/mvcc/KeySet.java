@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys that ranges are looked up in. One range is found by passing over all keys; from the second one on they are sorted.
+ * A set of keys that supports range lookups. The first lookup scans all keys; from the second on, they are sorted.
  *
  * <p>Thread: one at a time.
  */

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One state of one key: alive, or a tombstone. Immutable; holds its row as it lies in the store, so that neither the row
- * nor the value in it is copied on the way between store and answer: do not change {@link #valueArray}.
+ * One state of one key, either live or a tombstone. Immutable. It holds the row as stored, so that neither the row nor
+ * its value is copied between the store and the response. Do not modify {@link #valueArray}.
  */
 public final class KeyVersion {
     /** What a key and the numbers with a value add to a page, about. */
@@ -121,7 +121,7 @@ public final class KeyVersion {
         return state == null || state.isTombstone() ? 0 : state.key.length + state.valueLength();
     }
 
-    /** What it adds to an answer, about. */
+    /** Its approximate size in a response. */
     int sizeBytes() {
         return key.length + valueLength() + OVERHEAD_BYTES;
     }

@@ -4,10 +4,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key in {@link NewestStates} with its newest state, or a question for one. Equal to every other of the same key;
- * keys compare, so that many that were chosen to collide are still found in logarithmic time.
+ * An entry of {@link NewestStates}: a key with its newest state, or a lookup key. Instances with the same key are
+ * equal. They are comparable, so that keys chosen to collide are still found in logarithmic time.
  *
- * <p>Thread: {@link #renew}, {@link #writtenBefore} and probation whoever holds the store's backlog, the others any.
+ * <p>Thread: {@link #renew}, {@link #writtenBefore} and probation under the lock of the store's backlog; the others on
+ * any.
  */
 final class KnownKey extends OverwrittenRow implements Comparable<KnownKey> {
     private static final long WRITTEN = 0;
@@ -68,7 +69,7 @@ final class KnownKey extends OverwrittenRow implements Comparable<KnownKey> {
         return was;
     }
 
-    /** The store has this state. Before anybody else knows the object. */
+    /** Records that the store contains this state. Call it before the object is published. */
     KnownKey holding(KeyVersion stored) {
         write(stored.row());
         return this;
@@ -106,7 +107,7 @@ final class KnownKey extends OverwrittenRow implements Comparable<KnownKey> {
         }
     }
 
-    /** Gives it up, unless it waits. Returns whether it is given up. */
+    /** Drops the entry unless it is waiting to be written. Returns whether it was dropped. */
     synchronized boolean drop() {
         dropped = waitsFor == WRITTEN;
         return dropped;

@@ -10,9 +10,9 @@ import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys and their history over one store.
+ * The multi-version key-value store: the keys and their history, on top of one {@link RocksStore}.
  *
- * <p>Thread: one writer for {@link #begin} and {@link #write}; everything else from any.
+ * <p>Thread: one writer for {@link #begin} and {@link #write}; everything else on any.
  */
 public final class MvccStore {
     /** Revision of a store in which nothing was ever written. */
@@ -108,8 +108,8 @@ public final class MvccStore {
     }
 
     /**
-     * Starts a trial run of one command's reads, which must never be written. Thread: any. Beside the writer it may see
-     * parts of several revisions, so it only measures.
+     * Starts a trial run of one command's reads, which must never be written. Thread: any. It runs concurrently with
+     * the writer and may see parts of several revisions, so it is only good for measuring.
      */
     public WriteTxn beginProbe() {
         WriteTxn probe = begin(HistoryLayout.WITH_CHANGES, ReadBound.PROBED);
@@ -132,10 +132,10 @@ public final class MvccStore {
     }
 
     /**
-     * Has the next revisions begin far above the present one, and all there is count as compacted. Shows when the store is
-     * opened again.
+     * Makes the next revisions start far above the current one, and marks all existing history as compacted. It takes
+     * effect when the store is reopened.
      *
-     * @return the newest revision then, which stands for the state as it is
+     * @return the new newest revision, which represents the current state
      */
     public long goForward(StoreBatch batch, long revisions) {
         long revision = Math.addExact(counters.revision(), revisions);
@@ -162,11 +162,11 @@ public final class MvccStore {
     }
 
     /**
-     * Frees what compaction has made unreachable, a slice at a time; when that is done, looks where many keys came and
-     * went, so that reads need not. Thread: one at a time, besides the writer.
+     * Deletes one slice of the rows that compaction has made unreachable. When none are left, it searches for ranges
+     * with many deleted keys, so that reads need not. Thread: one at a time, concurrently with the writer.
      *
-     * @param changesMax most changes to look at
-     * @param writer held by whoever applies an entry
+     * @param changesMax the maximum number of changes to process
+     * @param writer the lock that is held while an entry is applied
      * @return whether there is more to do
      */
     public boolean scrub(int changesMax, Lock writer) {
@@ -177,7 +177,7 @@ public final class MvccStore {
         return more;
     }
 
-    /** Changes whose leavings {@link #scrub} has freed so far. */
+    /** The number of changes whose rows {@link #scrub} has deleted so far. */
     public long scrubbedChanges() {
         return compactor.forgotten();
     }
@@ -226,7 +226,7 @@ public final class MvccStore {
         return alive == null ? stored(key) : alive;
     }
 
-    /** As {@link #newest}, but null if that would need a look into the store. */
+    /** Like {@link #newest}, but returns null if that would need to read the store. */
     @Nullable
     KeyVersion newestInMemory(byte[] key) {
         store.requireOpen();

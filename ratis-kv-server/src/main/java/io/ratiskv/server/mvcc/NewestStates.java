@@ -17,27 +17,30 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest states of keys that were written or read lately. Those that the store does not hold yet are all here, and it is
- * here that they wait to be written, so that a key that is overwritten again and again is written once
- * ({@link DeferredRows}). Other keys are looked up in the store; which is which changes nothing but time.
+ * A write-back cache of the newest states of recently written or read keys. It contains every state that is not in the
+ * store yet, so a key that is overwritten repeatedly is written only once ({@link DeferredRows}). Other keys are read
+ * from the store. Which keys are cached affects only performance.
  *
- * <p>Right for readers as well as for the writer, because of three orders. A state is added here before its revision can be
- * read ({@link MvccStore#write}): whoever reads at a revision finds here no state that was replaced by then. What a reader
- * brings from the store it brings under the lock of the key, which the writer waits for if it does not know the key
- * yet: an older state never comes over a newer one. And a state that is too new for its reader is none: it asks history.
+ * <p>Three rules make it correct for readers as well as the writer. First, a state is added before its revision becomes
+ * readable ({@link MvccStore#write}), so a reader never finds a state that was already superseded at its revision.
+ * Second, a reader loads a state from the store under the key's lock, for which the writer waits if the key is not
+ * cached yet, so an older state never replaces a newer one. Third, a reader ignores a state that is too new for it, and
+ * reads history instead.
  *
- * <p>Bounded in bytes, about. Evicts in turn, and passes over what was used since it was looked at last (the CLOCK
- * algorithm): a use then costs no more than finding the key. What waits to be written stays, and is bounded by the store.
- * Keys that were just created are on probation, as in S3-FIFO: they have a small part of the memory, and go unless they are used
- * meanwhile. So a large load neither drives out what is in use, nor makes the heap grow.
+ * <p>The cache is approximately bounded in bytes. It evicts with the CLOCK algorithm, which skips entries used since
+ * their last inspection, so a hit costs no more than the lookup. States that are waiting to be written are never
+ * evicted; the store bounds them. Newly created keys are on probation, as in S3-FIFO: they share a small part of the
+ * memory and are evicted unless they are used in the meantime. A bulk load therefore neither evicts the working set nor
+ * grows the heap.
  *
- * <p>Thread: {@link #written} and what {@link DeferredRows} has whoever holds the store's backlog, the others any.
+ * <p>Thread: {@link #written} and the methods of {@link DeferredRows} under the lock of the store's backlog; the others
+ * on any.
  */
 final class NewestStates implements DeferredRows {
     /** Of the table's entry, the key's object, and the heads of its two arrays. */
     static final int ENTRY_BYTES = 136;
 
-    /** Keys that are looked at for one that goes; the last of them goes even if it was used. */
+    /** The number of keys inspected for one eviction; the last of them is evicted even if it was used. */
     private static final int LOOKS_MAX = 16;
 
     /** Of the memory, for keys on probation. */
@@ -72,8 +75,8 @@ final class NewestStates implements DeferredRows {
     }
 
     /**
-     * As {@link #find(byte[])}, and if it is not known, what the store holds: then it is known from now on, unless it is
-     * deleted, which is answered with null.
+     * Like {@link #find(byte[])}, but loads an uncached key from the store and caches it. A deleted key is not cached,
+     * and the result is null.
      */
     @Nullable
     KeyVersion find(byte[] key, Function<byte[], @Nullable KeyVersion> store) {
@@ -98,9 +101,9 @@ final class NewestStates implements DeferredRows {
     }
 
     /**
-     * This is the key's newest state from now on, and waits to be written. Nobody can read at its revision yet.
+     * Sets the key's newest state, which then waits to be written. Its revision is not readable yet.
      *
-     * @param at what {@link #peek} found
+     * @param at the result of {@link #peek}
      */
     void written(KeyVersion state, @Nullable KnownKey at) {
         KnownKey key = at;
@@ -228,7 +231,8 @@ final class NewestStates implements DeferredRows {
         return false;
     }
 
-    // Within the table's lock of the key, so that whoever finds the object dropped finds it gone from the table, too.
+    // Runs under the table's lock for the key, so a thread that finds the entry dropped also finds it removed from the
+    // table.
     private boolean isDropped(KnownKey key) {
         return known.computeIfPresent(key, (same, there) -> there.drop() ? null : there) == null;
     }

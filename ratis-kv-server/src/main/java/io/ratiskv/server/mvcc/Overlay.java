@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of the current Raft entry over the store beneath, which does not hold that entry yet. */
+/** Overlays the keys of the current Raft entry on the store, which does not contain that entry yet. */
 final class Overlay {
     private final TreeMap<byte[], PendingKey> pendingKeys = new TreeMap<>(Arrays::compareUnsigned);
     private final RocksStore store;

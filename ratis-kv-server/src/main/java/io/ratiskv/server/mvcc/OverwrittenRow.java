@@ -4,13 +4,13 @@ import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row that changes in place: one array for as long as the key is known, in place of one for each of its states. These would
- * live just long enough for the garbage collector to copy each twice, and that copying was most of a member's pauses.
+ * A row that is overwritten in place, with one array for as long as the key is cached. An array for each state would
+ * live just long enough for the garbage collector to copy it twice, which would dominate a member's pauses.
  *
- * <p>A reader takes a copy, and takes another if the row was written meanwhile (a seqlock). That is over in less than a
+ * <p>A reader copies the row, and retries if it was written in the meantime (a seqlock). That takes less than a
  * microsecond.
  *
- * <p>Thread: {@link #write} and {@link #own} one at a time, {@link #read} any.
+ * <p>Thread: {@link #write} and {@link #own} one at a time; {@link #read} on any.
  */
 class OverwrittenRow {
     /** Longer ones are not copied: each has an array of its own, which never changes. */

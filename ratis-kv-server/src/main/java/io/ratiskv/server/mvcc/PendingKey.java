@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A key that the current Raft entry has looked at or changed. */
+/** A key that the current Raft entry has read or changed. */
 final class PendingKey {
     private static final int NOT_TOUCHED = 0;
 
@@ -138,7 +138,7 @@ final class PendingKey {
         settle();
     }
 
-    /** The running command stands. */
+    /** Commits the running command's change. */
     void keep() {
         dirty = true;
         KeyVersion old = before;

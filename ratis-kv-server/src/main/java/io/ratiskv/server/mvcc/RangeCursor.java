@@ -4,10 +4,11 @@ import io.ratiskv.server.storage.StoreSnapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range's answer, page by page, all at one revision. By ascending key it holds one page in memory; any other order is
- * gathered within a bound first. Once the first page is there, compaction no longer takes anything away from it.
+ * Returns the result of a range read page by page, all at one revision. In ascending key order it holds one page in
+ * memory; for any other order it first collects the whole result, within a limit. After the first page, compaction no
+ * longer affects it.
  *
- * <p>Thread: one at a time. Close it when done with it: it keeps the store's old files alive.
+ * <p>Thread: one at a time. Close it after use, because it pins the store's old files.
  */
 public final class RangeCursor implements AutoCloseable {
     private final MvccStore store;
@@ -25,15 +26,15 @@ public final class RangeCursor implements AutoCloseable {
     }
 
     /**
-     * The next page.
+     * Returns the next page.
      *
-     * @param pageBytes about how many bytes of keys and values; a single larger one still comes, alone
-     * @param stepsMax about how many keys to look at, whether they exist at the revision or not. A page that ends with that may
-     *     be empty and yet not the last one
-     * @param readBytesMax likewise, about how many bytes of keys and values to pass over, whether they are returned or not
-     * @throws CompactedException if the revision was compacted before the first page was asked for
+     * @param pageBytes the approximate bytes of keys and values; a single larger one is returned alone
+     * @param stepsMax the approximate number of keys to scan, whether or not they exist at the revision. A page that
+     *     ends for this reason may be empty without being the last
+     * @param readBytesMax likewise, the approximate bytes of keys and values to scan, whether or not they are returned
+     * @throws CompactedException if the revision was compacted before the first page was requested
      * @throws RangeTooLargeException if the order needs a larger buffer than allowed
-     * @throws io.ratiskv.server.storage.StoreClosedException if the store was closed meanwhile
+     * @throws io.ratiskv.server.storage.StoreClosedException if the store was closed in the meantime
      * @throws IllegalStateException after the last page
      */
     public RangePage next(int pageBytes, long stepsMax, long readBytesMax) {

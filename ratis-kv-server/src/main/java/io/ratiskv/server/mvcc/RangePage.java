@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** One page of a range's answer. */
+/** One page of the result of a range read. */
 public final class RangePage {
     private final List<KeyVersion> keyVersions;
     private final boolean last;
@@ -29,12 +29,12 @@ public final class RangePage {
         return last;
     }
 
-    /** The limit cut the answer short. */
+    /** Whether the limit truncated the result. */
     public boolean more() {
         return more;
     }
 
-    /** First key not answered, if the limit cut an answer by ascending key short. */
+    /** The first key that was not returned, if the limit truncated a result in ascending key order. */
     public byte @Nullable [] nextKey() {
         return nextKey;
     }

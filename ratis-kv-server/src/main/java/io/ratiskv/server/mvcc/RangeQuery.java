@@ -1,11 +1,11 @@
 package io.ratiskv.server.mvcc;
 
 /**
- * What a range read asks for, in addition to the revision.
+ * The parameters of a range read, other than the revision.
  *
- * @param limit most keys to answer with, after filters and sorting; 0 = no limit
- * @param minModRevision and the three like it: 0 = no filter
- * @param wantCount also count the whole range, whatever limit and filters are
+ * @param limit the maximum number of keys to return, after filters and sorting; 0 = no limit
+ * @param minModRevision like the other three revision filters: 0 = no filter
+ * @param wantCount whether to also count the whole range, regardless of limit and filters
  */
 public record RangeQuery(
         KeyInterval interval,
@@ -34,7 +34,7 @@ public record RangeQuery(
         return new RangeQuery(interval, 0, SortBy.KEY, false, false, false, false, 0, 0, 0, 0);
     }
 
-    /** Whether the answer can be given in one pass over the keys, without a buffer. */
+    /** Whether the result can be produced in one pass over the keys, without a buffer. */
     public boolean inKeyOrder() {
         return sortBy == SortBy.KEY && !descending;
     }

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Answers one range query from a scanner, page by page. */
+/** Executes one range query on a scanner, page by page. */
 final class RangeScan {
     private final VersionScanner scanner;
     private final RangeQuery query;
@@ -29,7 +29,7 @@ final class RangeScan {
     /** What is to be sorted, the worst on top: with a limit, only that many are ever held. */
     private final PriorityQueue<KeyVersion> best;
 
-    /** The whole answer, if it had to be sorted. */
+    /** The whole result, if it had to be sorted. */
     private @Nullable List<KeyVersion> sorted;
 
     private int sortedAt;

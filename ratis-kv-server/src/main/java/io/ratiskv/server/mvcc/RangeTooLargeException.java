@@ -1,6 +1,6 @@
 package io.ratiskv.server.mvcc;
 
-/** What was asked for needs more than a bound allows: a smaller range, a limit or order by key helps. */
+/** Signals that a request exceeds a limit. A smaller range, a limit on the keys, or key order avoids it. */
 public final class RangeTooLargeException extends RuntimeException {
     static final String BYTES_READ = "bytes of keys and values read";
 
@@ -15,7 +15,7 @@ public final class RangeTooLargeException extends RuntimeException {
         this.limit = limit;
     }
 
-    /** What there is too much of, for people. */
+    /** A human-readable name of what exceeds the limit. */
     public String what() {
         return what;
     }

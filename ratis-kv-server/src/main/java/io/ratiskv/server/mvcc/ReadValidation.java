@@ -8,21 +8,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether what an optimistic commit has read still holds. Deleted keys count as well as appeared ones: their tombstones
- * and changes stay as long as the read revision is readable. Used below log format 5, and its outcomes must not change;
- * see {@link BoundedReadValidation}. The bytes that it charges are limited only under {@link ReadBound#PROBED}.
+ * Checks the reads of an optimistic commit for conflicts. Deleted keys are detected as well as created ones, because
+ * their tombstones and changes remain while the read revision is readable. It is used below log format 5, and its
+ * outcomes must not change; see {@link BoundedReadValidation}. The bytes that it charges are limited only under
+ * {@link ReadBound#PROBED}.
  *
- * <p>A range is scanned key by key. If it holds many keys and was read recently, the keys changed since are compared
- * instead, from {@link RecentChanges} as far as those reach back and else from history.
+ * <p>A range is scanned key by key. If it contains many keys and was read recently, it is compared with the keys
+ * changed since instead, taken from {@link RecentChanges} as far back as they reach and otherwise from history.
  *
- * <p>All ways find the same conflict, but not all spend the same visits, and whether the budget suffices is part of the
- * commit's outcome. A member that has the changes in memory therefore skips scans only where no way could exceed the
- * budget, neither here nor in what the command does afterwards.
+ * <p>All methods find the same conflict, but they spend different numbers of visits, and whether the budget suffices is
+ * part of the commit's outcome. A member that has the changes in memory therefore skips scans only where no method
+ * could exceed the budget, either here or in the rest of the command.
  */
 final class ReadValidation {
     /**
-     * Keys that exist in a range up to which it is scanned whatever changed. Decides how many visits a commit spends, so
-     * another value needs a new log format.
+     * A range with up to this many keys is always scanned. It determines how many visits a commit spends, so another
+     * value needs a new log format.
      */
     static final int FEW_KEYS = 512;
 

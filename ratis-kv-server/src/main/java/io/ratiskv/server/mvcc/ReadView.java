@@ -4,12 +4,11 @@ import io.ratiskv.server.storage.RocksStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state at one revision. Costs nothing to open and nothing to hold: history keeps what it needs. If it is held while
- * newer revisions are written and compacted, reads may answer {@link CompactedException}, never anything wrong. Does not
- * hold up closing the store: whoever uses it after that gets {@link
- * io.ratiskv.server.storage.StoreClosedException}.
+ * A view of the state at one revision. It costs nothing to open or hold, because history contains what it needs. If its
+ * revision is compacted while it is held, reads may throw {@link CompactedException}, but never return wrong data. It
+ * does not delay closing the store; using it afterwards throws {@link io.ratiskv.server.storage.StoreClosedException}.
  *
- * <p>Thread: any, also several at a time.
+ * <p>Thread: any, including concurrently.
  */
 public final class ReadView implements AutoCloseable {
     private final MvccStore mvcc;
@@ -30,15 +29,15 @@ public final class ReadView implements AutoCloseable {
         KeyVersion state = mvcc.newest(key);
         if (state == null || state.modRevision() > revision) {
             state = state == null ? null : superseded(mvcc.store(), state);
-            // Only now: compaction may have taken away what was looked for between the question and the answer.
+            // Checked afterwards, because compaction may have removed the state during the lookup.
             mvcc.requireReadable(revision);
         }
         return state == null || state.isTombstone() ? null : state;
     }
 
     /**
-     * The whole answer, if it is one key's whose state is in memory; null if it needs a look into the store. Never
-     * blocks.
+     * Returns the whole result if the query is for one key whose state is in memory; null if it needs to read the
+     * store. Never blocks.
      */
     public @Nullable RangePage atOnce(RangeQuery query) {
         if (!query.interval().isSingle()) {

@@ -5,12 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that changed last, in memory: which of them lie in a range is answered without reading history, whose rows hold
- * values. Begins empty with the process. Which changes are here differs between members, so it must never change an answer.
+ * An in-memory log of the most recently changed keys. It determines which of them lie in a range without reading
+ * history, whose rows contain values. It is empty when the process starts. Its content differs between members, so it
+ * must never affect a response.
  *
- * <p>Bounded in number and in bytes of keys; the oldest go first.
+ * <p>It is bounded in the number and bytes of keys; the oldest are evicted first.
  *
- * <p>Thread: {@link #add} the writer; the others any.
+ * <p>Thread: {@link #add} on the writer; the others on any.
  */
 final class RecentChanges {
     /** A second and more of writes at full speed. */
@@ -39,7 +40,7 @@ final class RecentChanges {
         since = revision;
     }
 
-    /** What an entry has changed. Nobody can read it yet. */
+    /** Adds an entry's changes, before they become readable. */
     synchronized void add(ChangedKeys changed) {
         for (int i = 0; i < changed.size(); i++) {
             byte[] key = changed.key(i);

@@ -3,9 +3,9 @@ package io.ratiskv.server.mvcc;
 import java.util.List;
 
 /**
- * What {@link RecentChanges} knows of a part of history.
+ * The part of history that {@link RecentChanges} has searched for an interval.
  *
- * @param wanted where the changes of an interval's keys are, in order
- * @param end everything before it was looked at; begins a revision
+ * @param wanted the positions of the changes of the interval's keys, in order
+ * @param end the start of the first revision that was not searched
  */
 record RecentSlice(List<HistoryPosition> wanted, HistoryPosition end) {}

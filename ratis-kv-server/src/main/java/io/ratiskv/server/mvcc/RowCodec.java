@@ -5,8 +5,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * States of keys as rows: flags (1 byte), modification revision; if alive, revisions since creation, version, lease (if
- * flagged); the number of the event (if flagged), and then the value. Numbers are varints: 7 bits a byte, lowest first.
+ * Encodes the states of keys as rows. A row contains the flags (1 byte) and the modification revision; for a live key
+ * the revisions since its creation, the version and the lease (if flagged); the number of the event (if flagged); and
+ * then the value. Numbers are varints with 7 bits per byte, lowest first.
  */
 final class RowCodec {
     static final byte[] NOTHING = {};

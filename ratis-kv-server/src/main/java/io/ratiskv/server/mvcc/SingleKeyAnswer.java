@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** A range query over one key: the commonest read, answered without a scan. */
+/** Executes a range query for a single key, the most common read, without a scan. */
 final class SingleKeyAnswer {
     private SingleKeyAnswer() {}
 

@@ -7,8 +7,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over the keys of an interval that exist at a revision, in ascending order. Every key that has a state at a
- * readable revision has a row in {@code latest}, so that family leads and history is asked only for what is too new.
+ * Iterates in ascending order over the keys of an interval that exist at a revision. Every key with a state at a
+ * readable revision has a row in {@code latest}, so that column family drives the scan, and history is read only for
+ * keys whose newest state is too new.
  */
 final class VersionScanner implements AutoCloseable {
     /** As revision: newest, what the running command has done included. */
@@ -45,10 +46,10 @@ final class VersionScanner implements AutoCloseable {
     private byte[] key = RowCodec.NOTHING;
     private int rowBytes;
 
-    /** Where the store's walk goes on, if not with the next row. */
+    /** Where the scan of the store continues, if not with the next row. */
     private byte @Nullable [] further;
 
-    /** Where the overlay's walk goes on, if not with the next key. */
+    /** Where the scan of the overlay continues, if not with the next key. */
     private byte @Nullable [] overlayFurther;
 
     private long steps;
@@ -85,12 +86,12 @@ final class VersionScanner implements AutoCloseable {
         return new VersionScanner(reader, interval, NEWEST, overlay, run, true);
     }
 
-    /** {@link #next} gives up after so many more keys, whether they exist or not. */
+    /** Makes {@link #next} pause after this many more keys, whether or not they exist. */
     void allow(long moreSteps) {
         stepsMax = moreSteps == Long.MAX_VALUE ? moreSteps : steps + moreSteps;
     }
 
-    /** {@link #next} also gives up after so many more bytes of keys and values, whether it returns them or not. */
+    /** Makes {@link #next} also pause after this many more bytes of keys and values, whether or not it returns them. */
     void allowBytes(long moreBytes) {
         readBytesMax = moreBytes == Long.MAX_VALUE ? moreBytes : readBytes + moreBytes;
     }
@@ -101,7 +102,7 @@ final class VersionScanner implements AutoCloseable {
         return this;
     }
 
-    /** Whether {@link #next} gave up: there may be further keys. */
+    /** Whether {@link #next} paused, so that there may be further keys. */
     boolean isPaused() {
         return steps >= stepsMax || readBytes >= readBytesMax;
     }
@@ -160,7 +161,7 @@ final class VersionScanner implements AutoCloseable {
             }
         }
         if (overlay != null && (!started || pendingTaken)) {
-            // Looked up anew each time: whoever scans may add cells for the keys it passes.
+            // Looked up again each time, because the caller may add cells for the keys that it passes.
             byte[] target = started ? overlayFurther : interval.from();
             PendingKey found = target == null ? overlay.after(key) : overlay.atOrAfter(target);
             overlayFurther = null;

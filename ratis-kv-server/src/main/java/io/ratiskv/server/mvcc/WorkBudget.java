@@ -1,8 +1,8 @@
 package io.ratiskv.server.mvcc;
 
 /**
- * How much one command or one read may look at and keep. Within a command the bounds are fixed numbers and count only
- * what is the same on every member: whether it is refused is part of its outcome.
+ * Limits how much one command or read may scan and retain. For a command, the limits are constants and count only what
+ * is the same on every member, because exceeding them is part of the command's outcome.
  */
 final class WorkBudget {
     private final long visitsMax;
@@ -22,7 +22,7 @@ final class WorkBudget {
         this.bytesMax = bytesMax;
     }
 
-    /** Counts anew from nothing. */
+    /** Resets the counts. */
     void begin() {
         visits = 0;
         bytes = 0;
@@ -44,7 +44,7 @@ final class WorkBudget {
         }
     }
 
-    /** Something is held for the answer. */
+    /** Charges bytes that are retained for the response. */
     void keep(long size) {
         bytes += size;
         if (bytes > bytesMax) {

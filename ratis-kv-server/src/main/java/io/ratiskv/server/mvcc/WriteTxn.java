@@ -12,17 +12,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one Raft entry, command by command: later commands see what earlier ones did. A command is bracketed by
- * {@link #beginCommand} and {@link #commitCommand} or {@link #rollbackCommand}; if it changes anything it makes one
- * revision, with one event per key. {@link #finish} puts the outcome into the entry's batch.
+ * Collects the changes of one Raft entry, command by command; later commands see the effects of earlier ones. Each
+ * command runs between {@link #beginCommand} and either {@link #commitCommand} or {@link #rollbackCommand}. A command
+ * that changes anything creates one revision, with one event per key. {@link #finish} writes the result into the
+ * entry's batch.
  *
  * <p>Thread: the writer.
  */
 public final class WriteTxn {
-    /** Most keys that exist and that one command may look at in ranges. About a second of work. */
+    /** The maximum number of existing keys that one command may visit in ranges. About a second of work. */
     public static final long VISITS_MAX = 1_000_000;
 
-    /** Most bytes that one command may answer with. */
+    /** The maximum size of one command's response, in bytes. */
     public static final long ANSWER_BYTES_MAX = 8 * 1024 * 1024;
 
     /** Most keys that one command may delete or put. */
@@ -149,9 +150,11 @@ public final class WriteTxn {
         return deleted;
     }
 
-    /** Answers a range query; {@code revision} 0 = newest, what the running command did included. All in one page.
-     * What a read of an older revision is charged depends on which commands precede it in this object: for all members to
-     * agree, none may. */
+    /**
+     * Executes a range query and returns one page. A {@code revision} of 0 reads the newest state, including the
+     * running command's changes. The charge for reading an older revision depends on the commands that precede it in
+     * this object, so none may precede it if all members are to agree.
+     */
     public RangePage range(RangeQuery query, long revision) {
         if (revision > revision()) {
             throw new FutureRevisionException(revision());
@@ -196,17 +199,18 @@ public final class WriteTxn {
         }
     }
 
-    /** Counts something into the running command's answer. */
+    /** Charges a key and its value to the running command's response. */
     public void answerWith(KeyVersion kv) {
         budget.keep(kv.sizeBytes());
     }
 
     /**
-     * What of the reads has changed after they were made, appeared and disappeared keys included; null if nothing has.
+     * Returns a key of the reads that was changed, created or deleted after they were made; null if there is none.
      *
-     * @param visitsAfter most keys in ranges that the command may look at after this, see {@link #VISITS_MAX}
-     * @throws CompactedException if it is no longer known
-     * @throws FutureRevisionException if nobody can have read at that revision
+     * @param visitsAfter the maximum number of keys in ranges that the command may visit after this; see
+     *     {@link #VISITS_MAX}
+     * @throws CompactedException if the read revision is compacted
+     * @throws FutureRevisionException if the read revision does not exist yet
      */
     public @Nullable Conflict validate(List<KeyInterval> reads, long readRevision, long visitsAfter) {
         if (readRevision > revision()) {
@@ -237,7 +241,7 @@ public final class WriteTxn {
         return changes;
     }
 
-    /** The running command stands. Returns whether it changed anything and so made a revision. */
+    /** Commits the running command. Returns whether it changed anything and so created a revision. */
     public boolean commitCommand(ChangeListener listener) {
         long revision = nextRevision();
         long keys = counters.keys();

@@ -62,7 +62,7 @@ class MembershipServiceTest {
         refused(add("n4"), "Start its process");
 
         processes.put("n4:2", process("n5", "x", Phase.JOINING));
-        refused(add("n4"), "calls itself n5");
+        refused(add("n4"), "identifies itself as n5");
 
         processes.put("n4:2", process("n4", "x", Phase.FORMING));
         refused(add("n4"), "cluster.bootstrap=false");
@@ -91,7 +91,7 @@ class MembershipServiceTest {
         processes.put("n4:2", process("n4", "x", Phase.JOINING));
         ask(add("n4"));
 
-        refused(remove("n3"), "adding member n4 is under way");
+        refused(remove("n3"), "adding member n4 is in progress");
     }
 
     @Test
@@ -111,7 +111,7 @@ class MembershipServiceTest {
         group.giveUp("leadership was lost");
         group.members = group.wanted;
 
-        refused(add("n4"), "if another leader has brought it to an end after all, that is the answer");
+        refused(add("n4"), "if another leader has completed the change in the meantime, the request succeeds");
         assertThat(ask(add("n4")).getDone()).isTrue();
     }
 
