@@ -1,6 +1,6 @@
 package io.ratiskv.protocol;
 
-/** Numbers that both ends of a connection must agree on before they have sent anything. */
+/** Constants on which both ends of a connection must agree before the first message. */
 public final class Protocol {
     /** Oldest version of the protocol that this build supports. */
     public static final int VERSION_MIN = 1;
@@ -11,7 +11,7 @@ public final class Protocol {
     /** Bytes of the big-endian length in front of every frame. */
     public static final int LENGTH_BYTES = 4;
 
-    /** Most bytes of a frame before {@code Welcome} has announced the member's own limit. */
+    /** The maximum size of a frame before {@code Welcome} has announced the member's own limit. */
     public static final int HELLO_FRAME_BYTES_MAX = 64 * 1024;
 
     /** Largest frame that any build accepts, in either direction; a member may set its own limit lower. */

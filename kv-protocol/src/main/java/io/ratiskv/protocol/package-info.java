@@ -1,8 +1,10 @@
 /**
- * The wire contract between clients and members: generated messages and the few numbers both sides must agree on.
+ * The wire protocol between clients and members: the generated messages, and the constants on which both sides must
+ * agree.
  *
- * <p>Invariant: once released, a field number never changes its meaning; {@code GoldenBytesTest} guards it.
- * <p>Never here: anything that opens a socket or keeps state.
+ * <p>Invariant: a released field number never changes its meaning; {@code GoldenBytesTest} checks this.
+ *
+ * <p>Not here: anything that opens a socket or keeps state.
  */
 @NullMarked
 package io.ratiskv.protocol;

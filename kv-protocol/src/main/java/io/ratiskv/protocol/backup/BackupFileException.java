@@ -2,17 +2,17 @@ package io.ratiskv.protocol.backup;
 
 import java.io.IOException;
 
-/** A file that is no whole backup, and what is wrong with it. */
+/** Signals that a file is not a complete, intact backup, and says why. */
 public final class BackupFileException extends IOException {
     private static final long serialVersionUID = 1;
 
     /** What is wrong. */
     public enum Reason {
-        /** It does not begin as a backup does. */
+        /** It does not start with a backup's header. */
         NOT_A_BACKUP,
         /** Of a version that this build does not read. */
         UNKNOWN_FORMAT,
-        /** It ends too early. */
+        /** It is truncated. */
         CUT_OFF,
         /** A byte in it is not what was written. */
         DAMAGED

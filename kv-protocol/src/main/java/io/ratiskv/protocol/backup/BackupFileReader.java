@@ -16,8 +16,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a backup file from its beginning to its end, and checks every byte on the way: each record by its CRC-32C, each
- * file of the backup by the one in the manifest, and the whole by the SHA-256 in the trailer. Holds one record in memory.
+ * Reads a backup file sequentially and verifies every byte: each record by its CRC-32C, each contained file by the
+ * checksum in the manifest, and the whole backup by the SHA-256 in the trailer. It holds one record in memory.
  *
  * <p>Thread: one.
  */
@@ -45,10 +45,10 @@ public final class BackupFileReader implements AutoCloseable {
     }
 
     /**
-     * Reads as far as the manifest.
+     * Opens a backup and reads its manifest. The rest of the file is not checked yet.
      *
-     * @throws BackupFileException if that cannot be read; what comes behind it is not looked at yet
-     * @throws IOException if the file cannot be
+     * @throws BackupFileException if the header or the manifest is invalid
+     * @throws IOException if the file cannot be read
      */
     public static BackupFileReader open(Path path) throws IOException {
         return over(path, Files.newInputStream(path));
@@ -70,9 +70,9 @@ public final class BackupFileReader implements AutoCloseable {
     }
 
     /**
-     * The next piece; null: that was all, and every byte was as it was written.
+     * Returns the next piece, or null at the end, when every byte has been verified.
      *
-     * @throws BackupFileException if it is not
+     * @throws BackupFileException if the file is damaged or truncated
      */
     public @Nullable BackupPiece next() throws IOException {
         if (sha256 != null) {
@@ -105,7 +105,7 @@ public final class BackupFileReader implements AutoCloseable {
     }
 
     /**
-     * What names this backup among all.
+     * The SHA-256 that uniquely identifies this backup.
      *
      * @throws IllegalStateException if it has not been read to its end
      */
@@ -116,7 +116,7 @@ public final class BackupFileReader implements AutoCloseable {
         return sha256.clone();
     }
 
-    /** Bytes of the file that were read, and found to be right. */
+    /** The number of bytes that have been read and verified. */
     public long position() {
         return position;
     }

@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Writes a backup file under a draft's name; only when it is whole and durable does it get its own. A draft that was left
- * behind can be gone on with: what of it is whole counts.
+ * Writes a backup to a draft file, which gets its final name only when it is complete and durable. A draft that was
+ * left behind can be resumed after its last intact record.
  *
  * <p>Thread: one.
  */
@@ -46,7 +46,7 @@ public final class BackupFileWriter implements AutoCloseable {
         this.digest = digest;
     }
 
-    /** Begins a draft, in place of one that may be there. */
+    /** Starts a draft, replacing any existing one. */
     public static BackupFileWriter begin(Path draft, BackupManifest manifest) throws IOException {
         FileChannel channel = locked(draft);
         try {
@@ -64,9 +64,9 @@ public final class BackupFileWriter implements AutoCloseable {
     }
 
     /**
-     * Goes on with a draft, read whole for that; empty if there is none, or not even its manifest is whole.
+     * Resumes a draft, after reading all of it. Returns empty if there is no draft or its manifest is incomplete.
      *
-     * @throws IOException if another process writes it, or it is no draft of a backup but somebody's file
+     * @throws IOException if another process is writing it, or if the file is not the draft of a backup
      */
     public static Optional<BackupFileWriter> resume(Path draft) throws IOException {
         if (!Files.exists(draft)) {
@@ -92,7 +92,7 @@ public final class BackupFileWriter implements AutoCloseable {
         }
     }
 
-    /** A draft begins as a backup does, as far as it goes; or with zeros, where a power cut took what was written. */
+    /** A draft starts with a prefix of a backup's header, or with zeros if a power failure lost what was written. */
     private static void requireDraft(Path draft, FileChannel channel) throws IOException {
         byte[] magic = BackupFormat.magic();
         ByteBuffer head = ByteBuffer.allocate(magic.length);
@@ -137,7 +137,10 @@ public final class BackupFileWriter implements AutoCloseable {
         return channel;
     }
 
-    /** A backup holds everything that the store does: a new file is for its owner's eyes, where the disk knows owners. */
+    /**
+     * A backup contains the whole store, so a new file is accessible only to its owner where the file system supports
+     * that.
+     */
     private static FileChannel opened(Path draft) throws IOException {
         Set<StandardOpenOption> options =
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -157,7 +160,7 @@ public final class BackupFileWriter implements AutoCloseable {
         return order.file();
     }
 
-    /** Where in that file the next piece begins. */
+    /** The offset in that file at which the next piece starts. */
     public long offset() {
         return order.offset();
     }
@@ -173,9 +176,10 @@ public final class BackupFileWriter implements AutoCloseable {
     }
 
     /**
-     * Takes the next piece.
+     * Appends the next piece.
      *
-     * @throws BackupFileException if it is another one, or ends a file that does not match its checksum: nothing is written
+     * @throws BackupFileException if the piece is out of order, or completes a file that does not match its checksum;
+     *     nothing is written
      */
     public void add(BackupPiece piece) throws IOException {
         order.accept(piece);
@@ -183,9 +187,9 @@ public final class BackupFileWriter implements AutoCloseable {
     }
 
     /**
-     * Ends the file, makes it durable and gives it its name.
+     * Completes the file, syncs it and gives it its final name.
      *
-     * @throws FileAlreadyExistsException if the name is taken; the draft stays
+     * @throws FileAlreadyExistsException if the name is taken; the draft is kept
      */
     public void finish(Path target) throws IOException {
         if (!isComplete()) {
@@ -207,7 +211,7 @@ public final class BackupFileWriter implements AutoCloseable {
         }
     }
 
-    /** What was written so far stays. */
+    /** Closes the draft, and keeps what has been written. */
     @Override
     public void close() throws IOException {
         channel.close();

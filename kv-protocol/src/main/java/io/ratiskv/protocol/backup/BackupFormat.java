@@ -6,7 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.zip.CRC32C;
 
-/** The numbers of the backup file. */
+/** Constants of the backup file format. */
 public final class BackupFormat {
     /** Version of the file format. */
     public static final int VERSION = 1;

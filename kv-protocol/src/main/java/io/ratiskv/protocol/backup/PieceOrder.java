@@ -5,7 +5,7 @@ import io.ratiskv.protocol.BackupManifest;
 import io.ratiskv.protocol.BackupPiece;
 import java.util.zip.CRC32C;
 
-/** Where in the files of a backup the next piece begins, and whether what came so far matches the manifest. */
+/** Tracks where the next piece of a backup must start, and checks the pieces so far against the manifest. */
 final class PieceOrder {
     private final BackupManifest manifest;
     private CRC32C crc = new CRC32C();

@@ -1,6 +1,6 @@
 /**
- * The backup file: what a client writes and a server restores from, and so a contract between the two like the wire. Read
- * {@link BackupFileReader} first.
+ * The backup file format. A client writes it and a server restores from it, so it is a contract between them like the
+ * wire protocol. Start with {@link BackupFileReader}.
  *
  * <pre>
  * "RATISKVB", version of the file format (4 bytes)
@@ -8,8 +8,9 @@
  *   manifest, then the pieces of its files in order and without gaps, then the trailer, then nothing
  * </pre>
  *
- * <p>Invariant: a file whose reading ends without an exception is, byte for byte, one that was finished.
- * <p>Never here: what the files of a backup mean.
+ * <p>Invariant: a file that is read to its end without an exception is byte for byte a completed backup.
+ *
+ * <p>Not here: the meaning of the files inside a backup.
  */
 @NullMarked
 package io.ratiskv.protocol.backup;

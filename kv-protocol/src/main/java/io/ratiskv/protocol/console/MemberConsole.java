@@ -11,14 +11,15 @@ import java.util.function.UnaryOperator;
 /** The web console, found on a member's class path by {@link java.util.ServiceLoader}. */
 public interface MemberConsole {
     /**
-     * The member that serves it.
+     * Describes the member that serves the console.
      *
-     * @param endpoints where clients reach it, and others of the cluster
-     * @param certificates directory of its own; empty: it has no TLS
-     * @param mayChange else the console is read-only
-     * @param hosts that members are called by now, on any thread
+     * @param endpoints the client addresses of this member and of others in the cluster
+     * @param certificates the member's certificate directory; empty if it does not use TLS
+     * @param mayChange false if the console is read-only
+     * @param hosts supplies the members' current host names, on any thread
      * @param trustedProxies the reverse proxies whose forwarded headers are used
-     * @param addressProof returns the {@code LoginRequest.client_address_proof} for the address of a browser, on any thread
+     * @param addressProof returns the {@code LoginRequest.client_address_proof} for the address of a browser, on any
+     *     thread
      */
     record Member(
             String cluster,
@@ -42,24 +43,27 @@ public interface MemberConsole {
     }
 
     /**
-     * Who is at the other end of a connection.
+     * Describes the browser at the other end of a connection.
      *
-     * @param isEncrypted else it is a browser of an insecure cluster
-     * @param user whom its certificate names; empty: it has shown none of a user
+     * @param isEncrypted false for a browser of an insecure cluster
+     * @param user the user that its certificate names; empty if it presented no user certificate
      */
     record Browser(boolean isEncrypted, String user) {}
 
-    /** Starts no thread, and connects to nobody, before the first browser is there. */
+    /** Starts the console. No thread is started and no connection is opened until the first browser connects. */
     Running start(Member member);
 
     /** Serves browsers. Thread-safe. */
     interface Running extends AutoCloseable {
-        /** Takes over a connection: whatever it receives from now on is the console's, its end included. Called on its thread. */
+        /**
+         * Takes over a connection. All its further events, including its close, go to the console. Called on the
+         * connection's thread.
+         */
         void serve(ChannelPipeline connection, Browser browser);
 
         /**
-         * Whether browsers without TLS are served from now on; at first they are. If not, the connections of those that are there are
-         * closed. Does not wait.
+         * Sets whether browsers without TLS are served, which they initially are. Disallowing it closes their open
+         * connections. Does not block.
          */
         void allowPlaintext(boolean isAllowed);
 

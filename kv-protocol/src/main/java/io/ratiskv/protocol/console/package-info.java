@@ -1,7 +1,8 @@
 /**
- * How a member serves the web console, which is a client: neither knows the other's classes.
+ * The service interface through which a member serves the web console, which is a client. Neither depends on the
+ * other's classes.
  *
- * <p>Never here: anything but {@link io.ratiskv.protocol.console.MemberConsole}.
+ * <p>Not here: anything but {@link io.ratiskv.protocol.console.MemberConsole}.
  */
 @NullMarked
 package io.ratiskv.protocol.console;

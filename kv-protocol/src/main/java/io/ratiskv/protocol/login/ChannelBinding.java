@@ -9,11 +9,11 @@ import java.util.Base64;
 import java.util.Locale;
 
 /**
- * Ties a login to the TLS connection that it travels on, by the server's certificate ({@code tls-server-end-point}, RFC 5929).
- * Whoever sits between client and server with another certificate cannot pass a login on.
+ * Binds a login to its TLS connection through the server's certificate ({@code tls-server-end-point}, RFC 5929). A man
+ * in the middle who presents another certificate cannot relay the login.
  *
- * @param header begins the client's first message
- * @param proof attribute of its final one
+ * @param header the start of the client's first message
+ * @param proof the attribute in the client's final message
  */
 public record ChannelBinding(String header, String proof) {
     private static final String SERVER_CERTIFICATE = "p=tls-server-end-point,,";

@@ -3,7 +3,7 @@ package io.ratiskv.protocol.login;
 import java.security.SecureRandom;
 import java.util.Base64;
 
-/** Makes each login another one, so that none can be repeated. */
+/** Generates the random nonces that make each login unique and prevent replay. */
 final class Nonce {
     private static final int BYTES = 18;
     private static final SecureRandom RANDOM = new SecureRandom();

@@ -6,9 +6,10 @@ import java.text.Normalizer;
 import java.util.regex.Pattern;
 
 /**
- * What a password and its salt make: enough to log in, so it never leaves the client. Immutable.
+ * The keys derived from a password and its salt. They are sufficient to log in, so they never leave the client.
+ * Immutable.
  *
- * <p>Names as in RFC 5802, section 3.
+ * <p>The names follow RFC 5802, section 3.
  */
 public final class PasswordKeys {
     private static final Pattern SPACE = Pattern.compile("\\p{Zs}");
@@ -29,9 +30,9 @@ public final class PasswordKeys {
     }
 
     /**
-     * Takes a fraction of a second of a processor: not for a thread that others wait for.
+     * Derives the keys. This takes a fraction of a second of CPU time, so do not call it on a latency-sensitive thread.
      *
-     * @throws IllegalArgumentException if the password is empty or has a control character, such as the end of a line
+     * @throws IllegalArgumentException if the password is empty or contains a control character, such as a line break
      */
     public static PasswordKeys of(String password, PasswordSalt salt) {
         return of(ScramHash.SHA_256, password, salt);
@@ -42,7 +43,7 @@ public final class PasswordKeys {
                 hash, salt, hash.derive(prepared(password), salt.bytes().toByteArray(), salt.iterations()));
     }
 
-    /** What the cluster keeps. */
+    /** The verifier that the cluster stores. */
     public PasswordVerifier verifier() {
         return PasswordVerifier.newBuilder()
                 .setSalt(salt.bytes())
@@ -60,7 +61,10 @@ public final class PasswordKeys {
         return hash.mac(serverKey, conversation);
     }
 
-    /** One password, however a keyboard writes its letters: RFC 8265, section 4.2. */
+    /**
+     * Normalizes the password, so that it does not depend on how a keyboard encodes its letters (RFC 8265, section
+     * 4.2).
+     */
     private static String prepared(String password) {
         if (password.isEmpty()) {
             throw new IllegalArgumentException("the password is empty");

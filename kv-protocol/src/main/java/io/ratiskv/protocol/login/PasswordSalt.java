@@ -4,9 +4,10 @@ import com.google.protobuf.ByteString;
 import java.security.SecureRandom;
 
 /**
- * How a password becomes keys: equal passwords have different ones, and trying passwords takes long.
+ * The parameters for deriving keys from a password. The salt gives equal passwords different keys, and the iterations
+ * make guessing slow.
  *
- * @param iterations of the slow hash
+ * @param iterations of the key derivation function
  */
 public record PasswordSalt(ByteString bytes, int iterations) {
     /** For new passwords: what OWASP recommends for PBKDF2 with SHA-256. */

@@ -5,8 +5,8 @@ import java.security.MessageDigest;
 import java.util.Base64;
 
 /**
- * The client's side of one login: sends {@link #first}, answers the server's {@link Challenge}, and checks by the server's last
- * message that it knows the user, too. Immutable; every method is quick.
+ * The client's side of one SCRAM login. It sends {@link #first}, responds to the server's {@link Challenge}, and
+ * verifies from the server's final message that the server knows the user. Immutable; every method is fast.
  */
 public final class ScramClient {
     private final ChannelBinding binding;
@@ -29,10 +29,10 @@ public final class ScramClient {
     }
 
     /**
-     * What the server wants to be proved.
+     * The server's challenge.
      *
-     * @param message the server's first
-     * @param nonce the client's, continued by the server
+     * @param message the server's first message
+     * @param nonce the client's nonce, extended by the server
      */
     public record Challenge(String message, String nonce, PasswordSalt salt) {}
 
@@ -66,7 +66,7 @@ public final class ScramClient {
                 keys.serverProof(conversation));
     }
 
-    /** That the client knows the password, and what the server must answer if it knows the user. */
+    /** The proof that the client knows the password, and the response expected from a server that knows the user. */
     public static final class Proof {
         private final String message;
         private final byte[] serverProof;

@@ -1,6 +1,9 @@
 package io.ratiskv.protocol.login;
 
-/** The other side sent something that belongs to no login, or to another one. Never about a wrong password. */
+/**
+ * Signals that the peer sent a malformed SCRAM message, or one that belongs to another login. It never means a wrong
+ * password.
+ */
 public final class ScramException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -8,7 +8,7 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The functions that one SCRAM mechanism is made of (RFC 5802, section 2.2), by Java's names. */
+/** The hash functions of one SCRAM mechanism (RFC 5802, section 2.2), by their Java algorithm names. */
 record ScramHash(String digest, String mac, String derivation, int bytes) {
     static final ScramHash SHA_256 = new ScramHash("SHA-256", "HmacSHA256", "PBKDF2WithHmacSHA256", 32);
 

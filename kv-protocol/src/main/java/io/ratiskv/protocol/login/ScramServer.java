@@ -7,11 +7,13 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * The server's side of one login: reads who wants to log in, sends a challenge, and checks the proof. Costs two HMACs, so that
- * thousands may come back at once.
+ * The server's side of one SCRAM login. It reads the user name, sends a challenge and verifies the proof. A login costs
+ * two HMACs, so thousands of clients can reconnect at the same time.
  */
 public final class ScramServer {
-    /** A user's longest name with every character escaped: what strangers send is remembered for a while. */
+    /**
+     * The longest user name with every character escaped. It bounds the memory that unauthenticated clients can occupy.
+     */
     private static final int NAME_CHARACTERS_MAX = 3 * 255;
 
     private final ScramHash hash;
@@ -45,7 +47,7 @@ public final class ScramServer {
 
     static ScramServer begin(ScramHash hash, String clientFirst, ChannelBinding binding, String nonce)
             throws ScramException {
-        // Also refuses logins in the name of somebody else, which would stand between the header's commas.
+        // Also refuses logins on behalf of another user, whose name would appear between the header's commas.
         if (!clientFirst.startsWith(binding.header())) {
             throw new ScramException("the login must be bound to the member's certificate (SCRAM-SHA-256-PLUS)");
         }
@@ -53,17 +55,20 @@ public final class ScramServer {
                 hash, binding, clientFirst.substring(binding.header().length()), nonce);
     }
 
-    /** Who wants to log in. */
+    /** The name of the user who is logging in. */
     public String user() {
         return user;
     }
 
-    /** @param verifier the user's; for one who does not exist any other, so that the answer does not say so */
+    /**
+     * @param verifier the user's verifier; for an unknown user pass any other, so that the challenge does not reveal
+     *     this
+     */
     public Challenge challenge(PasswordVerifier verifier) {
         return new Challenge(verifier);
     }
 
-    /** What the client is asked, and what its answer must be. */
+    /** The challenge sent to the client, and the response that it must produce. */
     public final class Challenge {
         private final PasswordVerifier verifier;
         private final String message;
@@ -89,8 +94,8 @@ public final class ScramServer {
         public Optional<String> check(String clientFinal) throws ScramException {
             Attributes attributes = new Attributes(clientFinal);
             if (!same(attributes.next('c'), binding.proof())) {
-                throw new ScramException("the login is bound to another certificate than this member's:"
-                        + " somebody between client and member passes it on");
+                throw new ScramException("the login is bound to another certificate than this member's: a proxy or attacker"
++ " between client and member is relaying it");
             }
             if (!same(attributes.next('r'), nonce)) {
                 throw new ScramException("the client answered another login");

@@ -1,6 +1,6 @@
 /**
- * Logins by password: both sides of SCRAM-SHA-256-PLUS (RFC 5802, RFC 7677). Read {@link ScramClient}, then
- * {@link ScramServer}.
+ * Password authentication: both sides of SCRAM-SHA-256-PLUS (RFC 5802, RFC 7677). Start with {@link ScramClient}, then
+ * read {@link ScramServer}.
  *
  * <pre>
  * client                                    server
@@ -10,8 +10,10 @@
  *                                      ←    proof
  * </pre>
  *
- * <p>Invariant: whoever reads every message and all that the server keeps still cannot log in, except by trying passwords.
- * <p>Never here: who the users are, and how the messages travel.
+ * <p>Invariant: an attacker who reads every message and everything that the server stores still cannot log in, except
+ * by guessing passwords.
+ *
+ * <p>Not here: the list of users, and the transport of the messages.
  */
 @NullMarked
 package io.ratiskv.protocol.login;

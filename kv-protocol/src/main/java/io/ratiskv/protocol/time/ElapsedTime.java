@@ -9,14 +9,15 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Nanoseconds that go on while the machine sleeps. {@link System#nanoTime} stands still on Linux and macOS while a laptop
- * or a virtual machine is suspended, so that a lease seems alive that has long ended.
+ * A monotonic clock that includes the time for which the machine is suspended. On Linux and macOS,
+ * {@link System#nanoTime} stops while a laptop or virtual machine is suspended, so a lease could appear valid long
+ * after it has expired.
  *
- * <p>A sleep shows as a jump of the time of day against {@code nanoTime}. Only then is the kernel asked how long the
- * machine has been up, sleep included; where that is not known, the whole jump counts as sleep: after a step of the
- * clock a lease may be given up too early, never too late.
+ * <p>A suspension appears as a jump of the wall clock relative to {@code nanoTime}. Only then is the kernel asked for
+ * its uptime, which includes suspensions. Where that is unavailable, the whole jump counts as suspension: after a step
+ * of the wall clock, a lease may be considered lost too early, but never too late.
  *
- * <p>Thread-safe. Costs two looks at clocks.
+ * <p>Thread-safe. A call costs two clock readings.
  */
 public final class ElapsedTime implements LongSupplier {
     /** One for the whole process. */
@@ -45,7 +46,10 @@ public final class ElapsedTime implements LongSupplier {
         this.wallAhead = wallMillis.getAsLong() * NANOS_PER_MILLI - nanoTime.getAsLong();
     }
 
-    /** As {@link System#nanoTime}, with the time that the machine has slept since the process began to ask. */
+    /**
+     * Like {@link System#nanoTime}, plus the time for which the machine has been suspended since the process first used
+     * this clock.
+     */
     public static long nanoTime() {
         return OF_PROCESS.getAsLong();
     }
@@ -61,7 +65,8 @@ public final class ElapsedTime implements LongSupplier {
     }
 
     private synchronized void jumped() {
-        // Looked at once more, right after each other: the thread may have been paused between the two looks.
+        // Read both clocks again in direct succession, because the thread may have been paused between the two
+        // readings.
         long now = nanoTime.getAsLong();
         long ahead = wallMillis.getAsLong() * NANOS_PER_MILLI - now;
         OptionalLong up = upAhead.isPresent() ? upNanos.get() : OptionalLong.empty();

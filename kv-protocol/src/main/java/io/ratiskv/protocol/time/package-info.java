@@ -1,7 +1,7 @@
 /**
- * The clock by which clients and members prove how old something is, or for how long it is still valid.
+ * The clock with which clients and members bound the age of data, or its remaining validity.
  *
- * <p>Never here: times that cross the network; no two clocks are compared.
+ * <p>Not here: times that cross the network. The clocks of two machines are never compared.
  */
 @NullMarked
 package io.ratiskv.protocol.time;

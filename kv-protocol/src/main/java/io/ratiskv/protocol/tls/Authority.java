@@ -1,6 +1,9 @@
 package io.ratiskv.protocol.tls;
 
-/** Whose certificates a certificate authority signs. No authority signs both: a user must never pass for a member. */
+/**
+ * The kind of certificates that a certificate authority (CA) signs. No CA signs both, so that a user can never
+ * impersonate a member.
+ */
 public enum Authority {
     /** Those of members; {@code ca.crt}. */
     MEMBERS,

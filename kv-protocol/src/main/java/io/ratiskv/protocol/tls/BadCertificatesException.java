@@ -3,7 +3,10 @@ package io.ratiskv.protocol.tls;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Certificate files that cannot be used. The message names the file, the cause, and where there is one the command that mends it. */
+/**
+ * Signals that certificate files cannot be used. The message names the file, the cause and, if there is one, the
+ * command that fixes it.
+ */
 public final class BadCertificatesException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -2,13 +2,13 @@ package io.ratiskv.protocol.tls;
 
 /** The files of a certificate directory. */
 public enum CertificateFile {
-    /** The own certificate, followed by those of intermediate authorities. */
+    /** This side's certificate, followed by those of intermediate CAs. */
     CERTIFICATE("tls.crt"),
     /** Its private key: PKCS#8, PKCS#1 or SEC 1. */
     KEY("tls.key"),
-    /** Authorities that sign members' certificates. */
+    /** The CAs that sign members' certificates. */
     MEMBERS_CA("ca.crt"),
-    /** Authorities that sign users' certificates; only members read it, and it may be absent. */
+    /** The CAs that sign users' certificates. Only members read this file, and it may be absent. */
     USERS_CA("clients-ca.crt");
 
     private final String fileName;

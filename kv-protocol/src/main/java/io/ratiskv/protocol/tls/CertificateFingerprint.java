@@ -6,10 +6,10 @@ import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 
 /**
- * The name of a certificate among those that are revoked: SHA-256 of the part that is signed.
+ * Computes the fingerprint that identifies a revoked certificate: the SHA-256 of its signed part.
  *
- * <p>Not of the whole: who has an ECDSA signature can make another one for the same part, and with it a certificate that is as
- * valid and has other bytes.
+ * <p>The signature is excluded because ECDSA signatures are malleable. The holder of a certificate could derive another
+ * valid signature for the same content, and so an equally valid certificate with different bytes.
  */
 public final class CertificateFingerprint {
     private CertificateFingerprint() {}

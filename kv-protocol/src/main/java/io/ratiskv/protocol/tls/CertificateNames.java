@@ -18,7 +18,7 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 
-/** The names in a certificate. */
+/** Extracts and matches the names in a certificate. */
 public final class CertificateNames {
     private static final int DNS_NAME = 2;
     private static final int URI = 6;

@@ -21,7 +21,9 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
-/** Certificates, key, authorities and revocation lists that were read together and checked against each other. Immutable. */
+/**
+ * A certificate chain, key, CAs and revocation lists that were read together and checked against each other. Immutable.
+ */
 public final class CertificateSet {
     /** TLS 1.3 has one curve of each size. */
     private static final List<Integer> COMMON_CURVE_BITS = List.of(256, 384);
@@ -62,12 +64,12 @@ public final class CertificateSet {
         this.ownPath = chain.isEmpty() ? List.of() : List.copyOf(Chains.path(chain, members.certificates()));
     }
 
-    /** The own certificate; empty if this side has none. */
+    /** This side's certificate; empty if it has none. */
     public Optional<X509Certificate> certificate() {
         return chain.stream().findFirst();
     }
 
-    /** The own certificate followed by its issuers, including those in {@code ca.crt}; empty if this side has none. */
+    /** This side's certificate followed by its issuers, including those in {@code ca.crt}; empty if it has none. */
     public List<X509Certificate> ownPath() {
         return ownPath;
     }
@@ -81,7 +83,7 @@ public final class CertificateSet {
         return revocations;
     }
 
-    /** Whether the own key is of a kind that every TLS library takes (RSA, P-256 or P-384), or this side has none. */
+    /** Whether this side's key is of a kind that every TLS library supports (RSA, P-256 or P-384), or it has no key. */
     public boolean hasCommonKey() {
         if (key instanceof ECKey ec) {
             return COMMON_CURVE_BITS.contains(

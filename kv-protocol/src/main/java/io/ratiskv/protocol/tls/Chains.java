@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds out which certificates issued which. Describes chains; only {@link Issuers} decides whether one is trusted. */
+/**
+ * Determines which certificates issued which. It only describes chains; {@link Issuers} decides whether one is trusted.
+ */
 public final class Chains {
     private Chains() {}
 

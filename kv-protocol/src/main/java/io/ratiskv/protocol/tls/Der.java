@@ -32,7 +32,7 @@ final class Der {
         return new Der(SEQUENCE, content.toByteArray());
     }
 
-    /** The fields of the sequence with which these bytes begin; empty if they begin with none. */
+    /** The fields of the sequence with which these bytes start; empty if they do not start with one. */
     static List<Der> fieldsOf(byte[] bytes) {
         List<Der> elements = parse(bytes);
         return elements.isEmpty() || !elements.get(0).is(SEQUENCE)

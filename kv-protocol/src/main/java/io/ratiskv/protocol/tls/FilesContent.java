@@ -15,11 +15,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What certificate files contained at one moment.
+ * The content of the certificate files at one moment.
  *
- * @param names how messages name each file
- * @param revocationLists the files that hold only revocation lists, by the names that messages use
- * @param whole whether they are sure to belong together: Kubernetes replaces all files of a volume at once, by one link
+ * @param names the name of each file in messages
+ * @param revocationLists the files that contain only revocation lists, by their names in messages
+ * @param whole whether the files are known to belong together; Kubernetes replaces all files of a volume atomically,
+ *     through one link
  */
 record FilesContent(
         Function<CertificateFile, String> names,

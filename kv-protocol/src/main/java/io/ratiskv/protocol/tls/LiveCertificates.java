@@ -20,20 +20,23 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates of a directory, and connections that use them. {@link #look}, called every {@link #LOOK_EVERY}, takes
- * files that were replaced; connections made from then on use them.
+ * Provides TLS connections from a directory of certificates that can be replaced at runtime. {@link #look}, called
+ * every {@link #LOOK_EVERY}, reloads replaced files, and later connections use them.
  *
- * <p>TLS 1.3 only. No session is ever resumed: each connection shows the present certificates.
+ * <p>Only TLS 1.3 is supported. Sessions are never resumed, so every connection presents the current certificates.
  *
- * <p>Thread: any; {@link #look} one at a time, and it reads files.
+ * <p>Thread: any. {@link #look} reads files, and is called by one thread at a time.
  */
 public final class LiveCertificates {
-    /** So that changed files, which must be the same twice, are in use within ten seconds. */
+    /**
+     * The reload interval. Changed files must be identical in two consecutive checks, so they are in use within ten
+     * seconds.
+     */
     public static final Duration LOOK_EVERY = Duration.ofSeconds(5);
 
     /**
-     * The application protocol (ALPN) that a caller offers if it {@linkplain CertificateSet#hasCommonKey has a common key}. The
-     * member never selects it, but may answer with a TLS library that is faster and knows no other keys.
+     * The application protocol (ALPN) that a caller offers if it {@linkplain CertificateSet#hasCommonKey has a common
+     * key}. The member never selects it, but may then use a faster TLS library that supports no other keys.
      */
     public static final String COMMON_KEY_PROTOCOL = "ratis-kv/common-key";
 
@@ -57,7 +60,7 @@ public final class LiveCertificates {
     public enum Callers {
         /** Members only, who must show their certificate. */
         MEMBERS,
-        /** Whoever shows a member's or a user's certificate, or none. */
+        /** Any peer, with a member's certificate, a user's certificate or none. */
         ANYBODY
     }
 
@@ -96,10 +99,10 @@ public final class LiveCertificates {
     }
 
     /**
-     * For a member.
+     * Loads the certificates of a member.
      *
-     * @param memberNames whether a certificate, signed by an authority of members, names one of this cluster
-     * @throws BadCertificatesException naming what is wrong, and how it is mended
+     * @param memberNames whether a certificate that a members' CA has signed names a member of this cluster
+     * @throws BadCertificatesException naming what is wrong, and how to correct it
      */
     public static LiveCertificates ofMember(Path directory, Predicate<X509Certificate> memberNames)
             throws BadCertificatesException {
@@ -117,11 +120,11 @@ public final class LiveCertificates {
     }
 
     /**
-     * For a client.
+     * Loads the certificates of a client.
      *
      * @param place a directory with {@code ca.crt}, and with {@code tls.crt} and {@code tls.key} if the client has a
-     *     certificate; or the file with the members' authorities alone
-     * @throws BadCertificatesException naming what is wrong, and how it is mended
+     *     certificate; or just the file with the members' CAs
+     * @throws BadCertificatesException naming what is wrong, and how to correct it
      */
     public static LiveCertificates ofClient(Path place) throws BadCertificatesException {
         return new LiveCertificates(() -> FilesContent.read(place), (content, previous) -> SetReader.client(content));
@@ -145,16 +148,16 @@ public final class LiveCertificates {
         return revoked.test(certificate);
     }
 
-    /** Those in use now. */
+    /** The certificates currently in use. */
     public CertificateSet current() {
         return current;
     }
 
     /**
-     * Takes the files if they have changed and belong together; otherwise those in use stay.
+     * Reloads the files if they have changed and belong together. Otherwise the current certificates stay in use.
      *
-     * @param renewed runs if they were taken
-     * @param refused gets what is wrong with them, once for each change
+     * @param renewed called if the files were reloaded
+     * @param refused receives what is wrong with them, once for each change
      */
     public void look(Consumer<CertificateSet> renewed, Consumer<String> refused) {
         CertificateSet next;
@@ -194,7 +197,10 @@ public final class LiveCertificates {
         return engine;
     }
 
-    /** The same to its Raft port, over a connection that is there; returns after the handshake. Does not close that connection. */
+    /**
+     * Starts TLS to a member's Raft port over an existing connection, and returns after the handshake. Does not close
+     * that connection.
+     */
     public Socket socketTo(String host, int port, Socket connected) throws IOException {
         SSLSocket socket = (SSLSocket) members.getSocketFactory().createSocket(connected, host, port, false);
         socket.setSSLParameters(parametersTo(COMMON_KEY_RAFT_PROTOCOL));
@@ -228,7 +234,10 @@ public final class LiveCertificates {
         return new SSLParameters(CIPHERS.clone(), PROTOCOLS.clone());
     }
 
-    /** For libraries that make engines by themselves; they have to ask for {@link #protocols} and {@link #ciphers}. */
+    /**
+     * A context for libraries that create their own engines. They must also apply {@link #protocols} and
+     * {@link #ciphers}.
+     */
     public SSLContext context(Callers callers) {
         return switch (callers) {
             case MEMBERS -> members;
@@ -236,12 +245,15 @@ public final class LiveCertificates {
         };
     }
 
-    /** For libraries with a TLS of their own: shows the certificate that is in use at each handshake. */
+    /**
+     * A key manager for libraries with their own TLS implementation. It presents the current certificate at each
+     * handshake.
+     */
     public KeyManager keyManager() {
         return keys;
     }
 
-    /** For libraries with a TLS of their own: asks the authorities that are in use at each handshake. */
+    /** A trust manager for libraries with their own TLS implementation. It uses the current CAs at each handshake. */
     public X509ExtendedTrustManager trustManager(Callers callers) {
         return new LiveTrustManager(this::current, this::isRevoked, callers);
     }

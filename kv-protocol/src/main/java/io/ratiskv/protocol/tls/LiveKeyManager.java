@@ -11,11 +11,12 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each handshake the certificate that is in use then. Java asks for a name first, and for certificate and key by that name
- * afterwards: so each set has its own, and the one before stays for handshakes that have begun.
+ * Supplies the current certificate to each handshake. Java first asks for an alias, and later for that alias's
+ * certificate and key. Each set therefore has its own alias, and the previous set stays available for handshakes in
+ * progress.
  *
- * <p>It ignores which authorities the other side names: it has one certificate, and the other side may be about to
- * change them.
+ * <p>The CAs that the peer names are ignored: there is only one certificate, and the peer may be about to change its
+ * CAs.
  */
 final class LiveKeyManager extends X509ExtendedKeyManager {
     private record Named(String alias, CertificateSet set) {}

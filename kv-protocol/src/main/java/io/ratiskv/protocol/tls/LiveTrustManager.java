@@ -11,15 +11,18 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Checks the other side's certificate against the authorities that are in use at that moment. Whom this side connects to
- * must be a member, at the host that was meant.
+ * Verifies the peer's certificate against the CAs that are current at that moment. On an outgoing connection, the peer
+ * must be a member whose certificate is valid for the intended host.
  */
 final class LiveTrustManager extends X509ExtendedTrustManager {
     private final Supplier<CertificateSet> current;
     private final Predicate<X509Certificate> revoked;
     private final Callers callers;
 
-    /** @param revoked members' certificates that are refused; callers with such ones get their answer later */
+    /**
+     * @param revoked tests for members' certificates that are refused; incoming connections that present one are
+     *     refused later
+     */
     LiveTrustManager(Supplier<CertificateSet> current, Predicate<X509Certificate> revoked, Callers callers) {
         this.current = current;
         this.revoked = revoked;

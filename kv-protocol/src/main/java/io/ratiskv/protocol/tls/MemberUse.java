@@ -4,7 +4,7 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/** What a member's certificate is for: to be connected to, and to connect to others. */
+/** Checks the extended key usage that a member's certificate needs: both server and client authentication. */
 final class MemberUse {
     private static final String ANY = "2.5.29.37.0";
     private static final String SERVER = "1.3.6.1.5.5.7.3.1";

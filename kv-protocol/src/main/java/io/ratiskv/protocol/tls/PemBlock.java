@@ -20,7 +20,7 @@ record PemBlock(String label, String text) {
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
 
     /**
-     * The blocks of a file as people save it: with a byte order mark, Windows' line ends or text between the blocks.
+     * Parses the blocks of a file, tolerating a byte order mark, Windows line endings and text between the blocks.
      *
      * @throws BadCertificatesException if a block has no end
      */

@@ -100,7 +100,7 @@ public final class PemFiles {
         return lists;
     }
 
-    /** The revocation lists that stand beside the certificates of this file, if any. */
+    /** The revocation lists that this file contains in addition to its certificates, if any. */
     public List<X509CRL> appendedRevocationLists() throws BadCertificatesException {
         return blocks.stream().anyMatch(block -> block.label().equals(REVOCATION_LIST_LABEL))
                 ? revocationLists()

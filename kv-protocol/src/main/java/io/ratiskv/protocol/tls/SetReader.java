@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the content of certificate files into a {@link CertificateSet}, or says what is wrong with them. */
+/** Turns the content of certificate files into a {@link CertificateSet}, or reports what is wrong with it. */
 final class SetReader {
     private static final Map<String, String> SIGNATURES =
             Map.of("EC", "SHA256withECDSA", "RSA", "SHA256withRSA", "EdDSA", "EdDSA");
@@ -102,7 +102,7 @@ final class SetReader {
         return new Issuers(content.nameOf(file), authorities, revocations);
     }
 
-    /** One that has expired may stay beside its successor. */
+    /** An expired CA may remain in the file together with its successor. */
     private List<X509Certificate> authorities(CertificateFile file) throws BadCertificatesException {
         List<X509Certificate> authorities = certificates(file);
         for (X509Certificate authority : authorities) {
@@ -230,7 +230,7 @@ final class SetReader {
         }
     }
 
-    /** Nobody whom the users' authorities sign may pass for a member. */
+    /** No certificate that the users' CAs sign may be accepted as a member's. */
     private void requireApart(Issuers members, Issuers users, X509Certificate[] own) throws BadCertificatesException {
         for (X509Certificate user : users.certificates()) {
             for (X509Certificate member : members.certificates()) {

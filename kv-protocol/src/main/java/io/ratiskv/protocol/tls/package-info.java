@@ -1,9 +1,10 @@
 /**
- * Certificates from files, renewed while they are used; clients and members use the same. Start with
+ * Loads certificates from files and reloads them at runtime, for both clients and members. Start with
  * {@link LiveCertificates}.
  *
- * <p>Invariant: the files of a directory are taken together or not at all; a connection is made with one set of them.
- * <p>Never here: sockets, threads, and what somebody with a certificate may do.
+ * <p>Invariants: the files of a directory are loaded together or not at all, and a connection uses one set of them.
+ *
+ * <p>Not here: sockets, threads, and what the holder of a certificate may do.
  */
 @NullMarked
 package io.ratiskv.protocol.tls;

@@ -21,9 +21,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The cost of applying a put: in entries of 512 puts, and in entries of one, which have the cost of an entry on top.
- * The difference of {@link #overwriteOnce} to {@link #overwrite} is exactly-once: the session table and the kept
- * answers.
+ * Measures the cost of applying a put, in entries of 512 puts and in entries of one, which add the fixed cost of an
+ * entry. The difference between {@link #overwriteOnce} and {@link #overwrite} is the cost of exactly-once semantics:
+ * the session table and the stored responses.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)

@@ -30,7 +30,10 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** From submitting a write to its answer, with a log that takes no time: queue, entry, hand-over, bookkeeping. */
+/**
+ * Measures a write from submission to response with a log that takes no time: queueing, batching, handoff and
+ * bookkeeping.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -38,7 +41,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 3, time = 3)
 @Measurement(iterations = 5, time = 3)
 public class BatcherBenchmark {
-    /** Writes handed in at once. */
+    /** The number of writes submitted together. */
     static final int AT_ONCE = 512;
 
     private static final LogStatus LEADS = new LogStatus(LogStatus.Role.LEADER, 1, true, "n1", null, 1, 1);
@@ -106,7 +109,7 @@ public class BatcherBenchmark {
             batcher.submit(command, deadline, reply);
         }
         if (!answered.await(1, TimeUnit.MINUTES)) {
-            throw new IllegalStateException(answered.getCount() + " of " + count + " writes got no answer");
+            throw new IllegalStateException(answered.getCount() + " of " + count + " writes got no response");
         }
         return batcher.pendingBytes();
     }

@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Bytes to messages and back: of a client's frames, and of an entry of 512 puts. */
+/** Measures the encoding and decoding of a client's frames and of an entry of 512 puts. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -57,7 +57,7 @@ public class CodecBenchmark {
 
     @Benchmark
     public byte[] encodeRequest() {
-        // Built anew: a message remembers its size.
+        // Rebuilt each time, because a message caches its size.
         return request.toBuilder().setRequestId(123_457).build().toByteArray();
     }
 

@@ -16,7 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A member's state in a directory of its own, with keys in it, and entries that go on where it is. */
+/** A member's state in its own directory, filled with keys, and a source of entries that continue its log. */
 final class FilledState implements AutoCloseable {
     private static final int LOADED_AT_ONCE = 1_000;
 

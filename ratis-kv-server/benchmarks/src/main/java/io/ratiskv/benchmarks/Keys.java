@@ -9,7 +9,7 @@ import io.ratiskv.server.command.LogFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 
-/** Keys of 16 bytes and values of 256, as in docs/performance.md, drawn by a seed that never changes. */
+/** Generates keys of 16 bytes and values of 256 bytes, as in docs/performance.md, from a fixed seed. */
 final class Keys {
     static final int VALUE_BYTES = 256;
     private static final long SEED = 42;
@@ -60,7 +60,9 @@ final class Keys {
         return putAnyAs(session, sequence, sequence);
     }
 
-    /** As {@link #putAnyAs(long, long)}, by a client that has all answers up to {@code oldestUnanswered}. */
+    /**
+     * Like {@link #putAnyAs(long, long)}, for a client that has received all responses up to {@code oldestUnanswered}.
+     */
     Command putAnyAs(long session, long sequence, long oldestUnanswered) {
         return putAny().toBuilder()
                 .setWriteId(WriteId.newBuilder()

@@ -31,8 +31,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A queue in which so many messages wait. How many should matter for memory and restarts alone. What they take of the heap is
- * printed before each measurement.
+ * Measures a queue with a given number of waiting messages. That number should affect only memory and restart time.
+ * Their heap usage is printed before each measurement.
  */
 @State(Scope.Benchmark)
 @Fork(1)

@@ -25,7 +25,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** A queue of 1,000 keys with ever higher numbers. What was taken before should cost nothing. */
+/** Measures a queue of 1,000 keys with increasing numbers. Keys that were consumed earlier should cost nothing. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)

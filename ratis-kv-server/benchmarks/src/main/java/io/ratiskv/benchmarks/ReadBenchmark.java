@@ -27,7 +27,10 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Reads of keys that were overwritten twice: newest and old states, ranges, and history as watches catch up. */
+/**
+ * Measures reads of keys that were overwritten twice: newest and old states, ranges, and history as lagging watches
+ * read it.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)

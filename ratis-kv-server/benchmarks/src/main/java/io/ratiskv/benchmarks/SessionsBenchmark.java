@@ -20,8 +20,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What a put costs where many clients write side by side: small entries with a few puts of each, while each has answers open
- * that it has not confirmed.
+ * Measures a put with many concurrent clients: small entries with a few puts from each client, each of which has
+ * unconfirmed responses.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -35,7 +35,7 @@ public class SessionsBenchmark {
     private static final int KEYS = 100_000;
     private static final int BYTES_OF_NEWEST = 64 << 20;
 
-    /** Answers of each client that it has not confirmed. */
+    /** The number of unconfirmed responses of each client. */
     @Param({"4", "1000"})
     private int open;
 

@@ -1,6 +1,6 @@
 /**
- * Costs of a member's packages by themselves: no network, no Raft, one process. Compare figures of one run with each
- * other, not with those of another machine.
+ * Microbenchmarks of a member's packages, in one process and without network or Raft. Compare the results of one run
+ * with each other, not with those of another machine.
  */
 @NullMarked
 package io.ratiskv.benchmarks;

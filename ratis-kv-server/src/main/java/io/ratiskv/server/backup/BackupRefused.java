@@ -26,7 +26,8 @@ public final class BackupRefused extends RuntimeException {
     static BackupRefused gone(String id) {
         return of(
                 "gone",
-                "this member no longer holds backup '" + id + "': it was not fetched in time, or the member was restarted; start a new one");
+                "this member no longer holds backup '" + id
+                        + "': it was not fetched in time, or the member was restarted; start a new one");
     }
 
     static BackupRefused tooMany(int limit) {

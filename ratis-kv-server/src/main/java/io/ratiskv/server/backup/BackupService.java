@@ -217,8 +217,7 @@ public final class BackupService {
         answer.whenComplete((piece, failure) -> pieces.remove(request, answer));
         OptionalLong wait = rate.takeWithin(wanted, time.nanos(), PIECE_WAIT_NANOS_MAX);
         if (wait.isEmpty()) {
-            answer.completeExceptionally(
-                    new RejectedExecutionException("the requests exceed backup.bytes-per-second"));
+            answer.completeExceptionally(new RejectedExecutionException("the requests exceed backup.bytes-per-second"));
             return answer;
         }
         Runnable reading = () -> run(reads, () -> answer.complete(piece(backup, request, wanted)), answer);

@@ -159,7 +159,8 @@ public final class Formation {
         List<GroupMember> group = proposedBy(answer);
         boolean withUs = group.stream().anyMatch(m -> m.id().equals(self.id()));
         if (!withUs) {
-            noteOnce("The cluster already exists, according to " + answer.getMember().getId() + ", and this member is new to it: it is waiting to be admitted.");
+            noteOnce("The cluster already exists, according to "
+                    + answer.getMember().getId() + ", and this member is new to it: it is waiting to be admitted.");
         }
         return new Decision(withUs ? group : List.of());
     }

@@ -239,7 +239,9 @@ public final class MembershipService {
             if (!answer.getMember().getId().equals(wanted.name())) {
                 throw new MembershipRefused(
                         Reason.UNREACHABLE,
-                        "the process at " + wanted.clientAddress() + " identifies itself as " + answer.getMember().getId() + ", not " + wanted.name() + ". Give the address and the name of the same member");
+                        "the process at " + wanted.clientAddress() + " identifies itself as "
+                                + answer.getMember().getId() + ", not " + wanted.name()
+                                + ". Give the address and the name of the same member");
             }
             if (answer.getPhase() == IdentifyResponse.Phase.FORMING) {
                 throw new MembershipRefused(

@@ -60,8 +60,9 @@ final class OneChange {
         }
         throw new MembershipRefused(
                 Reason.FAILED,
-                last.what + " has failed: " + reasonOf(last.end) + ". Retry: if another leader has completed the change in the meantime, the request"
-+ " succeeds; otherwise the change starts again");
+                last.what + " has failed: " + reasonOf(last.end)
+                        + ". Retry: if another leader has completed the change in the meantime, the request"
+                        + " succeeds; otherwise the change starts again");
     }
 
     /** The number of consecutive leadership transfers that have failed for the requested removal. */

@@ -221,7 +221,10 @@ public final class WriteBatcher implements AutoCloseable {
                 return;
             }
             if (!status.leaderReady()) {
-                alarm.by(nanoTime.getAsLong()); // It will be ready soon. The next tick checks again, and deadlines bound the wait.
+                alarm.by(
+                        nanoTime
+                                .getAsLong()); // It will be ready soon. The next tick checks again, and deadlines bound
+                                               // the wait.
                 return;
             }
             List<PendingWrite> batch = admitted(deadlines.shed(

@@ -172,7 +172,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         } catch (IOException | RuntimeException | Error e) {
             faults.halt(
                     "Could not install the snapshot that the leader sent. Restart this member; the leader"
-+ " will send it again.",
+                            + " will send it again.",
                     e);
             throw e;
         }
@@ -306,9 +306,10 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
 
     private void couldNotApply(long index, Throwable e) {
         faults.halt(
-                "Could not apply log entry " + index + ". If the disk is full or failing, repair it and start this member again; if it happens"
-+ " again at the same entry, wipe its data directory, and the other members will send it"
-+ " the data.",
+                "Could not apply log entry " + index
+                        + ". If the disk is full or failing, repair it and start this member again; if it happens"
+                        + " again at the same entry, wipe its data directory, and the other members will send it"
+                        + " the data.",
                 e);
     }
 
@@ -377,7 +378,8 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         } catch (IOException e) {
             faults.halt(
                     "The directory of the Raft log cannot be synced. Repair the disk, then start this member"
-+ " again.", e);
+                            + " again.",
+                    e);
             throw new UncheckedIOException(e);
         }
     }

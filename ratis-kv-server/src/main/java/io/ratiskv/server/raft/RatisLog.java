@@ -138,7 +138,8 @@ final class RatisLog implements ReplicatedLog, Leadership {
             // The state machine has already completed the results, unless this member skipped the entry as already
             // applied.
             pending.results()
-                    .completeExceptionally(new OutcomeUnknownException("applied, but its responses are not available on this member"));
+                    .completeExceptionally(
+                            new OutcomeUnknownException("applied, but its responses are not available on this member"));
             return;
         }
         Throwable cause = failure != null

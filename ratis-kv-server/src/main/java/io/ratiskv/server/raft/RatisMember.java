@@ -365,10 +365,10 @@ public final class RatisMember implements AutoCloseable {
         }
         String advice = MachineFault.isCauseOf(e)
                 ? " That is a fault of this machine or process, not of the data: fix it and start the"
-+ " member again. Do not delete the directory."
+                        + " member again. Do not delete the directory."
                 : " The rest of the cluster continues without this member. If the disk is healthy and the"
-+ " other members are running, wipe this directory and start the member again: they will"
-+ " send it the data.";
+                        + " other members are running, wipe this directory and start the member again: they will"
+                        + " send it the data.";
         return new DataDirectoryException(
                 "member.data-directory " + directory.root() + " cannot be recovered: " + rootCause(e) + "." + advice,
                 e);

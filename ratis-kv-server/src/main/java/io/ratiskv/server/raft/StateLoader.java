@@ -75,10 +75,10 @@ final class StateLoader {
         } catch (StoreException e) {
             if (e.kind() == StoreException.Kind.FORMAT) {
                 throw new DataDirectoryException(
-                        String.valueOf(e.getMessage()), e); // The store is intact but belongs to another version, so it must not be discarded.
+                        String.valueOf(e.getMessage()),
+                        e); // The store is intact but belongs to another version, so it must not be discarded.
             }
-            LOG.error(
-                    "The live store cannot be used and is rebuilt from the snapshot and the log: {}", e.getMessage());
+            LOG.error("The live store cannot be used and is rebuilt from the snapshot and the log: {}", e.getMessage());
             return null;
         }
     }

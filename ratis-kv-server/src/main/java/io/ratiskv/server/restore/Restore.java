@@ -134,8 +134,9 @@ final class Restore {
         if (!sameClusterAllowed && manifest.getClusterId().equals(clusterId)) {
             throw new RestoreRefused(
                     Reason.SAME_CLUSTER,
-                    "the backup is of cluster '" + clusterId + "', and the new cluster would have the same name: clients could take one for the other."
-+ " Choose another one, or give --same-cluster-id if the old cluster is permanently gone");
+                    "the backup is of cluster '" + clusterId
+                            + "', and the new cluster would have the same name: clients could take one for the other."
+                            + " Choose another one, or give --same-cluster-id if the old cluster is permanently gone");
         }
     }
 

@@ -313,7 +313,10 @@ public final class DataDirectory implements AutoCloseable {
             return startIncarnation(root, clusterId, newIncarnation, MemberFile.Stage.REMOVED);
         }
         if (file.stage() == MemberFile.Stage.BEGUN && !holdsRaft(root)) {
-            LOG.warn("The Raft log of {} is gone from {}: its votes and acknowledged entries are lost.", file.member(), root);
+            LOG.warn(
+                    "The Raft log of {} is gone from {}: its votes and acknowledged entries are lost.",
+                    file.member(),
+                    root);
             return startIncarnation(root, clusterId, newIncarnation, MemberFile.Stage.NEW);
         }
         return file;

@@ -93,7 +93,7 @@ public final class CatchUpRetention {
                 } else {
                     LOG.warn(
                             "{} is catching up and lacks {} entries, which are no longer kept for it: {}. It will"
-+ " receive a newer snapshot when it responds.",
+                                    + " receive a newer snapshot when it responds.",
                             claim.follower.name(),
                             last - needed,
                             reason);
