@@ -94,8 +94,9 @@ public final class ScramServer {
         public Optional<String> check(String clientFinal) throws ScramException {
             Attributes attributes = new Attributes(clientFinal);
             if (!same(attributes.next('c'), binding.proof())) {
-                throw new ScramException("the login is bound to another certificate than this member's: a proxy or attacker"
-+ " between client and member is relaying it");
+                throw new ScramException(
+                        "the login is bound to another certificate than this member's: a proxy or attacker"
+                                + " between client and member is relaying it");
             }
             if (!same(attributes.next('r'), nonce)) {
                 throw new ScramException("the client answered another login");

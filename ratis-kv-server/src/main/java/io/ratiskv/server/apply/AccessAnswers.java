@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether callers may have what they asked the state for, and who may do what. Thread: any; only questions about leases,
- * sessions and consumers wait while an entry is being applied.
+ * Authorizes reads of the state, and exposes the current permissions. Thread: any. Only checks that involve leases,
+ * sessions or consumers wait while an entry is being applied.
  */
 public final class AccessAnswers implements StateFacts {
     private final Tables tables;
@@ -37,10 +37,10 @@ public final class AccessAnswers implements StateFacts {
     }
 
     /**
-     * Why a caller may not have the answer to a request, if so. To be asked after the state was looked at, and before anything
-     * of that is answered.
+     * Returns the refusal if the caller may not see the response to a request. Call it after reading the state and
+     * before sending any of the response.
      *
-     * @param request valid by itself, and no write
+     * @param request a valid request that is not a write
      */
     public @Nullable Error refusal(Caller caller, Request request) {
         Permissions now = permissions();
@@ -58,7 +58,7 @@ public final class AccessAnswers implements StateFacts {
         return notOwned != null ? notOwned : now.refusal(caller, RequestNeeds.of(request, this));
     }
 
-    /** Leases and sessions of others do not exist. */
+    /** Other users' leases and sessions are reported as not found. */
     private @Nullable Error notOwned(Permissions now, long user, Request request) {
         if (request.hasLeaseTimeToLive()) {
             long lease = request.getLeaseTimeToLive().getId();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the running command's user may do what it asks for, and whose leases and sessions it may use. */
+/** Authorizes the running command: checks its user's permissions, and which leases and sessions that user may use. */
 final class AccessCommands implements StateFacts {
     private final AccessTable access;
     private final LeaseTable leases;
@@ -85,12 +85,12 @@ final class AccessCommands implements StateFacts {
         return now.allowAll(user) || now.mayUse(user, owner);
     }
 
-    /** Whether the running command may use this lease; for who may not, it does not exist. */
+    /** Whether the running command may use this lease. If not, the lease is treated as not found. */
     boolean mayUseLease(long lease) {
         return access.permissions().allowAll(user) || mayUse(leases.ownerOf(lease));
     }
 
-    /** The lease, which is there, belongs to the running command's user if it belonged to nobody. */
+    /** Assigns an existing lease to the running command's user if it has no owner. */
     void adoptLease(long lease, RollingHash hash) {
         if (user != Permissions.NOBODY && leases.ownerOf(lease) == Permissions.NOBODY) {
             leases.give(lease, user);
@@ -121,7 +121,9 @@ final class AccessCommands implements StateFacts {
         }
     }
 
-    /** What a consumer has comes again when its user may no longer take from the queue: others can work on it at once. */
+    /**
+     * Ends consumers whose user may no longer receive from the queue, so that others get their messages immediately.
+     */
     private void endForbiddenConsumers(long nowMillis) {
         Permissions now = access.permissions();
         if (!now.areRequired()) {

@@ -6,11 +6,11 @@ import io.ratiskv.protocol.Response;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Serialized answers: the bytes of a {@link Response} that has one field, without making that response first. */
+/** Serializes a {@link Response} that has one field, without building the message object first. */
 final class AnswerBytes {
     private AnswerBytes() {}
 
-    /** @param field number of the field of {@link Response} that the answer stands in */
+    /** @param field the number of the field of {@link Response} that holds the result */
     static byte[] of(int field, MessageLite answer) {
         byte[] bytes = new byte[CodedOutputStream.computeMessageSize(field, answer)];
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);

@@ -8,15 +8,16 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Where a session's answers lie on disk. The session's row is written again with every batch that touches the session, so
- * only a few answers lie in it; when they get too many, all of them are moved into a chunk of their own, written once and
- * deleted when the last answer in it is confirmed. So keeping an answer costs what it weighs, however many are open.
+ * Tracks where a session's stored responses are on disk. The session's row is rewritten with every batch that touches
+ * the session, so it contains only a few responses. When they become too many, all of them move to a separate chunk,
+ * which is written once and deleted when its last response is confirmed. The cost of storing a response is therefore
+ * proportional to its size, however many are unconfirmed.
  */
 final class AnswerChunks {
-    /** Most bytes of answers in a session's row. */
+    /** The maximum bytes of responses in a session's row. */
     static final int INLINE_BYTES_MAX = 1_024;
 
-    /** What an answer adds to a row in addition to its bytes, about. */
+    /** The approximate overhead of a response in a row. */
     private static final int OVERHEAD_BYTES = 16;
 
     private final NavigableMap<Long, Integer> answersLeft = new TreeMap<>();

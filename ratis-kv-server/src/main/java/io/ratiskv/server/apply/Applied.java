@@ -5,12 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * How far the log is applied, one row in {@code meta}, written with every entry.
+ * The applied position of the log. It is one row in {@code meta}, written with every entry.
  *
- * @param term of the entry at {@code index}
- * @param index all of whose commands are applied
- * @param commandsBeyond commands of the entry after it that are applied already, if that entry was written in steps
- * @param sessionsOpened sessions ever opened: the last id given out
+ * @param term the term of the entry at {@code index}
+ * @param index the last entry whose commands are all applied
+ * @param commandsBeyond the commands of the next entry that are already applied, if that entry was written in steps
+ * @param sessionsOpened the number of sessions ever opened, which is the last id assigned
  */
 record Applied(long term, long index, int commandsBeyond, long logTimeMillis, long hash, long sessionsOpened) {
     static final byte[] ROW = "applied".getBytes(StandardCharsets.US_ASCII);

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 
 /**
- * Carries out one command: asks the sessions whether it is new, does it or undoes it, and keeps the answer. What it does
- * to keys stands only if fences and leases agree.
+ * Applies one command: checks in the session table whether it is new, executes it or rolls it back, and stores the
+ * response. Its changes to keys are committed only if the fencing and lease checks pass.
  */
 final class CommandApplier {
     private final CommandValidator validator = new CommandValidator(CommandLimits.PROTOCOL);
@@ -36,7 +36,7 @@ final class CommandApplier {
     private final ReserveCheck reserve;
     private long rejected;
 
-    /** @param storeFormat with the entry that is being applied: old entries have the effects that they always had */
+    /** @param storeFormat includes the entry being applied, so that old entries keep their original effects */
     CommandApplier(Tables tables, IntSupplier storeFormat) {
         this.sessions = tables.sessions();
         this.leaseTable = tables.leases();
@@ -61,7 +61,7 @@ final class CommandApplier {
         return leaseTable.exists(lease) && access.mayUseLease(lease);
     }
 
-    /** The serialized answer. Everything the command did and answered is added to the hash. */
+    /** Returns the serialized response. The command's effects and its response are added to the hash. */
     byte[] apply(Command command, WriteTxn txn, EntryEvents events, long nowMillis) {
         queues.begin(nowMillis);
         access.begin(command);
@@ -74,7 +74,7 @@ final class CommandApplier {
     private byte[] answer(Command command, WriteTxn txn, EntryEvents events, long nowMillis) {
         Optional<Error> problem = validator.check(command);
         if (problem.isPresent()) {
-            // Not kept for the session either: the same bytes are refused again for the same reason.
+            // Not stored in the session either: the same bytes would be refused again for the same reason.
             rejected++;
             return error(problem.get());
         }
@@ -159,7 +159,7 @@ final class CommandApplier {
     private AccessResponse administer(Command command, EntryEvents events, long nowMillis) {
         AccessResponse answer = access.change(command, events.hash(), nowMillis);
         sessions.endOfUsers(access::isGone, command.getWriteId().getSessionId()).forEach(events.hash()::add);
-        // Their leases last until their time is over, as was promised: nobody can renew them any more.
+        // Their leases last until they expire, as guaranteed, but can no longer be renewed.
         return answer;
     }
 
@@ -189,12 +189,12 @@ final class CommandApplier {
         return rejected;
     }
 
-    /** Leases that ended by themselves, since the start. */
+    /** The number of leases that have expired since the start. */
     long expiredLeases() {
         return leases.expired();
     }
 
-    /** How late the last lease was that ended by itself, in log time; of several that ended together, the latest. */
+    /** How late the most recent lease expired, in log time; the maximum if several expired together. */
     long latenessMillis() {
         return leases.latenessMillis();
     }

@@ -30,7 +30,10 @@ import java.util.List;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Executes commands on keys. Takes valid commands only; what the state does not allow is a {@link Rejection}. */
+/**
+ * Executes commands on keys. It accepts only valid commands, and throws a {@link Rejection} for what the state does not
+ * allow.
+ */
 final class CommandEvaluator {
     private final WriteTxn txn;
     private final LongPredicate leaseExists;
@@ -42,7 +45,7 @@ final class CommandEvaluator {
         this.queues = queues;
     }
 
-    /** The serialized answer. */
+    /** Returns the serialized response. */
     byte[] evaluate(Command command) {
         return switch (command.getBodyCase()) {
             case PUT -> AnswerBytes.of(Response.PUT_FIELD_NUMBER, put(command.getPut()));

@@ -6,7 +6,7 @@ import io.ratiskv.server.mvcc.KeyInterval;
 import io.ratiskv.server.mvcc.KeyVersion;
 import io.ratiskv.server.mvcc.WriteTxn;
 
-/** What a transaction may ask of a key or a range. */
+/** Evaluates a transaction's comparison on a key or a range. */
 final class Comparison {
     private Comparison() {}
 

@@ -7,8 +7,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which session ends next. A session that is used moves its deadline back with every write; to keep that cheap it is
- * moved here only when its old deadline is the earliest. The order in which sessions end is exactly that of their deadlines.
+ * A priority queue of sessions by deadline. Every write postpones its session's deadline; to keep that cheap, a session
+ * is repositioned only when its old deadline reaches the head. Sessions still expire exactly in deadline order.
  */
 final class Deadlines {
     private final NavigableSet<Deadline> queue =

@@ -5,7 +5,10 @@ import io.ratiskv.server.mvcc.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the commands of one entry have changed: added to the hash at once, and kept until it is written. */
+/**
+ * Collects the key changes of one entry's commands. Each is added to the hash immediately, and kept until it is
+ * written.
+ */
 final class EntryEvents implements ChangeListener {
     private final RollingHash hash;
     private final ByteCounters byteCounters;

@@ -5,10 +5,10 @@ import io.ratiskv.server.mvcc.KeyChange;
 import java.util.List;
 import java.util.Set;
 
-/** Notified of what every entry changed, once readers can see it. Thread: apply; must not block. */
+/** Receives the changes of every entry once readers can see them. Called on the apply thread; must not block. */
 @FunctionalInterface
 public interface EntryListener {
-    /** Nobody listens. */
+    /** Ignores all changes. */
     EntryListener NONE = (now, changes) -> {};
 
     /**
@@ -20,8 +20,11 @@ public interface EntryListener {
      */
     void written(StateSummary now, List<KeyChange> changes);
 
-    /** From here on others may do what they may: after {@link #written} with the entry's changes until then. */
-    default void accessChanged(@SuppressWarnings("unused") Permissions now) {} // not all serve somebody
+    /**
+     * Reports that permissions change at this point. Called after {@link #written} with the entry's changes up to this
+     * point.
+     */
+    default void accessChanged(@SuppressWarnings("unused") Permissions now) {} // not every listener serves users
 
     /** These consumers have got or lost messages. After {@link #written}. */
     default void delivered(@SuppressWarnings("unused") Set<Long> consumers) {} // not all listen to queues

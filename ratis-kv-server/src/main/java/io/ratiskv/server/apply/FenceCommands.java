@@ -14,8 +14,8 @@ import io.ratiskv.server.mvcc.KeyChange;
 import java.util.List;
 
 /**
- * Checks the fences of commands. The tokens that ranges have seen are added to the hash, because no answer contains
- * them.
+ * Checks the fencing tokens of commands. The tokens that ranges have seen are added to the hash, because no response
+ * contains them.
  */
 final class FenceCommands {
     private final FenceTable fences;
@@ -64,8 +64,8 @@ final class FenceCommands {
     }
 
     /**
-     * Rejects the running command if a key that it changed needs a newer fence. Returns the ranges to {@link #advance}
-     * if the command stands.
+     * Rejects the running command if a key that it changed needs a newer token. Returns the ranges to {@link #advance}
+     * if the command commits.
      */
     List<ProtectedRange> check(List<Fence> shown, List<KeyChange> changes) {
         return fences.check(

@@ -1,6 +1,6 @@
 package io.ratiskv.server.apply;
 
-/** The first answer to a write, kept until the client confirms that it has it. */
+/** The original response to a write, stored until the client confirms that it has received it. */
 final class KeptAnswer {
     /** Lies in the session's own row. */
     static final long INLINE = 0;

@@ -21,7 +21,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Answers questions about leases and fences. Thread: any; waits while an entry is being applied. */
+/** Serves queries about leases and protected ranges. Thread: any; waits while an entry is being applied. */
 public final class LeaseAnswers {
     /** Leases of one page. */
     static final int PAGE_MAX = 10_000;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects leases and keys: a lease that ends deletes its keys, and commands attach keys to leases and detach them. The
- * deadlines and ends of leases are added to the hash, because no answer contains them.
+ * deadlines and ends of leases are added to the hash, because no response contains them.
  */
 final class LeaseCommands {
     /** First format of the store in which grants are numbered, so that a client that names one cannot mean another. */

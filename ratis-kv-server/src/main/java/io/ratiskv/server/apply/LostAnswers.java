@@ -8,13 +8,13 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Placeholders for the answers to commands that were executed before this member was restarted: nobody waits for those
- * any more.
+ * Placeholders for the responses to commands that were executed before this member restarted. No client is waiting for
+ * them.
  */
 final class LostAnswers {
     private LostAnswers() {}
 
-    /** A list of {@code count} placeholders, to which the entry's other answers may be added. */
+    /** A list of {@code count} placeholders, to which the entry's other responses may be added. */
     static List<byte[]> of(int count) {
         byte[] lost = Response.newBuilder()
                 .setError(Error.newBuilder()

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Notifies one listener of what was written: of keys first, then of permissions, then of what consumers have.
+ * Notifies one listener of what was written: first keys, then permissions, then deliveries to consumers.
  *
- * <p>Thread: the writer; {@link #listenWith} any.
+ * <p>Thread: the writer; {@link #listenWith} on any.
  */
 final class Notifications {
     private final Tables tables;

@@ -38,9 +38,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers questions about queues and about messages that consumers have. Times are given in milliseconds from now.
+ * Serves queries about queues and about the messages that consumers hold. Times are returned in milliseconds from now.
  *
- * <p>Thread: any; waits while an entry is being applied, and may read bodies from the disk afterwards.
+ * <p>Thread: any. It waits while an entry is being applied, and may read message bodies from disk afterwards.
  */
 public final class QueueAnswers {
     /** Queues, topics, consumers or messages of one page. */
@@ -49,7 +49,7 @@ public final class QueueAnswers {
     private static final int PEEKED = 100;
     private static final int HELD_GROUPS_MAX = 100;
 
-    /** Bytes of bodies or names in one answer, unless a single one has more. */
+    /** The maximum bytes of bodies or names in one response, unless a single one is larger. */
     private static final int ANSWER_BYTES_MAX = 2 * 1024 * 1024;
 
     private final QueueView queues;
@@ -134,7 +134,7 @@ public final class QueueAnswers {
     /** A page of the queues that the caller may see. */
     public QueueListResponse list(QueueListRequest request, Caller caller, long nowMillis) {
         int limit = limit(request.getLimit(), PAGE_MAX);
-        // One more than is answered, to know whether there is more.
+        // Read one more than the limit, to know whether more follow.
         List<QueueFigures> found = look(() -> queues.queues(
                 request.getAfter(), limit + 1, access.permissions().visibility(caller)::showsQueue));
         QueueListResponse.Builder response = QueueListResponse.newBuilder().setMore(found.size() > limit);

@@ -24,8 +24,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What commands do to queues. Sends and settlements of one command stand with the rest of it or not at all; after each
- * command consumers get what they can take. Who gets what is added to the hash, because no answer contains it.
+ * Applies the queue operations of commands. A command's sends and settlements commit atomically with the rest of it.
+ * After each command, messages are assigned to the consumers that have capacity. The assignments are added to the hash,
+ * because no response contains them.
  */
 final class QueueCommands {
     private final QueueTable queues;
@@ -120,7 +121,7 @@ final class QueueCommands {
         }
     }
 
-    /** The running command stands. */
+    /** Commits the running command. */
     void commit(long revision) {
         if (running != null) {
             running.commit(revision);
@@ -130,7 +131,7 @@ final class QueueCommands {
     ConsumerResponse consumer(ConsumerRequest request) {
         long lease = queues.view().leaseOfConsumer(request.getId());
         if (lease != 0 && !leaseExists.test(lease)) {
-            throw new Rejection(Rejections.leaseNotFound(lease)); // It is somebody else's.
+            throw new Rejection(Rejections.leaseNotFound(lease)); // The consumer belongs to another user.
         }
         if (request.getPrefetch() == 0) {
             queues.close(request.getId(), nowMillis);

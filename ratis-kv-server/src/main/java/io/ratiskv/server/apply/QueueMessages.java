@@ -18,7 +18,7 @@ import io.ratiskv.server.queue.QueueTable;
 import io.ratiskv.server.queue.StuckGroup;
 import java.util.List;
 
-/** Converts figures of queues into messages of the protocol. */
+/** Converts the statistics of queues into protocol messages. */
 final class QueueMessages {
     private QueueMessages() {}
 

@@ -4,8 +4,8 @@ import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 
 /**
- * Unwinds a command that cannot be carried out, however deep in a transaction: caught by {@link CommandApplier}, which
- * undoes the command and makes it an answer. Never leaves the package.
+ * Aborts a command that cannot be executed, from any depth of a transaction. {@link CommandApplier} catches it, rolls
+ * the command back and turns it into the response. It never leaves the package.
  */
 final class Rejection extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -11,7 +11,7 @@ import io.ratiskv.server.mvcc.FutureRevisionException;
 import io.ratiskv.server.mvcc.RangeTooLargeException;
 import io.ratiskv.server.queue.QueueRefusedException;
 
-/** What the store refuses, as errors of the protocol. */
+/** Converts the store's refusals into protocol errors. */
 final class Rejections {
     private Rejections() {}
 

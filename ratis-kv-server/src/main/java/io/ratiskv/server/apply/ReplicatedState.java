@@ -22,12 +22,14 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The replicated state of one member: keys with their history, sessions with their answers, leases and fences, and how
- * far the log is applied. All in one store, changed by one batch per Raft entry.
+ * The replicated state of one member: the keys with their history, the sessions with their stored responses, leases,
+ * protected ranges, queues, permissions, and the applied position of the log. All of it is in one store, which each
+ * Raft entry changes with one atomic batch (a very large entry with several; see {@link #apply}).
  *
- * <p>Thread: {@link #apply} and {@link #applyNothing} from one thread, the only writer; everything else from any.
- * {@link io.ratiskv.server.storage.StoreException} from any method is a local fault: stop the process.
- * {@link io.ratiskv.server.storage.StoreClosedException}: closed, or being closed.
+ * <p>Thread: {@link #apply} and {@link #applyNothing} on one thread, the only writer; everything else on any.
+ *
+ * <p>A {@link io.ratiskv.server.storage.StoreException} from any method is a local fault, after which the process must
+ * stop. A {@link io.ratiskv.server.storage.StoreClosedException} means that the state is closed or closing.
  */
 public final class ReplicatedState implements AutoCloseable {
     private final RocksStore store;
@@ -43,7 +45,7 @@ public final class ReplicatedState implements AutoCloseable {
     private final Retention retention;
     private final StateLimits limits;
     private final StateFormat format;
-    // Fair: who frees history slice by slice would else have it again before the one who applies has woken up.
+    // Fair, or the thread that frees history in slices would reacquire it before the apply thread has woken up.
     private final ReentrantLock writer = new ReentrantLock(true);
     private volatile StateSummary summary;
     private volatile long nextLeaseDeadlineMillis;
@@ -92,15 +94,15 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /**
-     * Applies one entry: its changes, the answers kept for retries and the position are written together.
+     * Applies one entry. Its changes, the responses stored for retries and the applied position are written atomically.
      *
-     * <p>An entry whose changes are very large is written in steps, each holding whole commands and how many they are; if
-     * the process dies in between, the entry goes on where it stopped when it is applied again.
+     * <p>An entry with very large changes is written in steps, each with whole commands and the number applied so far.
+     * If the process crashes between steps, the entry resumes where it stopped when it is applied again.
      *
-     * @return per command one serialized {@code Response} without request id. Do not change the arrays: they are also
-     *     what is kept for retries
-     * @throws UnknownFormatException if another build wrote the entry
-     * @throws IllegalArgumentException if the index is not after the applied one, see {@link #isApplied}
+     * @return one serialized {@code Response} without request id for each command. Do not modify the arrays, which are
+     *     also stored for retries
+     * @throws UnknownFormatException if this build does not read the entry's format
+     * @throws IllegalArgumentException if the index is not after the applied one; see {@link #isApplied}
      */
     public List<byte[]> apply(long term, long index, CommandBatch batch) {
         if (!limits.formats().reads(batch.getFormat())) {
@@ -120,7 +122,8 @@ public final class ReplicatedState implements AutoCloseable {
             format.raise(txn.batch(), index, batch.getFormat());
             format.begin(txn.batch(), isEmpty(), batch.getWriterReads());
             if (done == 0) {
-                // Nothing is written before the first command is, too: how far the entry is counts in commands.
+                // These changes are written only with the first command, because an entry's progress is counted in
+                // commands.
                 applier.expire(txn, events, now);
                 tables.byteCounters().step(txn, hash);
             }
@@ -161,7 +164,7 @@ public final class ReplicatedState implements AutoCloseable {
         return mvcc.revision() == MvccStore.EMPTY_REVISION && applied.sessionsOpened() == 0;
     }
 
-    /** An entry of Raft's own: only the position moves, time does not. */
+    /** Applies one of Raft's own entries. It advances the position, but not log time. */
     public void applyNothing(long term, long index) {
         writer.lock();
         try {
@@ -189,7 +192,7 @@ public final class ReplicatedState implements AutoCloseable {
         return summary.applied();
     }
 
-    /** Milliseconds since the cluster began, as stamped by leaders. Never goes down. */
+    /** Milliseconds since the cluster was created, as stamped by leaders. Never decreases. */
     public long logTimeMillis() {
         return summary.logTimeMillis();
     }
@@ -198,12 +201,12 @@ public final class ReplicatedState implements AutoCloseable {
         return summary.revision();
     }
 
-    /** Newest format of an entry that is in this state; builds that do not read it cannot have it. */
+    /** The newest format of any entry in this state. Builds that do not read it cannot open the state. */
     public int format() {
         return format.newest();
     }
 
-    /** Newest format of the build with which this state began; what it reads may be used without closing a way back. */
+    /** The newest format of the build that created this state. Using formats up to it rules out no downgrade. */
     public int beganWith() {
         return format.beganWith();
     }
@@ -219,8 +222,8 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /**
-     * Log time at which the next lease ends, or the time of a message in a queue comes; {@link LeaseTable#NEVER} if nothing
-     * does. From then on each entry deals with some of it, an empty one too. Never waits.
+     * The log time at which the next lease expires or the next message is due; {@link LeaseTable#NEVER} if there is
+     * none. From then on each entry, even an empty one, processes some of what is due. Never waits.
      */
     public long nextLeaseDeadlineMillis() {
         return nextLeaseDeadlineMillis;
@@ -249,7 +252,7 @@ public final class ReplicatedState implements AutoCloseable {
         return summary;
     }
 
-    /** As they were after the entry that was applied last. Does not wait for one that is being applied. */
+    /** The statistics after the last applied entry. Does not wait for an entry that is being applied. */
     public StateFigures figures() {
         return figures.withStoreBytes(store.diskBytes());
     }
@@ -276,7 +279,7 @@ public final class ReplicatedState implements AutoCloseable {
         return knownMessageIds;
     }
 
-    /** How the store below is. Does not wait for an entry that is being applied. */
+    /** The statistics of the underlying store. Does not wait for an entry that is being applied. */
     public StoreFigures storeFigures() {
         return store.space().figures();
     }
@@ -296,7 +299,7 @@ public final class ReplicatedState implements AutoCloseable {
         return CommandReads.exceedBound(command, mvcc.beginProbe());
     }
 
-    /** What became of a write; empty if there is no such session. Waits while an entry is being applied. */
+    /** Looks up the outcome of a write; empty if there is no such session. Waits while an entry is being applied. */
     public Optional<ResolveResponse> resolve(ResolveRequest request) {
         writer.lock();
         try {
@@ -306,17 +309,17 @@ public final class ReplicatedState implements AutoCloseable {
         }
     }
 
-    /** What can be asked about leases and fences. Each question waits while an entry is being applied. */
+    /** Queries about leases and protected ranges. Each waits while an entry is being applied. */
     public LeaseAnswers leases() {
         return leaseAnswers;
     }
 
-    /** What can be asked about queues. Each question waits while an entry is being applied. */
+    /** Queries about queues. Each waits while an entry is being applied. */
     public QueueAnswers queues() {
         return queueAnswers;
     }
 
-    /** Who may do what. */
+    /** The permissions, and the authorization of reads. */
     public AccessAnswers access() {
         return accessAnswers;
     }
@@ -332,22 +335,22 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /**
-     * Frees what compaction has made unreachable, a slice at a time. Applying goes on meanwhile, but for a moment where keys
+     * Deletes one slice of the rows that compaction has made unreachable. Applying continues, except briefly where keys
      * were deleted. Thread: one at a time.
      *
-     * @param changesMax most changes to look at
+     * @param changesMax the maximum number of changes to process
      * @return whether there is more to do
      */
     public boolean scrub(int changesMax) {
         return mvcc.scrub(changesMax, writer);
     }
 
-    /** What the state takes, and how it is made smaller. */
+    /** Measures and reclaims the state's disk space. */
     public StateSpace space() {
         return space;
     }
 
-    /** Writes everything applied so far to disk. Applying goes on meanwhile. */
+    /** Flushes everything applied so far to disk. Applying continues meanwhile. */
     public void flush() {
         store.flush();
     }
@@ -370,8 +373,8 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /**
-     * Refuses new readers, waits a bounded time for the operations under way and closes the store. Views and cursors
-     * that are still open answer {@code StoreClosedException} from then on.
+     * Refuses new readers, waits a bounded time for operations in progress, and closes the store. Views and cursors
+     * that are still open throw {@code StoreClosedException} from then on.
      */
     @Override
     public void close() {

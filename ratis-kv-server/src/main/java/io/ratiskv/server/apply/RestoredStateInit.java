@@ -14,14 +14,14 @@ import io.ratiskv.server.storage.StoreFormat;
 import java.nio.file.Path;
 
 /**
- * Makes the state of an old cluster the first state of a new one, which can never be taken for the old one as it went on:
- * revisions, fence tokens and the ids of sessions and leases go on far above everything that the old cluster can have given
- * out since. Keys, their values and revisions stay; all history counts as compacted; sessions and the answers that were
- * kept for them are gone; leases go on with the time that they had left.
+ * Turns the state of an old cluster into the initial state of a new one, which cannot be confused with any later state
+ * of the old cluster. Revisions, fencing tokens and the ids of sessions and leases continue far above anything that the
+ * old cluster can have issued since. Keys keep their values and revisions, all history counts as compacted, sessions
+ * and their stored responses are removed, and leases keep their remaining time.
  *
- * <p>Nothing in it depends on when or where it is done: equal stores become equal stores.
+ * <p>The transformation is deterministic: equal stores produce equal stores, whenever and wherever it runs.
  *
- * <p>Thread: one; nobody else has the store open.
+ * <p>Thread: one, with exclusive access to the store.
  */
 public final class RestoredStateInit {
     /** Where the state stands in the new cluster's log: before its first entry. */
@@ -47,9 +47,9 @@ public final class RestoredStateInit {
     }
 
     /**
-     * As above.
+     * Like the other overload, and optionally resets access control.
      *
-     * @param resetAccess whether it has no users and roles: for who is locked out of a copy that has some
+     * @param resetAccess whether to remove all users and roles, for an operator who is locked out of the copy
      */
     public static StateCopy make(
             Path store, Path target, StateLimits limits, long revisionsForward, boolean resetAccess) {

@@ -5,7 +5,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 
 /**
- * Which revision may be compacted to, given what shall stay readable.
+ * Computes the revision to compact to, given how much history must stay readable.
  *
  * <p>Thread: any.
  */

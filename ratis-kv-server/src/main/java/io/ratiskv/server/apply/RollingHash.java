@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * A running 64-bit hash over everything that commands did and answered. Only for finding out that two members differ:
- * not against an adversary.
+ * A running 64-bit hash over the effects and responses of all commands. It detects that two members have diverged, but
+ * is not cryptographic.
  */
 final class RollingHash {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);

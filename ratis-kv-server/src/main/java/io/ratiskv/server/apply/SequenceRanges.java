@@ -5,9 +5,12 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
 
-/** Sequences in ranges, added in ascending order; forgets the lowest ones when there are too many ranges. */
+/**
+ * A set of sequence numbers, stored as ranges and added in ascending order. It drops the lowest ranges when there are
+ * too many.
+ */
 final class SequenceRanges {
-    /** At 16 bytes each, small compared to a session's answers. */
+    /** At 16 bytes each, this is small compared to a session's responses. */
     static final int RANGES_MAX = 256;
 
     private final Deque<Range> ranges = new ArrayDeque<>();

@@ -10,14 +10,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's writes: which have been executed, and with what answer. Sequences from an incarnation's first one up to
- * the next incarnation's first one are its own, so a late write of an older incarnation is never taken for a new one.
+ * Records which of one client's writes have been executed, and their responses. An incarnation owns the sequences from
+ * its first one up to the next incarnation's first one, so a late write of an older incarnation is never mistaken for a
+ * new one.
  */
 final class Session {
-    /** Answers that are kept at a time. Counted, not measured as a distance: sequences may be skipped. */
+    /** The maximum number of stored responses. It is a count and not a distance, because sequences may be skipped. */
     static final int WINDOW = 4_096;
 
-    /** Bytes of kept answers at which further writes are refused. One more answer may come on top. */
+    /** The bytes of stored responses at which further writes are refused. One more response may exceed it. */
     static final long ANSWER_BYTES_MAX = 4 * 1024 * 1024;
 
     /** Past incarnations that are remembered, so that their late requests are distinguished from new clients. */
@@ -26,11 +27,11 @@ final class Session {
     /** What is to become of a write. */
     enum Verdict {
         EXECUTE,
-        /** Was executed; its answer is kept. */
+        /** It was executed, and its response is stored. */
         KNOWN,
         /** Was never executed and never will be. */
         FENCED,
-        /** May have been executed; the answer is no longer kept. */
+        /** It may have been executed; the response is no longer stored. */
         DISCARDED,
         /** Not now; later perhaps. */
         WINDOW_FULL
@@ -41,7 +42,7 @@ final class Session {
 
     final long id;
     final String identity;
-    /** The user who opened it; 0: nobody, so that anybody may use it. Changed by the table alone. */
+    /** The user who opened it; 0 if it has no owner, so that any user may use it. Changed only by the table. */
     long owner;
 
     long incarnation;
@@ -68,7 +69,7 @@ final class Session {
         this.identity = identity;
     }
 
-    /** Opens it for its first incarnation. */
+    /** Opens the session for its first incarnation. */
     void begin(long firstInstance) {
         incarnation = 1;
         instance = firstInstance;
@@ -76,7 +77,9 @@ final class Session {
         confirmedBelow = 1;
     }
 
-    /** A new instance of the client takes over: what the old one has not got executed by now never will be. */
+    /**
+     * A new instance of the client takes over. Writes of the old one that have not been executed by now never will be.
+     */
     void takeOver(long newInstance) {
         long next = nextSequence();
         past.addLast(new Past(incarnation, instance, next));
@@ -115,7 +118,7 @@ final class Session {
         return full ? Verdict.WINDOW_FULL : Verdict.EXECUTE;
     }
 
-    /** The client has the answers of everything below: they are dropped. Returns bytes that became free. */
+    /** Drops the responses below this sequence, which the client has received. Returns the bytes freed. */
     long confirm(long below) {
         long before = answerBytes;
         while (!answers.isEmpty() && answers.firstKey() < below) {

@@ -12,7 +12,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Sessions between memory and the store's rows. */
+/** Loads sessions from the store's rows, and saves them there. */
 final class SessionRows {
     /** Session rows sort before chunks, so that on loading each chunk finds its session. */
     private static final char SESSION = 'S';

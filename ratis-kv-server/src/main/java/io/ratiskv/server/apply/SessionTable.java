@@ -26,16 +26,16 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What makes a write happen once: which writes have been executed, and with what answer. Replicated; every bound in it is
- * the same on all members. Held in memory and mirrored in the store with the batch of each entry, one row per session
- * that the entry touched.
+ * Makes writes idempotent by recording which have been executed, and their responses. It is replicated, and all its
+ * limits are the same on every member. It is kept in memory and written to the store with each entry's batch, one row
+ * for each session that the entry touched.
  *
- * <p>Thread: the writer, or whoever holds its lock.
+ * <p>Thread: the writer, or a holder of its lock.
  */
 final class SessionTable {
     static final int SESSIONS_MAX = 100_000;
 
-    /** Bytes of kept answers over all sessions, with what keeping them costs. */
+    /** The maximum bytes of stored responses over all sessions, including their overhead. */
     static final long RETAINED_BYTES_MAX = 256 * 1024 * 1024;
 
     /** Sessions that end with one entry; the rest ends with the next ones. */
@@ -45,7 +45,7 @@ final class SessionTable {
     static final long RETENTION_MILLIS_MIN = TimeUnit.SECONDS.toMillis(1);
     static final long RETENTION_MILLIS_MAX = TimeUnit.DAYS.toMillis(30);
 
-    /** Memory that a kept answer costs in addition to its bytes, about. */
+    /** The approximate memory overhead of a stored response. */
     private static final long ANSWER_OVERHEAD_BYTES = 128;
 
     private final NavigableMap<Long, Session> sessions;
@@ -115,7 +115,7 @@ final class SessionTable {
                 .build();
     }
 
-    /** Ends a session. Safe to repeat: a session that is gone already is as good as closed. */
+    /** Ends a session. Idempotent: a session that no longer exists counts as closed. */
     Response close(CloseSessionRequest request, AccessCommands access) {
         Session session = sessions.get(request.getSessionId());
         if (session != null && !access.mayUse(session.owner)) {
@@ -137,10 +137,10 @@ final class SessionTable {
     }
 
     /**
-     * Whether a write is to be executed.
+     * Decides whether a write is to be executed.
      *
-     * @return null: execute it, then {@link #keep} its answer. Else the answer: the first one, or a refusal, which is not
-     *     kept, so that the same write may be tried again
+     * @return null if the caller must execute it and then {@link #keep} its response. Otherwise the response: the
+     *     original one, or a refusal, which is not stored so that the same write may be retried
      */
     byte @Nullable [] answerFor(WriteId write, AccessCommands access, long nowMillis) {
         Session session = sessions.get(write.getSessionId());
@@ -176,7 +176,7 @@ final class SessionTable {
         };
     }
 
-    /** Keeps the first answer of a write that {@link #answerFor} let pass. */
+    /** Stores the response to a write that {@link #answerFor} let through. */
     void keep(WriteId write, byte[] answer) {
         Session session = sessions.get(write.getSessionId());
         if (session == null) {
@@ -260,13 +260,13 @@ final class SessionTable {
         return opened;
     }
 
-    /** The user who opened a session; 0: nobody, or there is no such session. */
+    /** The user who opened a session; 0 if it has no owner or does not exist. */
     long ownerOf(long id) {
         Session session = sessions.get(id);
         return session == null ? Permissions.NOBODY : session.owner;
     }
 
-    /** A client's own session; else one of nobody's, from before there were users. */
+    /** The client's own session, or else an unowned one from before there were users. */
     private @Nullable Session find(String identity, AccessCommands access) {
         Session own = byIdentity.get(new Identity(access.user(), identity));
         if (own != null) {
@@ -280,7 +280,7 @@ final class SessionTable {
         return adopted;
     }
 
-    /** What belonged to nobody belongs to its first user, unless that has another session of the same identity. */
+    /** An unowned session goes to its first user, unless that user has another session of the same identity. */
     private void adopt(Session session, AccessCommands access) {
         if (session.owner != Permissions.NOBODY || access.user() == Permissions.NOBODY) {
             return;
@@ -288,7 +288,7 @@ final class SessionTable {
         Identity own = new Identity(access.user(), session.identity);
         if (!byIdentity.containsKey(own)) {
             byIdentity.remove(Identity.of(session));
-            // Nobody's share was not counted.
+            // Unowned sessions were not counted in any share.
             session.owner = own.owner();
             sessionShares.add(session.owner, 1);
             answerShares.add(session.owner, retained(session));
@@ -332,7 +332,7 @@ final class SessionTable {
         answerShares.add(session.owner, bytes);
     }
 
-    /** Why no further answer can be kept; null: it can. Administrators must be able to help always. */
+    /** Returns why no further response can be stored, or null. Administrators must always be able to intervene. */
     private byte @Nullable [] noSpace(Session session, AccessCommands access) {
         if (answerShares.isFull(session.owner)) {
             return windowFull("the user's sessions together", answerShares.most());

@@ -3,9 +3,9 @@ package io.ratiskv.server.apply;
 import io.ratiskv.server.command.LogPosition;
 
 /**
- * What a copy of the state holds.
+ * Describes a copy of the state.
  *
- * @param keys keys that exist at its revision
+ * @param keys the number of keys that exist at its revision
  */
 public record StateCopy(StateSummary state, long keys) {
     public LogPosition position() {

@@ -1,16 +1,16 @@
 package io.ratiskv.server.apply;
 
 /**
- * For status and metrics.
+ * Statistics of the state, for status and metrics.
  *
- * @param keysEstimate keys that exist now, about
- * @param storeBytes bytes of the live store's files
- * @param sessions open sessions
- * @param retainedBytes bytes of answers kept for retries, with what keeping them costs
- * @param leases that have not ended
+ * @param keysEstimate the approximate number of existing keys
+ * @param storeBytes the size of the live store's files
+ * @param sessions the number of open sessions
+ * @param retainedBytes the bytes of responses stored for retries, including their overhead
+ * @param leases the number of leases that have not ended
  * @param rejectedCommands since this store was opened
  * @param expiredLeases since this store was opened
- * @param latenessMillis by how much log time the latest of the leases that ended last was late
+ * @param latenessMillis how late, in log time, the most recently expired leases were at most
  */
 public record StateFigures(
         long keysEstimate,

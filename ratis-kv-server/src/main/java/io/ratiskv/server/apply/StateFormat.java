@@ -8,10 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which builds can open a state: the newest format of an entry in it, and the newest format known to the build with
- * which it began.
+ * Tracks which builds can open a state: the newest format of any entry in it, and the newest format known to the build
+ * that created it.
  *
- * <p>Thread: the writer raises; any may look.
+ * <p>Thread: the writer raises the format; any thread may read it.
  */
 final class StateFormat {
     private static final Logger LOG = LoggerFactory.getLogger(StateFormat.class);
@@ -51,7 +51,7 @@ final class StateFormat {
         }
     }
 
-    /** Records the format with which the state begins; an empty state may still begin with a newer build. */
+    /** Records the format with which the state is created. An empty state may still adopt that of a newer build. */
     void begin(StoreBatch batch, boolean empty, int writerReads) {
         if (empty && writerReads > beganWith) {
             StoreFormat.begin(batch, writerReads);

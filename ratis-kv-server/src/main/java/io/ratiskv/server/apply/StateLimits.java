@@ -4,13 +4,13 @@ import io.ratiskv.server.command.LogFormats;
 import io.ratiskv.server.storage.StoreConfig;
 
 /**
- * Bounds of the state that each member may set for itself: none of them changes what a command does.
+ * The limits of the state that each member may configure for itself. None of them affects the outcome of a command.
  *
- * @param store of the store beneath
+ * @param store the limits of the underlying store
  * @param sortBytesMax memory for one range read that is not in ascending key order
- * @param newestBytesMax memory for the newest states of the keys that were written last
- * @param batchBytesMax size at which the changes of one Raft entry are written in several steps
- * @param formats formats of entries that this build reads
+ * @param newestBytesMax memory for the newest states of recently written keys
+ * @param batchBytesMax the size above which the changes of one Raft entry are written in several steps
+ * @param formats the formats of entries that this build reads
  */
 public record StateLimits(
         StoreConfig store, long sortBytesMax, long newestBytesMax, long batchBytesMax, LogFormats formats) {

@@ -9,8 +9,8 @@ import io.ratiskv.server.storage.StoreSpace;
 import java.util.Set;
 
 /**
- * What a member's state takes of its disk, and how that is given back. Each member for itself: nothing here changes an
- * answer.
+ * Measures and reclaims the disk space of a member's state. Each member does this independently; nothing here affects a
+ * response.
  *
  * <p>Thread: any; nothing waits for an entry that is being applied.
  */
@@ -53,10 +53,10 @@ public final class StateSpace {
     }
 
     /**
-     * Rewrites history without what was freed of it, as far as there is space for. Takes possibly minutes; everything
-     * goes on meanwhile, and closing the state ends it.
+     * Rewrites history without its deleted rows, as far as space allows. It may take minutes. All other operations
+     * continue, and closing the state cancels it.
      *
-     * @return whether all was done
+     * @return whether it completed
      */
     public boolean rewriteHistory() {
         boolean versions = store.compact(Family.VERSIONS);

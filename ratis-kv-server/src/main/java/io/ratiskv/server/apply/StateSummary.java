@@ -2,6 +2,6 @@ package io.ratiskv.server.apply;
 
 import io.ratiskv.server.command.LogPosition;
 
-/** The counters of one moment: what stands in one row belongs together. */
+/** A consistent snapshot of the state's position and counters. */
 public record StateSummary(
         LogPosition applied, long revision, long compactRevision, long logTimeMillis, long stateHash) {}

@@ -7,7 +7,7 @@ import io.ratiskv.server.queue.QueueTable;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 
-/** What is replicated besides the keys: in memory, and mirrored in the store. */
+/** The replicated tables other than the keys. They are kept in memory and mirrored in the store. */
 record Tables(
         SessionTable sessions,
         LeaseTable leases,

@@ -2,7 +2,7 @@ package io.ratiskv.server.apply;
 
 import io.ratiskv.server.command.LogFormats;
 
-/** A Raft entry was written by a build that this one does not understand: the member must stop, and be upgraded. */
+/** Signals that a Raft entry has a format that this build does not understand. The member must stop and be upgraded. */
 public final class UnknownFormatException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,10 +1,11 @@
 /**
- * The replicated state machine, as a library: commands in, answers out. Read {@link ReplicatedState} first, then
- * {@code CommandApplier} and {@code SessionTable}.
+ * The replicated state machine, as a library that turns commands into responses. Start with {@link ReplicatedState},
+ * then read {@code CommandApplier} and {@code SessionTable}.
  *
- * <p>Invariant: equal entries give equal answers and equal states on every member, however they are flushed, compacted or
- * restarted; a write id has one effect and one answer for ever.
- * <p>Never here: a clock, randomness, threads, configuration that changes an outcome; Ratis ({@code raft}); RocksDB
+ * <p>Invariants: equal entries produce equal responses and equal states on every member, regardless of flushes,
+ * compactions and restarts. A write id always has one effect and one response.
+ *
+ * <p>Not here: clocks, randomness, threads, or configuration that changes an outcome; Ratis ({@code raft}); RocksDB
  * ({@code storage}).
  */
 @NullMarked

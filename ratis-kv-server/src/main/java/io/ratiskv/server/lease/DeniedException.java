@@ -2,7 +2,10 @@ package io.ratiskv.server.lease;
 
 import org.jspecify.annotations.Nullable;
 
-/** Leases or fences do not allow it; nothing was changed. The same on every member. */
+/**
+ * Signals that a lease or fencing check refused an operation, which changed nothing. The outcome is the same on every
+ * member.
+ */
 public final class DeniedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -13,9 +13,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protected ranges, and the newest token that each has seen. Replicated; every bound in it is the same on all members.
+ * Holds the protected ranges and the newest fencing token that each has seen. It is replicated, and all its limits are
+ * the same on every member.
  *
- * <p>Thread: the writer, or whoever holds its lock.
+ * <p>Thread: the writer, or a holder of its lock.
  */
 public final class FenceTable {
     public static final int RANGES_MAX = 1_000;
@@ -130,7 +131,7 @@ public final class FenceTable {
         advanced.forEach(this::put);
     }
 
-    /** From now on no token up to this one is good for any range: they are all of another time. */
+    /** Invalidates all tokens up to this one for every range, because they belong to an earlier cluster. */
     public void goForward(long token) {
         for (ProtectedRange range : List.copyOf(ranges)) {
             put(range.withToken(token));

@@ -1,6 +1,6 @@
 package io.ratiskv.server.lease;
 
-/** What a writer presents to change keys in a protected range. */
+/** A fencing token, which a writer presents to change keys in a protected range. */
 public final class FenceToken {
     private final byte[] range;
     private final long token;

@@ -1,6 +1,6 @@
 package io.ratiskv.server.lease;
 
-/** A key, from one lease to another. The array is not copied: do not change it. */
+/** The move of a key from one lease to another. The array is not copied; do not modify it. */
 public final class KeyMove {
     private final byte[] key;
     private final long from;
@@ -8,9 +8,9 @@ public final class KeyMove {
     private final int bytes;
 
     /**
-     * @param from the lease that it hung on; 0 = none
-     * @param to the lease that it hangs on now; 0 = none
-     * @param bytes what it weighs now, value included
+     * @param from the lease to which it was attached; 0 = none
+     * @param to the lease to which it is attached now; 0 = none
+     * @param bytes its current size, including the value
      */
     public KeyMove(byte[] key, long from, long to, int bytes) {
         this.key = key;

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** One lease, and the keys that hang on it with what they weigh. */
+/** One lease, with its attached keys and their sizes. */
 final class Lease {
     final long id;
     final long ttlMillis;
@@ -12,7 +12,7 @@ final class Lease {
     final long session;
     /** Number of its grant; {@link LeaseTable#ANY_GRANT} if that has none. */
     final long grant;
-    /** The user that it belongs to; 0: nobody, so that anybody may use it. Changed by the table alone. */
+    /** The owning user; 0 if it has no owner, so that any user may use it. Changed only by the table. */
     long owner;
     /** Log time at which it ends. Changed by the table alone, which is sorted by it. */
     long deadlineMillis;

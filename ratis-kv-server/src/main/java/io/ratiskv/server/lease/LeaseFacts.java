@@ -1,10 +1,10 @@
 package io.ratiskv.server.lease;
 
 /**
- * A lease at one moment.
+ * A snapshot of a lease.
  *
- * @param grant number of its grant, which no other grant has; {@link LeaseTable#ANY_GRANT} if it was not numbered
- * @param deadlineMillis log time at which it ends unless it is kept alive
- * @param keys number of keys that hang on it
+ * @param grant the unique number of its grant; {@link LeaseTable#ANY_GRANT} if it was not numbered
+ * @param deadlineMillis the log time at which it expires unless it is renewed
+ * @param keys the number of attached keys
  */
 public record LeaseFacts(long id, long grant, long ttlMillis, long deadlineMillis, int keys) {}

@@ -2,7 +2,7 @@ package io.ratiskv.server.lease;
 
 import org.jspecify.annotations.Nullable;
 
-/** What the moves of one command do to one lease. */
+/** The net effect of one command's key moves on one lease. */
 final class LeaseGrowth {
     private long keys;
     private long bytes;

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Leases between memory and the store's rows. Numbers are big-endian. */
+/** Loads leases from the store's rows, and saves them there. Numbers are big-endian. */
 final class LeaseRows {
     /** The last id that was given out. Sorts first. */
     static final byte[] GIVEN = {'G'};
@@ -18,7 +18,7 @@ final class LeaseRows {
     /** A lease: time to live, deadline, session, and the number of its grant if that has one. Sorts before keys, so that on loading each key finds its lease. */
     private static final char LEASE = 'L';
 
-    /** A lease and a key that hangs on it: what that weighs. */
+    /** A lease and an attached key; the row holds the key's size. */
     private static final char MEMBER = 'M';
 
     private static final int MEMBER_KEY_AT = 1 + Long.BYTES;

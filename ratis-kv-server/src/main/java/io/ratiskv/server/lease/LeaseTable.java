@@ -18,9 +18,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Every lease, when it ends and what goes with it. Replicated; every bound in it is the same on all members.
+ * Holds all leases with their deadlines and attached keys. It is replicated, and all its limits are the same on every
+ * member.
  *
- * <p>Thread: the writer, or whoever holds its lock.
+ * <p>Thread: the writer, or a holder of its lock.
  */
 public final class LeaseTable {
     public static final int LEASES_MAX = 200_000;
@@ -30,10 +31,10 @@ public final class LeaseTable {
 
     public static final int KEYS_PER_LEASE_MAX = 10_000;
 
-    /** Keys that hang on any lease. Each costs about 150 bytes of memory, and its own bytes. */
+    /** The keys attached to all leases together. Each costs about 150 bytes of memory, plus its own bytes. */
     public static final int KEYS_MAX = 1_000_000;
 
-    /** Bytes of the keys that hang on any lease, without values: every member keeps them in memory. */
+    /** The bytes of all attached keys, without values. Every member keeps them in memory. */
     public static final long KEY_BYTES_MAX = 64 * 1024 * 1024;
 
     /**
@@ -51,7 +52,7 @@ public final class LeaseTable {
     /** Bytes that go with one entry, unless a single lease has more. */
     public static final long BYTES_ENDED_PER_ENTRY_MAX = BYTES_PER_LEASE_MAX;
 
-    /** Ids that the cluster gives out begin here: far above those that people choose. */
+    /** The first id that the cluster assigns, far above those that clients typically choose. */
     public static final long GIVEN_IDS_FROM = 1L << 32;
 
     /** Names no grant: whichever lease has the id is meant. Also the number of grants that were not numbered. */
@@ -98,11 +99,11 @@ public final class LeaseTable {
     }
 
     /**
-     * A new lease. An id that somebody chose may be granted again and again; the number of a grant, taken from the same
-     * sequence as the ids that the table chooses, distinguishes one from the next.
+     * Grants a new lease. An id that a client chose may be granted repeatedly; the grant number distinguishes these
+     * grants, and comes from the same sequence as the ids that the table assigns.
      *
-     * @param id 0 = the table chooses
-     * @param session whose share it counts against
+     * @param id 0 to let the table choose
+     * @param session the session against whose share the lease counts
      * @param numbered whether the grant gets a number
      * @throws DeniedException {@code LEASE_EXISTS} or {@code TOO_MANY_LEASES}
      */
@@ -204,7 +205,7 @@ public final class LeaseTable {
         return leases.containsKey(id);
     }
 
-    /** The user that a lease belongs to; 0: nobody, or there is no such lease. */
+    /** The user who owns a lease; 0 if it has no owner or does not exist. */
     public long ownerOf(long id) {
         Lease lease = leases.get(id);
         return lease == null ? 0 : lease.owner;
@@ -220,7 +221,7 @@ public final class LeaseTable {
     }
 
     /**
-     * Checks that a user may have another one: nobody can take them all.
+     * Checks that a user may have another lease, so that no user can take them all.
      *
      * @throws DeniedException {@code TOO_MANY_LEASES}
      */
@@ -313,7 +314,7 @@ public final class LeaseTable {
         return leases.size();
     }
 
-    /** Keys that hang on leases. */
+    /** The number of keys attached to leases. */
     public int keys() {
         return keys;
     }

@@ -4,7 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 
-/** Keys that only a writer with a fence may change. Immutable; arrays are not copied: do not change them. */
+/**
+ * A range of keys that only a writer with a fencing token may change. Immutable; its arrays are not copied, so do not
+ * modify them.
+ */
 public final class ProtectedRange {
     /** Ranges are the same if they begin and end the same way. */
     static final Comparator<ProtectedRange> ORDER = Comparator.comparing(ProtectedRange::key, Arrays::compareUnsigned)

@@ -1,13 +1,14 @@
 /**
- * Who still holds what: leases, with the keys that go when they end, and fences, which stop a holder that has been
- * overtaken from its successor. Read {@link LeaseTable}, then {@link FenceTable}.
+ * Leases, whose keys are deleted when they end, and fencing, which rejects the writes of a lock holder that has been
+ * superseded. Read {@link LeaseTable}, then {@link FenceTable}.
  *
- * <p>Both live in memory and are mirrored in the store, with the batch of the entry that changed them. Time is log time, and
- * comes with every call.
+ * <p>Both tables are kept in memory, and written to the store with the batch of the entry that changed them. Every call
+ * is given the current log time.
  *
- * <p>Invariant: a lease never ends before its time to live has passed in log time since it was granted or last kept alive;
- * the newest token of a range never goes down.
- * <p>Never here: what a key's state is ({@code mvcc}), what a command means and deleting keys ({@code apply}); a clock.
+ * <p>Invariants: a lease never expires before its time to live has passed, in log time, since it was granted or last
+ * renewed. The newest token of a range never decreases.
+ *
+ * <p>Not here: the states of keys ({@code mvcc}); interpreting commands and deleting keys ({@code apply}); clocks.
  */
 @NullMarked
 package io.ratiskv.server.lease;

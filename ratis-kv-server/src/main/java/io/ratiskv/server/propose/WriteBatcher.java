@@ -222,9 +222,8 @@ public final class WriteBatcher implements AutoCloseable {
             }
             if (!status.leaderReady()) {
                 alarm.by(
-                        nanoTime
-                                .getAsLong()); // It will be ready soon. The next tick checks again, and deadlines bound
-                                               // the wait.
+                        nanoTime.getAsLong()); // It will be ready soon. The next tick checks again, and deadlines bound
+                // the wait.
                 return;
             }
             List<PendingWrite> batch = admitted(deadlines.shed(

@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registered consumer of one queue, and the messages that it has. Its oldest deliveries, as many as it has workers, count as
- * running; the others wait in its prefetch buffer.
+ * A registered consumer of one queue, and the messages that it holds. Its oldest deliveries, one for each of its
+ * workers, count as running; the others wait in its prefetch buffer.
  */
 final class Consumer {
     private static final long NO_TOKEN = Long.MAX_VALUE;
@@ -18,7 +18,7 @@ final class Consumer {
     /** How many messages it works on at a time. */
     int workers;
 
-    /** For people. */
+    /** For display. */
     final String name;
 
     int prefetch;

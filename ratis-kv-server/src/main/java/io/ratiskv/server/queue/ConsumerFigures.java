@@ -3,11 +3,11 @@ package io.ratiskv.server.queue;
 import java.util.Map;
 
 /**
- * A consumer at one moment.
+ * A snapshot of a consumer.
  *
- * @param messages that it has
- * @param oldestId the one that it has had for longest; 0 = none
- * @param oldestSinceMillis log time since which it has that
+ * @param messages the number of messages that it holds
+ * @param oldestId the message that it has held the longest; 0 = none
+ * @param oldestSinceMillis the log time since which it has held that message
  */
 public record ConsumerFigures(
         long id,

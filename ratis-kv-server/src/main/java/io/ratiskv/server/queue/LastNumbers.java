@@ -1,6 +1,6 @@
 package io.ratiskv.server.queue;
 
-/** The last numbers that were given out: none comes twice. */
+/** The last ids and tokens that were assigned. None is ever reused. */
 final class LastNumbers {
     long queue;
     long message;

@@ -6,7 +6,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 
-/** Several collections of messages, each ascending by id, as one. Few collections: each step looks at all of them. */
+/**
+ * Merges several collections of messages, each in ascending order of id. Each step inspects all collections, so there
+ * should be few.
+ */
 final class MergedById implements Iterator<QueuedMessage> {
     private final List<Source> sources = new ArrayList<>();
 

@@ -1,16 +1,16 @@
 package io.ratiskv.server.queue;
 
 /**
- * A message at one moment.
+ * A snapshot of a message, without its body.
  *
- * @param bodyId under which its {@link StoredBody} lies
- * @param sinceMillis log time at which it got into this state
- * @param wakeMillis log time at which something happens to it by itself; {@link QueueTable#NEVER} if nothing does
- * @param token of its newest delivery
- * @param consumer who has it; 0 = nobody
- * @param hasReason whether {@link StoredReason} has the reason of its last failure
- * @param bytes of headers and body
- * @param sentTo the queue that it was sent to
+ * @param bodyId the id of its {@link StoredBody}
+ * @param sinceMillis the log time at which it entered this state
+ * @param wakeMillis the log time at which its next timer fires; {@link QueueTable#NEVER} if it has none
+ * @param token the token of its newest delivery
+ * @param consumer the consumer that holds it; 0 = none
+ * @param hasReason whether {@link StoredReason} has the reason for its last failure
+ * @param bytes the size of headers and body
+ * @param sentTo the queue to which it was sent
  */
 public record MessageFigures(
         long id,

@@ -10,8 +10,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of one queue: of each, only the first message may be handed out, and only while nothing holds the group: none of its
- * messages is out or waits after a failure, and none is a dead letter for which it has to wait.
+ * Tracks the message groups of one queue. Only a group's first message may be delivered, and only while the group is
+ * not held. A group is held while one of its messages is with a consumer, is waiting after a failure, or is a dead
+ * letter for which the group must wait.
  */
 final class MessageGroups {
     /** Groups that are looked at to find those that are stuck: others are held because a consumer has their message. */

@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One queue: its messages, in the order in which they may be handed out, and its consumers.
+ * One queue: its messages in delivery order, and its consumers.
  *
- * <p>Invariant: each message is in exactly one of {@code line}, {@code blocked}, {@code delayed} and {@code out}. The line has what
- * may be handed out at once and nothing else, so that groups which cannot go on cost the others nothing.
+ * <p>Invariant: each message is in exactly one of {@code line}, {@code blocked}, {@code delayed} and {@code out}.
+ * {@code line} contains only immediately deliverable messages, so blocked groups add no cost for the others.
  */
 final class MessageQueue {
     static final int PRIORITY_MAX = 9;
@@ -27,7 +27,7 @@ final class MessageQueue {
 
     final QueueCounters counters = new QueueCounters();
 
-    /** Messages without a group, and the first one of each group that can go on. */
+    /** The deliverable messages: those without a group, and the first of each group that is not held. */
     private final NavigableSet<QueuedMessage> line = new TreeSet<>(QueuedMessage.BY_PRIORITY);
 
     /** Ready, but others of their group go before. */
@@ -220,7 +220,10 @@ final class MessageQueue {
         return line.isEmpty() ? null : line.first();
     }
 
-    /** Log time since which the first of some priority has waited; {@link QueuedMessage#NEVER} if nobody is in line. */
+    /**
+     * The log time since which the first message of any priority has waited; {@link QueuedMessage#NEVER} if none is
+     * deliverable.
+     */
     long readySinceMillis() {
         long since = QueuedMessage.NEVER;
         for (int priority = 0; priority <= PRIORITY_MAX && !line.isEmpty(); priority++) {
@@ -230,7 +233,7 @@ final class MessageQueue {
         return since;
     }
 
-    /** Messages from this id on that nobody has, ascending by id. Ends with the next change. */
+    /** The messages from this id on that no consumer holds, in ascending order of id. Invalid after the next change. */
     Iterator<QueuedMessage> waiting(long firstId) {
         return waitingFrom(firstId);
     }

@@ -1,6 +1,6 @@
 package io.ratiskv.server.queue;
 
-/** Where a message is between being sent and being done. */
+/** The state of a message between being sent and being acknowledged. */
 public enum MessageState {
     /** May be handed out, or waits for others of its group. */
     READY('R'),

@@ -16,8 +16,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All messages, whatever queue they are in: sends them, hands them out, settles and moves them, and knows when they are
- * due for something. Callers have checked their arguments.
+ * Holds the messages of all queues. It sends, delivers, settles and moves them, and tracks their timers. Callers have
+ * validated the arguments.
  */
 final class MessageTable {
     private static final long NEVER = QueuedMessage.NEVER;
@@ -274,7 +274,7 @@ final class MessageTable {
             makeRoom(letters, message);
         }
         if (!letters.settings.holdsDeadLetters()) {
-            // An ordinary queue that somebody consumes: it gets as many tries as any message there.
+            // An ordinary queue that has consumers: the message gets as many attempts as any other there.
             message.failures = 0;
             message.deliveries = 0;
         }
@@ -373,7 +373,7 @@ final class MessageTable {
         }
     }
 
-    /** Of a message that nobody has: its queue needs the space. */
+    /** Evicts a message that no consumer holds, because its queue needs the space. */
     void evict(QueuedMessage message, long nowMillis) {
         if (message.queue.settings.overflow() == Overflow.OLDEST_DEAD) {
             dead(message, "the queue was full", nowMillis);

@@ -1,18 +1,18 @@
 package io.ratiskv.server.queue;
 
 /**
- * What is sent.
+ * A message to be sent.
  *
- * @param queue empty: to the topic
- * @param topic whose queues get a copy each; empty: to the queue
- * @param routingKey selects the queues of the topic; empty: none
- * @param group messages of one are handed out one after the other; empty: none
- * @param priority the greatest goes first, but within a group
- * @param delayMillis before it may be handed out
- * @param timeToLiveMillis after which it is not wanted any more; 0: as the queue is defined
- * @param messageId chosen by the sender, who may send it twice; empty: none
- * @param body headers and body as they are stored
- * @param sender the user whose quotas and share it counts against; 0: none
+ * @param queue the target queue; empty if it is sent to a topic
+ * @param topic the topic whose queues each get a copy; empty if it is sent to a queue
+ * @param routingKey selects the queues of the topic; empty if none
+ * @param group messages of one group are delivered one at a time; empty if none
+ * @param priority higher priorities are delivered first, except within a group
+ * @param delayMillis the delay before it may be delivered
+ * @param timeToLiveMillis the time after which it expires; 0 for the queue's default
+ * @param messageId chosen by the sender to detect duplicates; empty if none
+ * @param body the headers and body as they are stored
+ * @param sender the user against whose quotas and share it counts; 0 if none
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record NewMessage(

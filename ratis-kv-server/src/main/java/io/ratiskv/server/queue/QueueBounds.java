@@ -1,6 +1,8 @@
 package io.ratiskv.server.queue;
 
-/** Bounds of the replicated state: the same in every build, since what is refused is part of the state. */
+/**
+ * Limits on the replicated state of queues. They are the same in every build, because refusals are part of the state.
+ */
 public final class QueueBounds {
     public static final int QUEUES_MAX = 10_000;
     public static final int CONSUMERS_MAX = 10_000;

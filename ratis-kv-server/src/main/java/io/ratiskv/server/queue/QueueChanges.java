@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
- * What one command does to queues. Each step is checked when it is asked for, and nothing is changed before {@link #commit}: a
- * command that is refused leaves nothing behind.
+ * Collects the queue operations of one command. Each is checked when it is requested, and nothing changes before
+ * {@link #commit}, so a refused command has no effect.
  */
 public final class QueueChanges {
     private final QueueDirectory queues;
@@ -178,9 +178,9 @@ public final class QueueChanges {
     }
 
     /**
-     * The command stands: does all of it, in order.
+     * Commits the command by performing all its operations in order.
      *
-     * @param revision of the store after the command: what was committed with its messages can be read there
+     * @param revision the store's revision after the command, at which the data committed with its messages can be read
      */
     public void commit(long revision) {
         growths.values().forEach(this::evict);

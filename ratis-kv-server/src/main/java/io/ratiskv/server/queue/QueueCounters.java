@@ -1,6 +1,6 @@
 package io.ratiskv.server.queue;
 
-/** What happened to the messages of one queue since this member opened its store. Not replicated. Thread: the writer. */
+/** Counts the message events of one queue since this member opened its store. Not replicated. Thread: the writer. */
 final class QueueCounters {
     long sent;
     long delivered;

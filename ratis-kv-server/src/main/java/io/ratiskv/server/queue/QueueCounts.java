@@ -1,15 +1,15 @@
 package io.ratiskv.server.queue;
 
 /**
- * What happened to the messages of one queue since this member opened its store.
+ * The counts of message events in one queue since this member opened its store.
  *
- * @param delivered hand-outs, repeated ones included
- * @param waitedMillis from being ready to being handed out, all of these together
- * @param failed retries that consumers asked for, and messages whose consumer died or took too long
- * @param dead became dead letters
- * @param expired their time to live was over
- * @param refused not sent, because the queue was full
- * @param evicted deleted to make room
+ * @param delivered deliveries, including redeliveries
+ * @param waitedMillis the total time between becoming ready and being delivered
+ * @param failed retries that consumers requested, and messages whose consumer crashed or timed out
+ * @param dead messages that became dead letters
+ * @param expired messages whose time to live expired
+ * @param refused sends that were refused because the queue was full
+ * @param evicted messages deleted to make room
  */
 public record QueueCounts(
         long sent,

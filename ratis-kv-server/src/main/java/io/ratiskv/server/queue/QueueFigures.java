@@ -1,16 +1,17 @@
 package io.ratiskv.server.queue;
 
 /**
- * A queue at one moment.
+ * The settings and statistics of a queue at one moment.
  *
- * @param ready may be handed out, or wait for their group
- * @param blocked of the ready ones: those that wait for others of their group
- * @param delayed wait for a time
- * @param out are with consumers
- * @param readySinceMillis log time since which the first in line has waited; {@link QueueTable#NEVER} if nobody is in line
- * @param heldGroups that wait because a message of them failed or is a dead letter
- * @param deadLetters messages in it that were sent to another queue
- * @param deadLettersUsedThousandths how full the fullest queue is that its dead letters reach
+ * @param ready the messages that are deliverable or are waiting for their group
+ * @param blocked the ready messages that are waiting for earlier messages of their group
+ * @param delayed the messages that are waiting for a delay to pass
+ * @param out the messages that consumers hold
+ * @param readySinceMillis the log time since which the first deliverable message has waited; {@link QueueTable#NEVER}
+ *     if there is none
+ * @param heldGroups the groups that wait because one of their messages failed or is a dead letter
+ * @param deadLetters the messages in this queue that were sent to another queue
+ * @param deadLettersUsedThousandths the utilization of the fullest queue that its dead letters can reach
  */
 public record QueueFigures(
         QueueSettings settings,

@@ -1,8 +1,8 @@
 package io.ratiskv.server.queue;
 
 /**
- * One queue for ever: another one of the same name has another number.
+ * Permanently identifies one queue. A later queue with the same name has another number.
  *
- * @param number stands for it in rows
+ * @param number identifies the queue in rows
  */
 record QueueId(long number, String name) {}

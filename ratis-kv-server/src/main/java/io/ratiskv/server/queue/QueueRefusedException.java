@@ -1,6 +1,6 @@
 package io.ratiskv.server.queue;
 
-/** The queues do not allow it; nothing was changed. The same on every member. */
+/** Signals that a queue operation was refused and changed nothing. The outcome is the same on every member. */
 public final class QueueRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

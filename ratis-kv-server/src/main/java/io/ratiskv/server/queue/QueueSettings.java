@@ -3,20 +3,21 @@ package io.ratiskv.server.queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a queue was defined with.
+ * The settings with which a queue was defined.
  *
- * @param name of the queue
- * @param deadLetterQueue where its dead messages go; empty: it is a dead-letter queue itself
- * @param messagesMax most messages in it, those that are out included; for dead letters see {@code DeadLetterBound}
- * @param bytesMax most bytes of their bodies and headers
- * @param failuresMax a message that failed so often is dead
- * @param handlerMillis how long a consumer may have a message before that counts as a failure
- * @param dedupeMillis how long the id that a sender gave a message is remembered
- * @param expiry what becomes of messages whose time to live is over
- * @param overflow what becomes of messages for which there is no space
- * @param deadHoldsGroup whether a group waits until its dead letters are dealt with
- * @param backoff delays after failures; null: never set, so the default applies
- * @param timeToLiveMillis of messages that arrive without one; 0: unlimited
+ * @param name the name of the queue
+ * @param deadLetterQueue the queue that receives its dead letters; empty if it is a dead-letter queue itself
+ * @param messagesMax the maximum number of messages, including those that consumers hold; for dead letters see
+ *     {@code DeadLetterBound}
+ * @param bytesMax the maximum bytes of their bodies and headers
+ * @param failuresMax the number of failures after which a message becomes a dead letter
+ * @param handlerMillis how long a consumer may hold a message before that counts as a failure
+ * @param dedupeMillis how long a sender's message id is remembered
+ * @param expiry what happens to messages whose time to live has expired
+ * @param overflow what happens when a new message does not fit
+ * @param deadHoldsGroup whether a group waits until its dead letters are redriven or deleted
+ * @param backoff the delays after failures; null if never set, so that the default applies
+ * @param timeToLiveMillis for messages that arrive without one; 0 for unlimited
  */
 public record QueueSettings(
         String name,
@@ -90,9 +91,9 @@ public record QueueSettings(
     public enum Overflow {
         /** It is refused. */
         REFUSE('R'),
-        /** The oldest that nobody has become dead letters. */
+        /** The oldest messages that no consumer holds become dead letters. */
         OLDEST_DEAD('D'),
-        /** The oldest that nobody has are deleted. */
+        /** The oldest messages that no consumer holds are deleted. */
         OLDEST_DELETED('X');
 
         private final char code;

@@ -12,13 +12,13 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
- * All queues with their messages, consumers and topics. Replicated: the outcome depends on the calls and their times
- * alone.
+ * Holds all queues with their messages, consumers and topics. It is replicated: outcomes depend only on the calls and
+ * their times.
  *
- * <p>A command's sends and settlements go through {@link #begin}, so that they stand together or not at all. After each
- * command {@link #handOut} gives messages to consumers that have capacity.
+ * <p>A command's sends and settlements go through {@link #begin}, so that they commit atomically. After each command,
+ * {@link #handOut} assigns messages to the consumers that have capacity.
  *
- * <p>Thread: the writer, or whoever holds its lock.
+ * <p>Thread: the writer, or a holder of its lock.
  */
 public final class QueueTable {
     /** That nothing happens by itself. */
@@ -39,9 +39,9 @@ public final class QueueTable {
     HandOut handOut = messages::handOut;
 
     /**
-     * Messages that were moved or deleted.
+     * The number of messages that were moved or deleted.
      *
-     * @param nextId where to go on; 0: nothing is left to do
+     * @param nextId the id at which to continue; 0 if nothing is left
      */
     public record Moved(int messages, long nextId) {}
 
@@ -97,7 +97,9 @@ public final class QueueTable {
         queues.changed(queue);
     }
 
-    /** Deletes messages that nobody has, with ids from the first to the last, at most {@link QueueBounds#MOVED_PER_COMMAND_MAX}. */
+    /**
+     * Deletes the messages in this id range that no consumer holds, at most {@link QueueBounds#MOVED_PER_COMMAND_MAX}.
+     */
     public Moved purge(String name, long firstId, long lastId) {
         return eachOf(queues.require(name), firstId, lastId, message -> {
             messages.delete(message);
@@ -202,9 +204,9 @@ public final class QueueTable {
     /**
      * Registers a consumer, or changes its prefetch and, from log format 5 on, its workers.
      *
-     * @param lease with which it ends
-     * @param workers how many messages it works on at a time: only that many can fail by a timeout or a crash
-     * @param name for people
+     * @param lease the lease with which it ends
+     * @param workers how many messages it processes at a time; only that many can fail by a timeout or a crash
+     * @param name for display
      */
     public void open(long id, String queue, long lease, int prefetch, int workers, String name, long nowMillis) {
         Consumer consumer = new Consumer(id, queues.require(queue), lease, workers, prefetch, name);
@@ -264,7 +266,7 @@ public final class QueueTable {
         queues.resumeBacklog();
     }
 
-    /** What one command does to queues: checked while it runs, done when it stands. */
+    /** Starts the queue operations of one command. They are checked while it runs, and performed when it commits. */
     public QueueChanges begin(long nowMillis) {
         return new QueueChanges(queues, topics, messages, last, budget.isBounded(), nowMillis);
     }
@@ -289,10 +291,10 @@ public final class QueueTable {
     }
 
     /**
-     * Hands messages of the queues that have changed to consumers that have capacity.
+     * Assigns the messages of changed queues to the consumers that have capacity.
      *
-     * @param effects gets what no answer contains, for the hash: which consumer has which message, and the state of the
-     *     queues
+     * @param effects receives, for the hash, what no response contains: which consumer holds which message, and the
+     *     state of the queues
      */
     public void handOut(long nowMillis, LongConsumer effects) {
         handOut.handOut(nowMillis, effects);
@@ -303,7 +305,10 @@ public final class QueueTable {
         return messages.takeWoken();
     }
 
-    /** Goes on with greater ids and tokens, as no other cluster gave out; nobody has anything any more. */
+    /**
+     * Continues with ids and tokens greater than any that the old cluster can have issued, and takes back all
+     * deliveries.
+     */
     public void goForward(long ids, long nowMillis) {
         if (queues.size() == 0) {
             return;

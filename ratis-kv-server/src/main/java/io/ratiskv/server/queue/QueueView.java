@@ -12,7 +12,7 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What can be seen of queues. Nothing that is returned changes later. Thread: the writer, or whoever holds its lock. */
+/** A read-only view of the queues. The returned values never change. Thread: the writer, or a holder of its lock. */
 public final class QueueView {
     private final QueueDirectory queues;
     private final TopicTable topics;
@@ -190,7 +190,7 @@ public final class QueueView {
         return patterns.isEmpty() ? Optional.empty() : Optional.of(new Topic(name, patterns));
     }
 
-    /** From which queue a message was handed out that somebody has with this token; null if nobody has. */
+    /** The queue of the message that was delivered with this token; null if no consumer holds it. */
     public @Nullable String queueOfDelivery(long token) {
         QueuedMessage message = messages.delivered(token);
         return message == null ? null : message.queue.id.name();

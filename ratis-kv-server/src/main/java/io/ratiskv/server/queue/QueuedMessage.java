@@ -4,8 +4,8 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message's place in its queue; the body lies in the store. There may be a million of them: each field costs memory. Changed
- * by the classes of this package alone.
+ * The in-memory record of one message; its body is in the store. There may be a million instances, so every field costs
+ * memory. Only the classes of this package modify it.
  */
 final class QueuedMessage {
     static final long NEVER = Long.MAX_VALUE;

@@ -6,13 +6,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bodies of the messages that were sent last: most are delivered at once, and need not be looked up in the store, where they
- * may not be yet. Bounded in bytes; the oldest go first. Any thread.
+ * Caches the bodies of the most recently sent messages. Most are delivered immediately, and then need not be read from
+ * the store, which may not contain them yet. Bounded in bytes; the oldest are evicted first. Thread: any.
  */
 public final class RecentBodies {
     private static final long BYTES_MAX = 16 * 1024 * 1024;
 
-    /** What keeping one takes beside its bytes. */
+    /** The memory overhead of one cached body. */
     private static final long ENTRY_BYTES = 110;
 
     private final Map<Long, StoredBody> bodies = new LinkedHashMap<>();

@@ -1,9 +1,9 @@
 package io.ratiskv.server.queue;
 
 /**
- * What became of a {@link NewMessage}.
+ * The result of sending a {@link NewMessage}.
  *
- * @param id of its first copy, the others have those after it; 0 if there is none
- * @param queues how many have a copy
+ * @param id the id of its first copy, which the others follow consecutively; 0 if there is no copy
+ * @param queues the number of queues that got a copy
  */
 public record SentMessage(long id, int queues) {}

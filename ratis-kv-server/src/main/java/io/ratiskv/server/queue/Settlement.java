@@ -1,10 +1,11 @@
 package io.ratiskv.server.queue;
 
 /**
- * What becomes of a message that a consumer has.
+ * A consumer's decision about a message that it holds.
  *
- * @param millis of RETRY and RELEASE: how long it waits at least; of EXTEND: how long the consumer may have it from now on
- * @param reason of RETRY and DEAD, for people
+ * @param millis for RETRY and RELEASE, the minimum delay; for EXTEND, how long the consumer may hold the message from
+ *     now
+ * @param reason for RETRY and DEAD, a human-readable reason
  */
 public record Settlement(Kind kind, long millis, String reason) {
     public static final Settlement DONE = new Settlement(Kind.DONE, 0, "");

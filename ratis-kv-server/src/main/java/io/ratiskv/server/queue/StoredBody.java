@@ -7,9 +7,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a message holds.
+ * The stored content of a message.
  *
- * @param revision of the store after the commit that sent it
+ * @param revision the store's revision after the commit that sent it
  * @param body as it was given
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared

@@ -6,7 +6,10 @@ import io.ratiskv.server.storage.RocksStore;
 public final class StoredReason {
     private StoredReason() {}
 
-    /** Empty if the message has none, or is gone. Reads the current row, which may be newer than the figures. */
+    /**
+     * Empty if the message has no reason or no longer exists. Reads the current row, which may be newer than
+     * {@code message}.
+     */
     public static String read(RocksStore store, MessageFigures message) {
         return message.hasReason() ? QueueRows.storedReason(store, message.id()) : "";
     }

@@ -7,7 +7,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Which queues get copies of what is sent to a topic. A topic without queues does not exist. */
+/** Maps each topic to the queues that get copies of its messages. A topic without queues does not exist. */
 final class TopicTable {
     private final QueueRows rows;
     private final QueueRoutes routes;

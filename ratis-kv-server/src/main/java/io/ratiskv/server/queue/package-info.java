@@ -1,14 +1,16 @@
 /**
- * Queues in the replicated state: which messages wait, who has which of them, and what becomes of them. Read {@link
- * QueueTable} first, then {@code MessageTable} and {@code MessageQueue}.
+ * Queues in the replicated state: the waiting messages, their assignment to consumers, and their settlement. Start with
+ * {@link QueueTable}, then read {@code MessageTable} and {@code MessageQueue}.
  *
- * <p>All of it is kept in memory and mirrored in the store with the entry that changed it; bodies and failure
- * reasons are in the store only. Time is log time, and comes with every call.
+ * <p>The state is kept in memory, and written to the store with the entry that changed it. Bodies and failure reasons
+ * are only in the store. Every call is given the current log time.
  *
- * <p>Invariant: a message is handed out to one consumer at a time, and each time with a token that never comes again; only the
- * newest token settles it. Of a group, one message is out at a time, in the order in which they were sent.
+ * <p>Invariant: a message is delivered to one consumer at a time, each time with a new token, and only the newest token
+ * can settle it. The messages of a group are delivered one at a time, in the order in which they were sent.
+ *
  * <p>Invariant: between two commands, everything in memory that affects an entry is a function of the stored rows.
- * <p>Not here: what else a command does ({@code apply}); sending messages to consumers; a clock.
+ *
+ * <p>Not here: the other effects of a command ({@code apply}); sending messages to consumers; clocks.
  */
 @NullMarked
 package io.ratiskv.server.queue;

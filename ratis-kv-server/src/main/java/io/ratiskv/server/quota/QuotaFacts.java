@@ -5,7 +5,7 @@ import io.ratiskv.protocol.WriteId;
 import io.ratiskv.server.access.ActiveQuota;
 import io.ratiskv.server.access.Quotas;
 
-/** What {@link StorageAdmission} needs to know of the applied state. Thread: any. */
+/** The facts about the applied state that {@link StorageAdmission} needs. Thread: any. */
 public interface QuotaFacts {
     Quotas quotas();
 

@@ -278,9 +278,8 @@ final class DirectLogAppender extends KvLogAppender {
             LOG.warn("{}: no response to entries for {}", this, Unanswered.AGE_MAX);
             last.close();
         } else {
-            probe(
-                    newHeartbeat()); // The heartbeat thread does not probe if that might block, or if it has no
-                                     // connection itself.
+            probe(newHeartbeat()); // The heartbeat thread does not probe if that might block, or if it has no
+            // connection itself.
         }
     }
 
