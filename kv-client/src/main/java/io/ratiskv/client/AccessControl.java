@@ -5,93 +5,102 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Who may do what: users, their roles, and what these allow. Needs TLS and a user with the grant {@link Grant.Verb#ADMIN},
- * or a member's certificate; {@link #status} needs neither. Blocking; every call ends within the client's deadline.
+ * Manages users, roles, grants and quotas. The methods require TLS and either a user with the {@link Grant.Verb#ADMIN}
+ * grant or a member's certificate; {@link #status} requires neither. Every call blocks, and returns within the client's
+ * deadline.
  *
- * <p>A change that is refused throws {@link AccessException}. One that was acknowledged holds at once for writes and
- * linearizable reads, at every member.
+ * <p>A rejected change throws {@link AccessException}. An acknowledged change applies immediately to writes and
+ * linearizable reads on every member.
  */
 public interface AccessControl {
     AccessStatus status();
 
     /**
-     * What the member at {@code endpoint} ({@code host:port}) would have refused since access was changed last, if roles had been
-     * required: the most frequent 100, while they are not required.
+     * Returns the requests that the member at {@code endpoint} ({@code host:port}) would have denied if roles were
+     * required. While roles are not required, the member records the 100 most frequent kinds of such requests since the
+     * last change to access control.
      */
     List<DeniedRequests> wouldBeDenied(String endpoint);
 
-    /** Adds a user who shows certificates with this common name. */
+    /** Adds a user who authenticates with a certificate whose common name is {@code name}. */
     void addUser(String name, Collection<String> roles);
 
     /**
-     * As {@link #addUser(String, Collection)}, who can also log in with a password. It is hashed here, which takes a fraction
-     * of a second, and never sent.
+     * Like {@link #addUser(String, Collection)}, but the user can also log in with a password. The client hashes the
+     * password, which takes a fraction of a second, and never sends it.
      */
     void addUser(String name, Collection<String> roles, String password);
 
     /**
-     * Somebody who gets the name later is another user, with other leases and sessions; but a certificate for the name is good
-     * for both: revoke it.
+     * Removes a user. A user who is later created with the same name does not inherit leases or sessions. A certificate
+     * for the name is valid for both users, however, so revoke it.
      */
     void removeUser(String name);
 
-    /** Closes the user's connections and accepts no new ones. */
+    /** Disables a user: members close the user's connections and reject new ones. */
     void disableUser(String name);
 
     void enableUser(String name);
 
-    /** Open connections stay open. A user who has a password may replace it without being an administrator. */
+    /**
+     * Sets a user's password. Open connections stay open. Users who have a password may change it without being
+     * administrators.
+     */
     void setPassword(String user, String password);
 
-    /** The user needs a certificate from now on. */
+    /** Removes a user's password, so that the user can authenticate only with a certificate. */
     void removePassword(String user);
 
     void addRoles(String user, Collection<String> roles);
 
     void removeRoles(String user, Collection<String> roles);
 
-    /** Every user, ascending by name. */
+    /** Returns all users, sorted by name. */
     List<UserInfo> users();
 
-    /** Adds to what a role allows, and makes the role if there is none. */
+    /** Adds grants to a role, and creates the role if it does not exist. */
     void grant(String role, Collection<Grant> grants);
 
-    /** Takes grants back, each as it was granted: no part of a range can be taken out. */
+    /** Removes grants from a role. Each must match an existing grant exactly; part of a range cannot be revoked. */
     void revoke(String role, Collection<Grant> grants);
 
-    /** Its users lose it. */
+    /** Deletes a role and removes it from all its users. */
     void removeRole(String role);
 
-    /** Every role, ascending by name. */
+    /** Returns all roles, sorted by name. */
     List<RoleInfo> roles();
 
-    /** Whether a user may do this, by all their roles together. */
+    /** Checks whether the user's roles, taken together, allow an operation. */
     AccessVerdict test(String user, Grant wanted);
 
     /**
-     * From now on nobody may do what no role allows, and connections without TLS are closed. Watches that no role allows end.
+     * Starts enforcing roles. Members deny every request that no role allows, close connections without TLS, and end
+     * watches that no role allows.
      *
-     * @param force although a member has no TLS yet, or one serves what would be refused ({@link #wouldBeDenied}), open
-     *     watches included
+     * @param force enforce roles even if a member has no TLS yet, or is serving requests or open watches that would be
+     *     denied (see {@link #wouldBeDenied})
      */
     void require(boolean force);
 
-    /** From now on nothing is refused but the administration of access. Watches that had ended may be opened again. */
+    /**
+     * Stops enforcing roles, except for the administration of access control itself. Watches that were ended can be
+     * opened again.
+     */
     void permit();
 
-    /** Refuses a certificate before its time is over, and closes its connections. */
+    /** Revokes a certificate before it expires, and closes the connections that use it. */
     void revokeCertificate(X509Certificate certificate);
 
-    /** Accepts a certificate again that was revoked by mistake. */
+    /** Reinstates a certificate that was revoked by mistake. */
     void reinstateCertificate(X509Certificate certificate);
 
-    /** Those that are remembered: until their time is over. */
+    /** Returns the revoked certificates. The cluster remembers each one until it expires. */
     List<RevokedCertificate> revokedCertificates();
 
     /**
-     * Sets a quota, or replaces the holder's quota for the same resource. Needs log format 5.
+     * Sets a quota, replacing the holder's quota for the same resource. Requires log format 5.
      *
-     * @throws UnsupportedOperationException if this is another implementation, which does not know quotas
+     * @throws UnsupportedOperationException if the implementation does not support quotas
      */
     default void setQuota(Quota quota) {
         throw new UnsupportedOperationException("setQuota");
@@ -102,7 +111,10 @@ public interface AccessControl {
         throw new UnsupportedOperationException("removeQuota");
     }
 
-    /** The quotas that limit the caller; all quotas if the caller has {@link Grant.Verb#OBSERVE}. Needs no other grant. */
+    /**
+     * Returns the quotas that apply to the caller, or all quotas if the caller has {@link Grant.Verb#OBSERVE}. Requires
+     * no other grant.
+     */
     default List<QuotaUsage> quotas() {
         throw new UnsupportedOperationException("quotas");
     }

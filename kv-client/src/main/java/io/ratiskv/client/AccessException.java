@@ -2,21 +2,24 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** A change of users, roles or the mode was refused; the message has the reason and what to do instead. */
+/**
+ * Thrown when the cluster rejects a change to users, roles or the enforcement mode. The message gives the reason and
+ * the remedy.
+ */
 public final class AccessException extends RejectedException {
     private static final long serialVersionUID = 1;
 
-    /** Why it was refused. */
+    /** The reason for the rejection. */
     public enum Reason {
-        /** There is a user or a certificate like this. */
+        /** The user or certificate already exists. */
         EXISTS,
-        /** There is no such user, role, grant or certificate. */
+        /** The user, role, grant or certificate does not exist. */
         NOT_FOUND,
-        /** Nobody could administer the cluster any more. */
+        /** The change would leave the cluster without an administrator. */
         LAST_ADMIN,
-        /** A member or a client would be shut out. */
+        /** The change would lock out a member or a client. */
         NOT_READY,
-        /** A bound was reached. */
+        /** A limit was reached. */
         TOO_MANY,
         /** A reason that this version of the client does not know. */
         OTHER

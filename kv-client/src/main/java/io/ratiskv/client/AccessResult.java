@@ -1,12 +1,12 @@
 package io.ratiskv.client;
 
 /**
- * Answer to a change of users, roles or the mode, which makes no revision of the store.
+ * The result of a change to users, roles or the enforcement mode. Such a change creates no store revision.
  *
  * @param accessRevision see {@link AccessStatus#revision}
  */
 public record AccessResult(long accessRevision) implements WriteResult {
-    /** 0. */
+    /** Returns 0, because the change creates no store revision. */
     @Override
     public long revision() {
         return 0;

@@ -3,12 +3,12 @@ package io.ratiskv.client;
 import java.util.List;
 
 /**
- * How access is controlled, and who asks.
+ * The state of access control, and the identity of the calling client.
  *
- * @param required whether anything but the administration of access is refused for want of a role
- * @param revision counts the changes of users, roles, certificates and mode
- * @param self the user that this client is; empty if it is none
- * @param isMember whether this client has a member's certificate, and may do everything
+ * @param required whether roles are enforced. The administration of access control always requires a role
+ * @param revision the number of changes to users, roles, certificates and the enforcement mode
+ * @param self the user that this client is authenticated as; empty if it is anonymous
+ * @param isMember whether this client has a member's certificate, which allows every operation
  */
 public record AccessStatus(
         boolean required,

@@ -3,8 +3,9 @@ package io.ratiskv.client;
 import java.util.Optional;
 
 /**
- * Whether a user may do something.
+ * The result of a permission check; see {@link AccessControl#test}.
  *
- * @param notCovered first key or name of the range that none of their roles covers; empty if it is allowed, or not about a range
+ * @param notCovered the first key or name in the range that none of the user's roles covers; empty if the operation is
+ *     allowed or has no range
  */
 public record AccessVerdict(boolean allowed, Optional<Bytes> notCovered) {}

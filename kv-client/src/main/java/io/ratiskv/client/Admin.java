@@ -5,100 +5,117 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Queries and commands for members. Blocking; every call ends within the client's deadline. */
+/**
+ * Administrative operations on the cluster and its members. Every call blocks, and returns within the client's deadline
+ * unless its documentation says otherwise.
+ */
 public interface Admin {
     /**
-     * Forgets every version that is superseded at {@code revision}.
+     * Compacts history: discards every version that is superseded at {@code revision}.
      *
-     * @throws CompactedException if that was done before
-     * @throws FutureRevisionException if there is no such revision yet
+     * @throws CompactedException if the revision is already compacted
+     * @throws FutureRevisionException if the revision does not exist yet
      */
     CompactResult compact(long revision);
 
-    /** The status of the member at {@code endpoint} ({@code host:port}). No other member is asked in its place. */
+    /**
+     * Returns the status of the member at {@code endpoint} ({@code host:port}). The call does not fail over to another
+     * member.
+     */
     MemberStatus status(String endpoint);
 
     /**
-     * The status of the member at {@code endpoint} with its metrics. Needs the grant {@link Grant.Verb#OBSERVE}.
+     * Returns the status and metrics of the member at {@code endpoint}. Requires the {@link Grant.Verb#OBSERVE} grant.
      *
-     * @throws UnsupportedOperationException if this is another implementation, which does not know them
+     * @throws UnsupportedOperationException if the implementation does not support metrics
      */
     default MemberFigures figures(String endpoint) {
         throw new UnsupportedOperationException("figures");
     }
 
     /**
-     * The cluster's configuration, linearizable: every change that was acknowledged before this call is in it. Without a
-     * majority there is no such answer; {@link #status} has the configuration as one member knows it.
+     * Returns the members of the cluster. The read is linearizable: it reflects every change that was acknowledged
+     * before the call, and therefore requires a majority. Without one, {@link #status} returns the configuration as a
+     * single member knows it.
      */
     List<Member> members();
 
     /**
-     * The cluster's name, which one that was restored from its backup does not share. Any member answers.
+     * Returns the cluster id. A cluster that was restored from a backup has a different id than the original. Any
+     * member can serve this call.
      *
-     * @throws UnsupportedOperationException if this is another implementation, which does not know it
+     * @throws UnsupportedOperationException if the implementation does not know the cluster id
      */
     default String clusterId() {
         throw new UnsupportedOperationException("clusterId");
     }
 
-    /** The hash of the state of the member at {@code endpoint}. */
+    /** Returns the state hash of the member at {@code endpoint}. */
     StateHash hash(String endpoint);
 
     /**
-     * Takes a snapshot of the member at {@code endpoint} now.
+     * Makes the member at {@code endpoint} take a snapshot now.
      *
-     * @return its log index
+     * @return the log index of the snapshot
      */
     long snapshot(String endpoint);
 
     /**
-     * Saves a backup of everything that was acknowledged before this call, while the cluster goes on. What was fetched so far
-     * lies in {@code FILE.part}, and the same call again, by this process or another one, goes on there as long as the member
-     * holds its copy, ten minutes after it was asked last; it then holds what was acknowledged before the first of these calls.
-     * The file gets its name when it is whole and durable.
+     * Saves an online backup that contains every write acknowledged before this call. The download goes to
+     * {@code FILE.part}, which is renamed when it is complete and durable.
      *
-     * <p>This call has no deadline: it ends when a minute has passed without a piece, or an hour without the copy that the
-     * member makes first. An interrupt ends it, too.
+     * <p>An interrupted download can be resumed by repeating the call, from this or another process, as long as the
+     * member still has its copy: for ten minutes after the last request. The backup then contains the writes
+     * acknowledged before the first of these calls.
      *
-     * @param file must not exist
-     * @param progress called several times a second, on the calling thread
-     * @return what the backup holds
-     * @throws BackupException if the member refuses, and why
-     * @throws IOException if this machine's disk fails, or the file exists
+     * <p>The client's deadline does not apply. The call fails if no data arrives for a minute, if the member needs more
+     * than an hour to prepare its copy, or if the thread is interrupted.
+     *
+     * @param file the target, which must not exist
+     * @param progress called several times a second on the calling thread
+     * @return a description of the backup
+     * @throws BackupException if the member rejects the request
+     * @throws IOException if the file exists or cannot be written
      */
     Backup backup(Path file, Consumer<BackupProgress> progress) throws IOException;
 
-    /** See {@link #backup(Path, Consumer)}; from the member at {@code endpoint} and no other. */
+    /** Like {@link #backup(Path, Consumer)}, but downloads only from the member at {@code endpoint}. */
     Backup backup(Path file, String endpoint, Consumer<BackupProgress> progress) throws IOException;
 
-    /** The watches of the member at {@code endpoint}: those that fit into its answer, and how many did not. */
+    /**
+     * Returns the watches of the member at {@code endpoint}: as many as fit into one response, and the number omitted.
+     */
     WatchList watches(String endpoint);
 
     /**
-     * From now on every put and delete of these keys needs a {@link Fence}. Returns whether that is new.
+     * Protects a key range, so that every put and delete in it requires a {@link Fence}.
      *
+     * @return false if the range was already protected
      * @throws LimitReachedException if there are too many protected ranges
      */
     boolean protect(KeyRange keys);
 
-    /** Lifts a protection; the tokens that were seen are forgotten. Returns whether there was one. */
+    /**
+     * Removes the protection of a key range and discards its highest fencing token.
+     *
+     * @return whether the range was protected
+     */
     boolean unprotect(KeyRange keys);
 
     List<ProtectedRange> protectedRanges();
 
     /**
-     * Changes who is in the cluster, and waits until that is done, however long it takes to fill a new member. Each step of
-     * it ends within the client's deadline; if the cluster cannot be reached in that time the wait ends with {@link
-     * UnavailableException}, and the same call again goes on where it stands.
+     * Changes the cluster's membership and waits for the change to complete, however long a new member takes to catch
+     * up. The client's deadline applies to each step. If the cluster cannot be reached in that time, the call throws
+     * {@link UnavailableException}; repeating the call resumes the change.
      *
-     * @param progress called several times a second, on a thread of the client's
-     * @return whether there was something to do
-     * @throws MembershipException if it is refused, and why
+     * @param progress called several times a second on one of the client's threads
+     * @return false if the cluster was already in the requested state
+     * @throws MembershipException if the cluster rejects the change
      */
     boolean change(MembershipChange change, Consumer<MembershipProgress> progress);
 
-    /** See {@link #change(MembershipChange, Consumer)}. */
+    /** Like {@link #change(MembershipChange, Consumer)}, without progress reports. */
     default boolean change(MembershipChange change) {
         return change(change, unwatched -> {});
     }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** {@link Admin} without waiting. */
+/** The asynchronous form of {@link Admin}. */
 public interface AsyncAdmin {
     /** See {@link Admin#compact}. */
     CompletableFuture<CompactResult> compact(long revision);
@@ -35,6 +35,6 @@ public interface AsyncAdmin {
     /** See {@link Admin#protectedRanges}. */
     CompletableFuture<List<ProtectedRange>> protectedRanges();
 
-    /** See {@link Admin#change}. Cancelling stops waiting; what was begun goes on. */
+    /** See {@link Admin#change}. Cancelling the future stops the wait, but a change that has started continues. */
     CompletableFuture<Boolean> change(MembershipChange change, Consumer<MembershipProgress> progress);
 }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** {@link Delivery} without waiting. A failed future holds a {@link KvException}. */
+/** The asynchronous form of {@link Delivery}. Futures fail with a {@link KvException}. */
 public interface AsyncDelivery {
     ReceivedMessage message();
 
@@ -28,6 +28,6 @@ public interface AsyncDelivery {
     /** See {@link Delivery#extend}. */
     CompletableFuture<Void> extend(Duration time);
 
-    /** See {@link Delivery#commit}; runs on the client's executor and may wait. */
+    /** See {@link Delivery#commit}. The work runs on the client's executor and may block. */
     CompletableFuture<Void> commit(Consumer<Transaction> work);
 }

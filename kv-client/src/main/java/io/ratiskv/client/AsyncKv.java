@@ -5,12 +5,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@link Kv} without waiting. A failed future holds a {@link KvException}; no method throws one itself, except for
- * arguments that make no request. Futures complete on {@link KvClientBuilder#executor the client's executor}, never on
- * its network thread, so that what is chained to them may wait or call the client again. Cancelling a future gives up
- * on the answer, not on the call: an already sent write still counts as answered when its answer comes.
+ * The asynchronous form of {@link Kv}. Futures fail with a {@link KvException}; a method throws one directly only if
+ * its arguments do not form a valid request.
  *
- * <p>When as many calls are open as {@link KvClientBuilder#inFlightMax} allows, a call fails at once with
+ * <p>Futures complete on {@linkplain KvClientBuilder#executor the client's executor}, never on its network thread, so
+ * dependent stages may block or call the client. Cancelling a future discards the result but does not cancel a write:
+ * one that was already sent counts as resolved when its response arrives.
+ *
+ * <p>When {@link KvClientBuilder#inFlightMax} calls are in flight, a further call fails immediately with
  * {@link OverloadedException}.
  */
 public interface AsyncKv {
@@ -52,8 +54,8 @@ public interface AsyncKv {
     CompletableFuture<RangeResult> range(Range range);
 
     /**
-     * One page of the answer: at most 128 entries, and not more than the limit. If {@code more} is set and there is a
-     * next key, {@link Range#after} makes the request for the next one.
+     * Reads one page of a range: at most 128 entries, and no more than the range's limit. If the result has
+     * {@code more} set and a next key, {@link Range#after} builds the request for the next page.
      */
     CompletableFuture<RangeResult> page(Range range);
 
@@ -111,6 +113,6 @@ public interface AsyncKv {
         return putIfAbsent(Bytes.of(key), Bytes.of(value));
     }
 
-    /** {@link Kv#transact}; the body runs on the client's executor and may wait. */
+    /** See {@link Kv#transact}. The body runs on the client's executor and may block. */
     <T> CompletableFuture<T> transact(TransactionBody<T> body);
 }

@@ -3,7 +3,7 @@ package io.ratiskv.client;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** {@link KvClient} without waiting. Closed through {@link KvClient#close}. */
+/** The asynchronous form of {@link KvClient}. It is closed by {@link KvClient#close}. */
 public interface AsyncKvClient extends AsyncKv {
     /** See {@link KvClient#admin}. */
     AsyncAdmin admin();

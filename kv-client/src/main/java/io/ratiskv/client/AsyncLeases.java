@@ -4,9 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** {@link Leases} without waiting. */
+/** The asynchronous form of {@link Leases}. */
 public interface AsyncLeases {
-    /** See {@link Leases#grant(Duration)}. If the future is cancelled, a lease that is granted all the same is revoked. */
+    /**
+     * See {@link Leases#grant(Duration)}. If the future is cancelled and the lease is granted anyway, the client
+     * revokes it.
+     */
     CompletableFuture<Lease> grant(Duration ttl);
 
     /** See {@link Leases#grantOnce(Duration)}. */

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** {@link Queues} without waiting. {@link Queues#publisher} has the messages. */
+/** The asynchronous form of {@link Queues}. To receive messages without blocking, use {@link Queues#publisher}. */
 public interface AsyncQueues {
     /** See {@link Queues#define}. */
     CompletableFuture<Boolean> define(QueueSpec queue);

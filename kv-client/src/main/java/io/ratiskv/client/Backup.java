@@ -4,22 +4,22 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * What a backup holds.
+ * Describes a backup.
  *
- * @param id drawn when it was made
- * @param clusterId the cluster that it is of
- * @param memberId the member that it was fetched from
- * @param version of that member
- * @param term of the entry at {@code index}
- * @param index log entry up to which everything is in it
- * @param revision newest revision
- * @param compactRevision oldest readable revision; 0 if nothing was compacted
- * @param keys keys that exist at {@code revision}
- * @param logTime log time since the cluster began
+ * @param id a random id, chosen when the backup was made
+ * @param clusterId the cluster that was backed up
+ * @param memberId the member that it was downloaded from
+ * @param version the software version of that member
+ * @param term the Raft term of the entry at {@code index}
+ * @param index the last log entry that the backup includes
+ * @param revision the latest revision
+ * @param compactRevision the oldest readable revision; 0 if nothing was compacted
+ * @param keys the number of keys at {@code revision}
+ * @param logTime the log time since the cluster was created
  * @param stateHash see {@link StateHash}
- * @param takenAt by the member's own clock
- * @param files that it consists of
- * @param bytes of these files
+ * @param takenAt when the backup was made, by the member's clock
+ * @param files the number of files that it contains
+ * @param bytes the total size of these files
  */
 public record Backup(
         String id,

@@ -1,18 +1,18 @@
 package io.ratiskv.client;
 
-/** A member refused to make a backup, or to continue one; the message has the reason and what to do instead. */
+/** Thrown when a member refuses to start or continue a backup. The message gives the reason and the remedy. */
 public final class BackupException extends RejectedException {
     private static final long serialVersionUID = 1;
 
-    /** Why it was refused. */
+    /** The reason for the rejection. */
     public enum Reason {
-        /** The member does not hold the copy any more. */
+        /** The member no longer has the copy. */
         GONE,
-        /** The member holds as many copies as it may. */
+        /** The member already has the maximum number of copies. */
         TOO_MANY,
-        /** The member is short of disk space. */
+        /** The member is low on disk space. */
         NO_ROOM,
-        /** The request was wrong. */
+        /** The request was invalid. */
         MALFORMED,
         /** The member's disk failed. */
         UNREADABLE,

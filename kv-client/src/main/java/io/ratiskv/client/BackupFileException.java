@@ -2,19 +2,19 @@ package io.ratiskv.client;
 
 import java.io.IOException;
 
-/** A file that is no whole backup, and what is wrong with it. */
+/** Thrown when a file is not a complete, intact backup. */
 public final class BackupFileException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** What is wrong. */
+    /** The defect of the file. */
     public enum Reason {
-        /** It does not begin as a backup does. */
+        /** The file does not start with a backup header. */
         NOT_A_BACKUP,
-        /** Of a version that this build does not read. */
+        /** The file has a format version that this client cannot read. */
         UNKNOWN_FORMAT,
-        /** It ends too early. */
+        /** The file is truncated. */
         CUT_OFF,
-        /** A byte in it is not what was written. */
+        /** The file's content is corrupt. */
         DAMAGED
     }
 

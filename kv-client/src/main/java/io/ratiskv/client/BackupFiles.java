@@ -5,25 +5,25 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/** Backup files on this machine, as {@link Admin#backup} writes them. No cluster is asked. */
+/** Reads local backup files that were written by {@link Admin#backup}. No cluster is needed. */
 public final class BackupFiles {
     private BackupFiles() {}
 
     /**
-     * What the beginning of a backup file describes. Only that is read.
+     * Returns the description in a backup file's header, without reading the rest of the file.
      *
-     * @throws BackupFileException if that is not the beginning of a backup
+     * @throws BackupFileException if the file has no valid backup header
      */
     public static Backup inspect(Path file) throws IOException {
         return BackupReading.manifest(file);
     }
 
     /**
-     * Reads a backup to its end and checks every byte by its checksums. Whether its store can be opened is known to {@code
-     * kvctl snapshot verify}, which asks the server's code.
+     * Reads a whole backup and verifies its checksums. To also check that the store in it can be opened, which requires
+     * the server's code, use {@code kvctl snapshot verify}.
      *
-     * @param progress called now and then, on the calling thread
-     * @throws BackupFileException if it is not whole
+     * @param progress called periodically on the calling thread
+     * @throws BackupFileException if the backup is truncated or corrupt
      */
     public static Backup verify(Path file, Consumer<BackupProgress> progress) throws IOException {
         return BackupReading.whole(file, progress);

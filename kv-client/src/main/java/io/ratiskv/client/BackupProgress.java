@@ -1,10 +1,10 @@
 package io.ratiskv.client;
 
 /**
- * How far a backup is.
+ * The progress of saving or verifying a backup.
  *
- * @param what is being done, as a sentence for people
- * @param bytes that are done
- * @param total bytes there are; 0 while that is not known
+ * @param what a human-readable description of the current step
+ * @param bytes the bytes processed so far
+ * @param total the total number of bytes; 0 while it is unknown
  */
 public record BackupProgress(String what, long bytes, long total) {}

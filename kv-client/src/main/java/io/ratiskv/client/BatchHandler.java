@@ -2,18 +2,18 @@ package io.ratiskv.client;
 
 import java.util.List;
 
-/** A {@link MessageHandler} for several messages with one commit; see {@link Queues#consumeBatches}. */
+/** A {@link MessageHandler} that processes several messages in one commit; see {@link Queues#consumeBatches}. */
 @FunctionalInterface
 public interface BatchHandler {
     /**
-     * Handles a batch. When this returns, the transaction is committed together with the acknowledgement of every message
-     * that it does not {@link Transaction#settle settle} in another way.
+     * Handles a batch. When this method returns, the transaction is committed together with the acknowledgement of
+     * every message that it does not {@linkplain Transaction#settle settle} in another way.
      *
-     * <p>If it throws, or if the commit is refused, for example as too large, nothing is committed and each half of the
-     * batch is handled separately. Only a message that fails alone counts a failure. A {@link RetryLaterException}
-     * postpones the whole batch.
+     * <p>If the method throws or the commit is rejected, for example because it is too large, nothing is committed and
+     * each half of the batch is handled separately. A failure is counted only for a message that fails on its own. A
+     * {@link RetryLaterException} postpones the whole batch.
      *
-     * @param messages unmodifiable and not empty, in the order of delivery, with at most one message of each group
+     * @param messages an unmodifiable, non-empty list in delivery order, with at most one message of each group
      */
     void handle(List<ReceivedMessage> messages, Transaction tx) throws Exception;
 }

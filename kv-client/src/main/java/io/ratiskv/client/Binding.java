@@ -4,10 +4,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A queue's subscription to the messages of a topic whose {@linkplain Message#routingKey(String) routing keys} match a pattern.
+ * A queue's subscription to those messages of a topic whose {@linkplain Message#routingKey(String) routing keys} match
+ * a pattern.
  *
- * @param pattern up to 32 words separated by dots, and up to 255 bytes. The word {@code *} matches exactly one word of a key, and
- *     {@code #} any number of words, none included
+ * @param pattern up to 32 words separated by dots, and up to 255 bytes. The word {@code *} matches exactly one word of
+ *     a routing key, and {@code #} matches zero or more words
  */
 public record Binding(String topic, String queue, String pattern) {
     /** The pattern that matches every message, including those without a routing key. */

@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** An immutable string of bytes, ordered as the store orders keys: byte by byte, unsigned, the shorter one first. */
+/**
+ * An immutable byte string. Byte strings are ordered as the store orders keys: lexicographically, by unsigned bytes.
+ */
 public final class Bytes implements Comparable<Bytes> {
-    /** No bytes at all. */
+    /** The empty byte string. */
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
     private final byte[] bytes;
@@ -16,17 +18,17 @@ public final class Bytes implements Comparable<Bytes> {
         this.bytes = bytes;
     }
 
-    /** A copy of {@code bytes}. */
+    /** Returns a byte string with a copy of {@code bytes}. */
     public static Bytes of(byte[] bytes) {
         return bytes.length == 0 ? EMPTY : new Bytes(bytes.clone());
     }
 
-    /** The UTF-8 form of {@code text}. */
+    /** Returns {@code text} encoded as UTF-8. */
     public static Bytes of(String text) {
         return text.isEmpty() ? EMPTY : new Bytes(text.getBytes(UTF_8));
     }
 
-    /** A copy of what remains in {@code buffer}, whose position stays where it is. */
+    /** Returns a copy of the remaining bytes of {@code buffer}, without changing its position. */
     public static Bytes of(ByteBuffer buffer) {
         byte[] copy = new byte[buffer.remaining()];
         buffer.duplicate().get(copy);
@@ -41,17 +43,17 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.length == 0;
     }
 
-    /** A copy. */
+    /** Returns a copy of the bytes. */
     public byte[] toArray() {
         return bytes.clone();
     }
 
-    /** A read-only window on the bytes, without a copy. */
+    /** Returns a read-only view of the bytes, without copying them. */
     public ByteBuffer asBuffer() {
         return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
     }
 
-    /** The bytes read as UTF-8; what is no UTF-8 becomes U+FFFD. */
+    /** Decodes the bytes as UTF-8, replacing malformed input with U+FFFD. */
     public String utf8() {
         return new String(bytes, UTF_8);
     }
@@ -61,14 +63,14 @@ public final class Bytes implements Comparable<Bytes> {
                 && Arrays.equals(bytes, 0, prefix.bytes.length, prefix.bytes, 0, prefix.bytes.length);
     }
 
-    /** The smallest byte string after this one: this one with a zero byte at its end. */
+    /** Returns the smallest byte string that is greater than this one: this one with a zero byte appended. */
     public Bytes next() {
         return new Bytes(Arrays.copyOf(bytes, bytes.length + 1));
     }
 
     /**
-     * The first byte string after all that start with this one; a single zero byte, which as the end of a range
-     * means "to the last key", if there is none.
+     * Returns the smallest byte string that is greater than all those with this prefix. If there is none, returns a
+     * single zero byte, which as the end of a range means "no upper bound".
      */
     public Bytes prefixEnd() {
         for (int i = bytes.length - 1; i >= 0; i--) {
@@ -96,7 +98,10 @@ public final class Bytes implements Comparable<Bytes> {
         return Arrays.hashCode(bytes);
     }
 
-    /** For people: printable ASCII as it is, every other byte as {@code \xNN}; at most 256 bytes of it. */
+    /**
+     * Returns a human-readable form of the first 256 bytes: printable ASCII unchanged, and every other byte as
+     * {@code \xNN}.
+     */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();

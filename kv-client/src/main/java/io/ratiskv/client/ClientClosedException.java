@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The client was closed before or during the call. */
+/** Thrown when the client was closed before or during the call. */
 public final class ClientClosedException extends KvException {
     private static final long serialVersionUID = 1;
 

@@ -3,50 +3,52 @@ package io.ratiskv.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives what a client does, for metrics and traces of any library; see {@link KvClientBuilder#observer}.
+ * Observes a client's calls and message handlers, to feed any metrics or tracing library; see
+ * {@link KvClientBuilder#observer}.
  *
- * <p>Its methods must not block or throw. Thread: any.
+ * <p>The methods may be called on any thread, and must not block or throw.
  */
 public interface ClientObserver {
     /**
-     * A call begins, on the caller's thread. The client's own calls are among them, such as those that keep leases alive.
+     * Called on the caller's thread when a call starts. This includes the client's internal calls, such as lease
+     * keep-alives.
      *
-     * @param operation what is asked of the members: {@code put}, {@code range}, {@code delete_range}, {@code txn}, {@code
-     *     commit}, {@code take} and so on; one of about 30 names. A transaction with a function is a {@code range} for each
-     *     read, and a {@code commit}
+     * @param operation one of about 30 request types, such as {@code put}, {@code range}, {@code delete_range},
+     *     {@code txn}, {@code commit} and {@code take}. {@link Kv#transact} appears as one {@code range} for each read,
+     *     followed by a {@code commit}
      */
     Observation call(String operation);
 
     /**
-     * A handler begins to work on a message of a queue, on the handler's thread; {@link Observation#ended} is called on that
-     * thread, too. A {@code traceparent} among the message's headers is that of the call that has sent it.
+     * Called on a handler's thread when the handler starts processing a message; {@link Observation#ended} is called on
+     * the same thread. A {@code traceparent} header of the message identifies the call that sent it.
      */
     default Observation message(ReceivedMessage message) {
         return (attempts, failure) -> {};
     }
 
-    /** One call, or one message, until its end. */
+    /** The observation of one call or one message, from start to end. */
     @FunctionalInterface
     interface Observation {
         /**
-         * It has ended, a moment before or after the caller learns of it.
+         * Called when the call or handler has ended, shortly before or after the caller sees the result.
          *
-         * @param attempts of a call: how often it was sent to a member, 0 if it was refused in this process. Of a message: how
-         *     often it was delivered
-         * @param failure a {@link KvException}, or what a handler has thrown; null if there is none
+         * @param attempts for a call, how often it was sent to a member, which is 0 if the client rejected it locally;
+         *     for a message, how often it was delivered
+         * @param failure a {@link KvException} or the handler's exception; null on success
          */
         void ended(int attempts, @Nullable Throwable failure);
 
         /**
-         * A call is sent again: a member has refused it for now, or not answered. Not called for messages. Thread: the
-         * client's network thread.
+         * Called on the client's network thread when a call is retried, because a member rejected it temporarily or did
+         * not respond. Not called for messages.
          */
         default void retried() {}
 
         /**
-         * A W3C {@code traceparent} that goes along to the members, and as a header of that name with messages that the call
-         * sends, in place of that of {@link KvClientBuilder#traceParent}. Asked once, when the call begins. Default: null,
-         * none.
+         * Returns the W3C {@code traceparent} to send with the call, and as a header of the messages that the call
+         * sends. It overrides {@link KvClientBuilder#traceParent}. Called once, when the call starts. The default
+         * returns null, for none.
          */
         default @Nullable String traceParent() {
             return null;

@@ -9,18 +9,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client was built with; see {@link KvClientBuilder} for what each means.
+ * The settings of a client. {@link KvClientBuilder} describes each of them.
  *
- * @param identity empty: a random one, and the session ends with the client
- * @param clusterId empty: any cluster
- * @param throttling empty: calls are never held back
- * @param executor empty: a pool of the client's own
- * @param traceParent empty: no trace context goes along
- * @param observer empty: nothing is reported
- * @param certificates directory with the client's own and the members' authorities, or the file of the latter alone; empty:
- *     connections are not encrypted
- * @param login empty: who this client is, its certificate says, or nothing does
- * @param keyStores in place of {@code certificates}; empty: none
+ * @param identity empty for a random identity, whose session ends when the client closes
+ * @param clusterId empty to accept any cluster
+ * @param throttling empty if calls are never throttled
+ * @param executor empty to use the client's own pool
+ * @param traceParent empty if no trace context is sent
+ * @param observer empty if nothing is observed
+ * @param certificates a directory with the client's certificate and the members' CA certificates, or a file with the CA
+ *     certificates only; empty for none
+ * @param login empty if the client is identified by its certificate or is anonymous
+ * @param keyStores an alternative to {@code certificates}; if both are empty, connections are not encrypted
  */
 public record ClientSettings(
         List<String> endpoints,
@@ -41,7 +41,7 @@ public record ClientSettings(
         Optional<Path> certificates,
         Optional<Login> login,
         Optional<Supplier<KeyStores>> keyStores) {
-    /** Of a client without key stores. */
+    /** Creates settings without key stores. */
     public ClientSettings(
             List<String> endpoints,
             String name,
@@ -81,7 +81,7 @@ public record ClientSettings(
                 Optional.empty());
     }
 
-    /** Of a client without an observer, encryption and login. */
+    /** Creates settings without an observer, encryption or login. */
     public ClientSettings(
             List<String> endpoints,
             String name,

@@ -5,12 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 
 /**
- * Turns values of a program into bytes and back. Must be thread-safe. For keys, mind the order: the store sorts bytes.
+ * Converts an application's values to bytes and back. Implementations must be thread-safe. The store sorts keys by
+ * their bytes, so a codec for keys determines the order of ranges.
  *
- * @param <T> the program's type
+ * @param <T> the application's type
  */
 public interface Codec<T> {
-    /** Text as UTF-8. */
+    /** Encodes text as UTF-8. */
     Codec<String> TEXT = new Codec<>() {
         @Override
         public byte[] encode(String value) {
@@ -23,7 +24,7 @@ public interface Codec<T> {
         }
     };
 
-    /** Bytes as they are. */
+    /** Passes bytes through unchanged. */
     Codec<byte[]> BYTES = new Codec<>() {
         @Override
         public byte[] encode(byte[] value) {
@@ -36,7 +37,7 @@ public interface Codec<T> {
         }
     };
 
-    /** Eight bytes, big-endian, the sign bit flipped, so that the store's order is the numbers' order. */
+    /** Encodes a number as eight big-endian bytes with the sign bit flipped, so that keys sort in numeric order. */
     Codec<Long> LONG = new Codec<>() {
         @Override
         public byte[] encode(Long value) {
@@ -51,15 +52,16 @@ public interface Codec<T> {
         }
     };
 
-    /** What a {@link #of codec} does one way. */
+    /** One direction of a {@linkplain #of codec}. It may throw checked exceptions. */
     @FunctionalInterface
     interface Conversion<A, B> {
         B convert(A from) throws Exception;
     }
 
     /**
-     * Made of two functions, such as those of a library for JSON: {@code Codec.of(json::writeValueAsBytes, bytes ->
-     * json.readValue(bytes, Order.class))}. Their checked exceptions arrive within an {@link IllegalArgumentException}.
+     * Creates a codec from two functions, such as those of a JSON library: {@code Codec.of(json::writeValueAsBytes,
+     * bytes -> json.readValue(bytes, Order.class))}. Their checked exceptions are wrapped in an
+     * {@link IllegalArgumentException}.
      */
     static <T> Codec<T> of(Conversion<? super T, byte[]> encode, Conversion<byte[], ? extends T> decode) {
         return new Codec<>() {
@@ -87,6 +89,9 @@ public interface Codec<T> {
 
     byte[] encode(T value);
 
-    /** Throws what it likes if the bytes make no value; the caller of the view sees it. */
+    /**
+     * Decodes a value. If the bytes are invalid it may throw any unchecked exception, which reaches the caller of the
+     * view.
+     */
     T decode(byte[] bytes);
 }

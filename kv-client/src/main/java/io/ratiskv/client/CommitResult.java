@@ -1,4 +1,4 @@
 package io.ratiskv.client;
 
-/** Answer to the commit of a {@link Transaction}: the revision that its writes made. */
+/** The result of committing a {@link Transaction}: the revision that its writes created. */
 public record CommitResult(long revision) implements WriteResult {}

@@ -1,9 +1,9 @@
 package io.ratiskv.client;
 
 /**
- * Answer to a compaction.
+ * The result of a compaction.
  *
- * @param revision store revision
- * @param compactRevision oldest revision that can still be read
+ * @param revision the current store revision
+ * @param compactRevision the oldest revision that can still be read
  */
 public record CompactResult(long revision, long compactRevision) implements WriteResult {}

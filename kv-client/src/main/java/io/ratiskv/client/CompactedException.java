@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The revision asked for is no longer kept. */
+/** Thrown when the requested revision has been compacted. */
 public final class CompactedException extends RejectedException {
     private static final long serialVersionUID = 1;
 
@@ -13,7 +13,7 @@ public final class CompactedException extends RejectedException {
         this.oldestRevision = oldestRevision;
     }
 
-    /** Oldest revision that can still be read. */
+    /** Returns the oldest revision that can still be read. */
     public long oldestRevision() {
         return oldestRevision;
     }

@@ -3,15 +3,15 @@ package io.ratiskv.client;
 import static java.util.Objects.requireNonNull;
 
 /**
- * One condition of a {@link Txn}, read "the target of the key(s) {@code relation} operand". A key that does not exist
- * compares as 0; a comparison of its value is false, whatever the relation.
+ * One condition of a {@link Txn}: it compares an attribute of one or more keys with an operand. The numeric attributes
+ * of an absent key are 0, and a comparison of its value is false for every relation.
  *
  * @param keys one key, or a range in which every key must satisfy the comparison
- * @param number operand for every target but {@link Target#VALUE}
- * @param value operand for {@link Target#VALUE}
+ * @param number the operand for every target except {@link Target#VALUE}
+ * @param value the operand for {@link Target#VALUE}
  */
 public record Compare(KeyRange keys, Target target, Relation relation, long number, Bytes value) {
-    /** What of the key is compared. */
+    /** The attribute of the key that is compared. */
     public enum Target {
         VERSION,
         CREATE_REVISION,
@@ -20,7 +20,7 @@ public record Compare(KeyRange keys, Target target, Relation relation, long numb
         LEASE
     }
 
-    /** How. */
+    /** The comparison operator. */
     public enum Relation {
         EQUAL,
         GREATER,
@@ -33,7 +33,7 @@ public record Compare(KeyRange keys, Target target, Relation relation, long numb
         requireNonNull(value, "value");
     }
 
-    /** The key exists. */
+    /** Returns the condition that the key exists. */
     public static Compare exists(String key) {
         return exists(Bytes.of(key));
     }
@@ -42,7 +42,7 @@ public record Compare(KeyRange keys, Target target, Relation relation, long numb
         return createRevision(KeyRange.key(key)).greaterThan(0);
     }
 
-    /** The key does not exist. */
+    /** Returns the condition that the key does not exist. */
     public static Compare absent(String key) {
         return absent(Bytes.of(key));
     }
@@ -87,7 +87,7 @@ public record Compare(KeyRange keys, Target target, Relation relation, long numb
         return new OfValue(keys);
     }
 
-    /** Waits for a relation and a number. */
+    /** An incomplete comparison of a numeric attribute. Its methods add the relation and the operand. */
     public record OfNumber(KeyRange keys, Target target) {
         public Compare equalTo(long number) {
             return is(Relation.EQUAL, number);
@@ -110,7 +110,7 @@ public record Compare(KeyRange keys, Target target, Relation relation, long numb
         }
     }
 
-    /** Waits for a relation and a value. */
+    /** An incomplete comparison of a value. Its methods add the relation and the operand. */
     public record OfValue(KeyRange keys) {
         public Compare equalTo(String value) {
             return is(Relation.EQUAL, Bytes.of(value));

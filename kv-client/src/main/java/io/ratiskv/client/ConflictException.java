@@ -3,8 +3,8 @@ package io.ratiskv.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that the transaction had read was changed before it could commit. {@link Kv#transact} retries by itself;
- * who sees this had no time left.
+ * Thrown when data that a transaction read was changed before the transaction could commit. {@link Kv#transact} retries
+ * automatically, and throws this exception only when no time is left for another attempt.
  */
 public final class ConflictException extends RejectedException {
     private static final long serialVersionUID = 1;
@@ -18,12 +18,12 @@ public final class ConflictException extends RejectedException {
         this.revision = revision;
     }
 
-    /** The key that was changed. */
+    /** Returns the key that was changed. */
     public Bytes key() {
         return key;
     }
 
-    /** Revision at which it was changed. */
+    /** Returns the revision at which the key was changed. */
     public long revision() {
         return revision;
     }

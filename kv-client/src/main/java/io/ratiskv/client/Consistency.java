@@ -4,22 +4,24 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How fresh a read must be.
+ * The consistency level of a read.
  *
- * @param maxAge for {@link Kind#BOUNDED}: greatest age of the state that may be read; else zero
+ * @param maxAge for {@link Kind#BOUNDED}, the maximum staleness of the data; otherwise zero
  */
 public record Consistency(Kind kind, Duration maxAge) {
-    /** The three promises. */
+    /** The consistency levels. */
     public enum Kind {
         LINEARIZABLE,
         LOCAL,
         BOUNDED
     }
 
-    /** At least as new as every write acknowledged anywhere before the read began. The default. */
+    /**
+     * The read reflects every write that was acknowledged to any client before the read started. This is the default.
+     */
     public static final Consistency LINEARIZABLE = new Consistency(Kind.LINEARIZABLE, Duration.ZERO);
 
-    /** Whatever the member that is asked has applied, of any age. */
+    /** The read returns whatever the contacted member has applied, which may be arbitrarily stale. */
     public static final Consistency LOCAL = new Consistency(Kind.LOCAL, Duration.ZERO);
 
     public Consistency {
@@ -29,7 +31,8 @@ public record Consistency(Kind kind, Duration maxAge) {
     }
 
     /**
-     * From any member that can prove its state to be at most so old; {@link StaleReadException} if none can.
+     * Returns bounded staleness: any member may serve the read if it can prove that its state is no older than
+     * {@code maxAge}. If none can, the read throws {@link StaleReadException}.
      *
      * @param maxAge at least a millisecond
      */
@@ -37,8 +40,8 @@ public record Consistency(Kind kind, Duration maxAge) {
         return new Consistency(Kind.BOUNDED, maxAge);
     }
 
-    // Written out, as hashCode is: those that Java makes for a record are slow to load, which a process's first call
-    // waits for.
+    // Compares kind and maximum age. This method and {@code hashCode} are written by hand because the generated methods
+    // of a record are slow to link, which would delay the first call of a process.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Consistency that && kind == that.kind && maxAge.equals(that.maxAge);

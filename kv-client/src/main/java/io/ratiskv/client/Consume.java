@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * The settings of a consumer. Immutable; the methods return changed copies, and throw {@link InvalidArgumentException}
- * for a value that is out of bounds.
+ * The settings of a consumer. Instances are immutable: the methods return modified copies, and throw
+ * {@link InvalidArgumentException} for a value that is out of range.
  *
  * @param queue the queue to consume
- * @param prefetch how many messages the consumer holds at a time, including those in handlers, up to 1,000; never fewer
- *     than its workers need. A larger value avoids waiting for the next message when handlers are fast
- * @param workers how many handlers run at a time, 1 to 1,000
- * @param name shown to operators; empty: the client's name and host
- * @param executor where handlers run; empty: on the executor given to {@link KvClientBuilder#executor}, or else on a
- *     thread for each worker
+ * @param prefetch how many unsettled messages the consumer holds at a time, including those in handlers; at most 1,000,
+ *     and never fewer than its workers need. A larger value keeps fast handlers from waiting for the next message
+ * @param workers how many handlers run concurrently, from 1 to 1,000
+ * @param name the name shown to operators; empty for the client's name and host
+ * @param executor where handlers run; empty for the executor given to {@link KvClientBuilder#executor} or, without one,
+ *     a thread for each worker
  * @param batchSize see {@link #batch}; 0 if not set
  * @param batchWait see {@link #batch}
  * @param notRetried see {@link #noRetryOn}
@@ -55,12 +55,12 @@ public record Consume(
         QueueBounds.time("consumer.extensionLimit", extensionLimit);
     }
 
-    /** Settings without batches, exceptions that are not retried, or automatic extension. */
+    /** Creates settings without batching, non-retryable exceptions or automatic extension. */
     public Consume(String queue, int prefetch, int workers, String name, Optional<Executor> executor) {
         this(queue, prefetch, workers, name, executor, 0, Duration.ZERO, List.of(), Duration.ZERO);
     }
 
-    /** A consumer that handles one message at a time. */
+    /** Returns the settings of a consumer that handles one message at a time. */
     public static Consume from(String queue) {
         return new Consume(queue, 0, 1, "", Optional.empty());
     }
@@ -82,8 +82,8 @@ public record Consume(
     }
 
     /**
-     * Runs handlers on this executor, which the client never closes. It gets one task for each worker, and one more for
-     * each handler that was abandoned because it ignored an interrupt.
+     * Runs handlers on this executor, which the client never shuts down. It receives one task for each worker, and one
+     * more for each handler that was abandoned because it ignored an interrupt.
      */
     public Consume executor(Executor newExecutor) {
         return new Consume(
@@ -99,9 +99,9 @@ public record Consume(
     }
 
     /**
-     * The batches of {@link Queues#consumeBatches}. Default: up to 100 messages, without waiting.
+     * Sets the batching of {@link Queues#consumeBatches}. The default is up to 100 messages, without waiting.
      *
-     * @param size the most messages in a batch, at least 1; workers times size is at most 1,000
+     * @param size the maximum number of messages in a batch, at least 1; workers times size must not exceed 1,000
      * @param wait how long the first message waits for the batch to fill, up to a minute
      */
     public Consume batch(int size, Duration wait) {
@@ -110,9 +110,9 @@ public record Consume(
     }
 
     /**
-     * Adds exceptions that make a message a dead letter at its first failure. Subclasses match, and so does any cause of
-     * the exception that the handler throws. A message that was dead-lettered to the consumed queue is retried instead,
-     * because a second dead-lettering could delete it.
+     * Adds exception types that move a message to the dead-letter queue on its first failure. Subclasses match, and so
+     * does any cause of the exception that the handler throws. A message that is consumed from a dead-letter queue is
+     * retried instead, because dead-lettering it again could delete it.
      */
     @SafeVarargs
     public final Consume noRetryOn(Class<? extends Throwable>... types) {
@@ -124,7 +124,7 @@ public record Consume(
     }
 
     /**
-     * Extends a delivery automatically when its handler needs longer than {@link QueueSpec#handlerTime}. It never
+     * Extends a delivery automatically when its handler needs longer than {@link QueueSpec#handlerTime}. This never
      * shortens the handler time.
      *
      * @param limit the total time from the start of the handler, from a millisecond to 365 days

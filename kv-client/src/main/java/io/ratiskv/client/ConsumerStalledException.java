@@ -3,8 +3,9 @@ package io.ratiskv.client;
 import java.util.List;
 
 /**
- * Reports that a consumer is held up by its own application: handlers hang, fail continuously or do not start, or
- * messages are not taken. Returned by {@link ConsumeHandle#trouble} and {@link ConsumerState#trouble}; no call throws it.
+ * Reports that a consumer is stalled by its own application: handlers hang, fail continuously or do not start, or the
+ * application does not take messages. {@link ConsumeHandle#trouble} and {@link ConsumerState#trouble} return this
+ * exception; no call throws it.
  */
 public final class ConsumerStalledException extends UnavailableException {
     private static final long serialVersionUID = 1;

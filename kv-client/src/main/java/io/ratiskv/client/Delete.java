@@ -3,9 +3,9 @@ package io.ratiskv.client;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Deletes one key or a range of keys. Immutable.
+ * A request to delete one key or a range of keys. Immutable.
  *
- * @param wantsPrevious answer with what was deleted
+ * @param wantsPrevious whether the result includes the deleted entries
  */
 public record Delete(KeyRange range, boolean wantsPrevious) implements Op {
 

@@ -3,10 +3,10 @@ package io.ratiskv.client;
 import java.util.List;
 
 /**
- * Answer to a {@link Delete}.
+ * The result of a {@link Delete}.
  *
- * @param revision store revision after the command; unchanged if nothing was deleted
- * @param deleted how many keys there were
- * @param previous their states, if asked for
+ * @param revision the store revision after the operation; unchanged if nothing was deleted
+ * @param deleted the number of deleted keys
+ * @param previous the deleted entries, if they were requested
  */
 public record DeleteResult(long revision, long deleted, List<KeyValue> previous) implements OpResult, WriteResult {}

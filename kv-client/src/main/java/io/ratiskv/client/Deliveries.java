@@ -4,29 +4,34 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Messages of a queue, taken one by one. It goes on until it is closed, whatever becomes of connections, members, leaders and its
- * lease; what was taken back before it was taken here is left out. Thread-safe.
+ * A consumer from which the application takes messages one at a time. It runs until it is closed, and survives lost
+ * connections, member failures, leader changes and the loss of its lease. A prefetched delivery that the cluster
+ * revokes before the application takes it is skipped. Thread-safe.
  *
- * <p>Settle each delivery: with {@link Consume#prefetch} unsettled ones, no further one comes.
+ * <p>Settle every delivery: no more arrive while {@link Consume#prefetch} deliveries are unsettled.
  */
 public interface Deliveries extends AutoCloseable {
     /**
-     * The next one; waits for it.
+     * Waits for the next delivery and returns it.
      *
-     * @throws ClientClosedException if this or the client was closed, or after {@link #stopTaking}
+     * @throws ClientClosedException if the consumer or the client was closed, or after {@link #stopTaking}
      */
     Delivery next() throws InterruptedException;
 
-    /** As {@link #next}, waiting at most so long; empty if nothing came. */
+    /** Like {@link #next}, but returns empty if no delivery arrives within the timeout. */
     Optional<Delivery> poll(Duration patience) throws InterruptedException;
 
     /**
-     * Begins a graceful shutdown: takes no more messages, and releases those that were not taken yet. Deliveries that were
-     * taken can be settled until {@link #close}. Does not wait. Other implementations may ignore it.
+     * Starts a graceful shutdown: stops receiving messages, and releases those that the application has not taken yet.
+     * Deliveries that it has taken can be settled until {@link #close}. This method does not block. The default
+     * implementation does nothing.
      */
     default void stopTaking() {}
 
-    /** Releases what is not settled: it comes again, here or elsewhere, and counts no failure. */
+    /**
+     * Closes the consumer and releases its unsettled messages. They are redelivered to any consumer of the queue,
+     * without counting a failure.
+     */
     @Override
     void close();
 }

@@ -4,49 +4,50 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * A message that this process has, until one of these methods settles it, or the time for handlers is over ({@link
- * QueueSpec#handlerTime}). Thread-safe.
+ * A message that this process holds until one of these methods settles it or the {@linkplain QueueSpec#handlerTime
+ * handler time} expires. Thread-safe.
  *
- * <p>All methods throw {@link DeliveryGoneException} if the message was taken back or is settled. After an {@link
- * OutcomeUnknownException} the client gives the message back by itself: either all had happened, or it comes again.
+ * <p>The methods throw {@link DeliveryGoneException} if the cluster has revoked the delivery or it is already settled.
+ * After an {@link OutcomeUnknownException} the client releases the message automatically, so either the whole operation
+ * took effect or the message is redelivered.
  */
 public interface Delivery {
     ReceivedMessage message();
 
-    /** The message is done, and deleted. */
+    /** Acknowledges the message, which deletes it from the queue. */
     void done();
 
     /**
-     * It has failed, and comes again. After too many failures it is a dead letter.
+     * Counts a failure and schedules a redelivery. After too many failures the message moves to the dead-letter queue.
      *
-     * @param delay at least so long; the members wait longer if it fails often
-     * @param reason for people; cut to 1,024 bytes
+     * @param delay the minimum delay; the queue's backoff lengthens it after repeated failures
+     * @param reason a human-readable reason, truncated to 1,024 bytes
      */
     void retry(Duration delay, String reason);
 
-    /** Gives the message back untouched: it comes again at once, and no failure is counted. */
+    /** Returns the message to the queue for immediate redelivery, without counting a failure. */
     void release();
 
     /**
-     * Has the message redelivered after a delay, without counting a failure. Its group waits for it. Below log format 5
-     * the message waits in this consumer instead, and {@link ReceivedMessage#deliveries} may stay the same.
+     * Schedules a redelivery after a delay, without counting a failure. Later messages of its group wait for it. Below
+     * log format 5 the message waits in this consumer instead, and {@link ReceivedMessage#deliveries} may not increase.
      */
     default void later(Duration delay) {
         commit(tx -> tx.settle(Settlement.later(message(), delay)));
     }
 
-    /** Makes the message a dead letter; one that is a dead letter already is deleted. */
+    /** Moves the message to the dead-letter queue. A message that is already a dead letter is deleted. */
     void dead(String reason);
 
-    /** Extends the time for the message to {@code time} from now on. */
+    /** Extends the delivery, so that it times out {@code time} from now. */
     void extend(Duration time);
 
     /**
-     * Done, in one commit with what is written and sent here: all or nothing. Runs as {@link Kv#transact} does, and so again if
-     * something that it has read was changed meanwhile.
+     * Acknowledges the message atomically with the writes and sends of {@code work}. As in {@link Kv#transact}, the
+     * work runs again if data that it read changes before the commit.
      */
     void commit(Consumer<Transaction> work);
 
-    /** The same without waiting. */
+    /** Returns the asynchronous form of this delivery. */
     AsyncDelivery async();
 }

@@ -3,8 +3,8 @@ package io.ratiskv.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message was taken back, since its consumer was silent or took too long, or it is settled already. Nothing was changed: what
- * was to be committed with it has not happened. Somebody else may have the message now.
+ * Thrown when a delivery is already settled, or the cluster has revoked it because its consumer was unresponsive or too
+ * slow. Nothing was changed, including any writes in the same commit. Another consumer may hold the message now.
  */
 public final class DeliveryGoneException extends RejectedException {
     private static final long serialVersionUID = 1;

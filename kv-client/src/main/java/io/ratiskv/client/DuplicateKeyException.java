@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** One transaction would write a key twice. */
+/** Thrown when a transaction would write the same key twice. */
 public final class DuplicateKeyException extends RejectedException {
     private static final long serialVersionUID = 1;
 

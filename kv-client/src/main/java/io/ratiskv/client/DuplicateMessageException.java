@@ -2,7 +2,10 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** A message with this id was sent to the queue before, and with it all that was committed with it. Nothing was changed this time. */
+/**
+ * Thrown when a message with the same message id was already sent to the queue, together with everything else in that
+ * earlier commit. This request changed nothing.
+ */
 public final class DuplicateMessageException extends RejectedException {
     private static final long serialVersionUID = 1;
 

@@ -3,13 +3,13 @@ package io.ratiskv.client;
 import java.util.Optional;
 
 /**
- * One change of one key.
+ * One change to one key.
  *
- * @param keyValue the key's new state; of a deletion, key and revision of the deletion alone
- * @param previous the state before, if the watch asked for it, the key existed, and it is not compacted
+ * @param keyValue the key's new state; for a deletion, only the key and the revision of the deletion
+ * @param previous the previous state, if the watch requested it, the key existed, and that state is not compacted
  */
 public record Event(Type type, KeyValue keyValue, Optional<KeyValue> previous) {
-    /** What happened. */
+    /** The kind of change. */
     public enum Type {
         PUT,
         DELETE
@@ -19,7 +19,7 @@ public record Event(Type type, KeyValue keyValue, Optional<KeyValue> previous) {
         return keyValue.key();
     }
 
-    /** Revision of the change. */
+    /** Returns the revision of the change. */
     public long revision() {
         return keyValue.modRevision();
     }

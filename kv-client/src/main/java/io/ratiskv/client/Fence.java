@@ -3,27 +3,27 @@ package io.ratiskv.client;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Proves, with a write, that its writer has not been overtaken: the store refuses the write with {@link FenceException}
- * if a protected range that it touches has seen a greater token.
+ * A fencing token that accompanies a write. The store rejects the write with {@link FenceException} if a protected
+ * range that it touches has already seen a higher token, which means that a newer lock holder has written to it.
  *
- * @param range first key of the protected range; empty = every protected range that the write touches and that no other
- *     fence names
- * @param token what the lock gave out, 1 or more
+ * @param range the first key of the protected range; empty for every protected range that the write touches and that no
+ *     other fence names
+ * @param token the fencing token that the lock issued, at least 1
  */
 public record Fence(Bytes range, long token) {
     public Fence {
         requireNonNull(range, "range");
         if (token < 1) {
-            throw new InvalidArgumentException("fences.token", "must be above 0, is " + token);
+            throw new InvalidArgumentException("fences.token", "must be positive, is " + token);
         }
     }
 
-    /** For every protected range. */
+    /** Returns a fence for all protected ranges. */
     public static Fence of(long token) {
         return new Fence(Bytes.EMPTY, token);
     }
 
-    /** For the protected range that begins with this key. */
+    /** Returns a fence for the protected range that starts with this key. */
     public static Fence of(String range, long token) {
         return new Fence(Bytes.of(range), token);
     }

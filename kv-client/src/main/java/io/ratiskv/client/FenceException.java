@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The key is protected, and the write came without a fence or with one that is too old. Nothing was changed. */
+/** Thrown when a write to a protected key has no fencing token or a stale one. Nothing was changed. */
 public final class FenceException extends RejectedException {
     private static final long serialVersionUID = 1;
 
@@ -15,12 +15,12 @@ public final class FenceException extends RejectedException {
         this.newestToken = newestToken;
     }
 
-    /** A protected key that was to be written. */
+    /** Returns a protected key that the write would have changed. */
     public Bytes key() {
         return key;
     }
 
-    /** Greatest token seen; 0 if the write came without a fence. */
+    /** Returns the highest token that the range has seen, or 0 if the write had no fence. */
     public long newestToken() {
         return newestToken;
     }

@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The revision asked for does not exist yet. */
+/** Thrown when the requested revision does not exist yet. */
 public final class FutureRevisionException extends RejectedException {
     private static final long serialVersionUID = 1;
 
@@ -13,7 +13,7 @@ public final class FutureRevisionException extends RejectedException {
         this.newestRevision = newestRevision;
     }
 
-    /** Newest revision that there is. */
+    /** Returns the latest revision. */
     public long newestRevision() {
         return newestRevision;
     }

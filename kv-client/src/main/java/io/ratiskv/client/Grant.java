@@ -3,12 +3,12 @@ package io.ratiskv.client;
 import java.util.Optional;
 
 /**
- * Something that a role allows. Grants add up; none forbids anything.
+ * A permission of a role. Grants are additive; there are no deny rules.
  *
- * @param range of keys, or of names of queues and topics; empty for what is about the whole cluster
+ * @param range the keys, or the names of queues and topics, that the grant covers; empty for a cluster-wide verb
  */
 public record Grant(Verb verb, Optional<KeyRange> range) {
-    /** What may be done. */
+    /** The operations that a grant allows. */
     public enum Verb {
         /** Read and watch keys. */
         READ(true),
@@ -16,19 +16,19 @@ public record Grant(Verb verb, Optional<KeyRange> range) {
         WRITE(true),
         /** Send to queues and topics. */
         SEND(true),
-        /** Take messages of queues, and see them. */
+        /** Consume and inspect the messages of queues. */
         RECEIVE(true),
         /** Define, pause, purge, bind and delete queues. */
         MANAGE(true),
-        /** See figures, hashes, and lists of watches, leases and queues. */
+        /** Read metrics, state hashes, and the lists of watches, leases and queues. */
         OBSERVE(false),
-        /** Compact, take snapshots, change members. */
+        /** Compact history, take snapshots and change the membership. */
         OPERATE(false),
-        /** Save backups, which hold everything. */
+        /** Save backups, which contain all data. */
         BACKUP(false),
-        /** Everything, users and roles included. */
+        /** Do everything, including managing users and roles. */
         ADMIN(false),
-        /** One that this version of the client does not know; cannot be granted by it. */
+        /** A verb that this version of the client does not know, and therefore cannot grant. */
         OTHER(false);
 
         private final boolean ranged;
@@ -37,7 +37,7 @@ public record Grant(Verb verb, Optional<KeyRange> range) {
             this.ranged = ranged;
         }
 
-        /** Whether it is granted over a range. */
+        /** Returns whether this verb is granted on a range, as opposed to the whole cluster. */
         public boolean isRanged() {
             return ranged;
         }
@@ -46,16 +46,17 @@ public record Grant(Verb verb, Optional<KeyRange> range) {
     public Grant {
         if (verb.isRanged() != range.isPresent()) {
             throw new InvalidArgumentException(
-                    "grant.range", verb + (range.isPresent() ? " is about the whole cluster" : " needs a range"));
+                    "grant.range",
+                    verb + (range.isPresent() ? " applies to the whole cluster and takes no range" : " needs a range"));
         }
     }
 
-    /** Over keys; or over names of queues and topics. */
+    /** Returns a grant on a range of keys, or of queue and topic names. */
     public static Grant of(Verb verb, KeyRange range) {
         return new Grant(verb, Optional.of(range));
     }
 
-    /** Of the whole cluster. */
+    /** Returns a cluster-wide grant. */
     public static Grant of(Verb verb) {
         return new Grant(verb, Optional.empty());
     }

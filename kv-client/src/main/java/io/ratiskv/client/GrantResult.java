@@ -3,19 +3,19 @@ package io.ratiskv.client;
 import java.time.Duration;
 
 /**
- * Answer to the grant of a lease; a grant makes no revision.
+ * The result of granting a lease. A grant creates no revision.
  *
- * @param ttl granted time to live
- * @param grant number of this grant, which distinguishes it from later ones of the same id; 0 if the cluster does not
- *     number them
+ * @param ttl the granted time to live
+ * @param grant a number that distinguishes this grant from later grants of the same id; 0 if the cluster does not
+ *     number grants
  */
 public record GrantResult(long id, Duration ttl, long grant) implements WriteResult {
-    /** One without a number. */
+    /** Creates a result without a grant number. */
     public GrantResult(long id, Duration ttl) {
         this(id, ttl, 0);
     }
 
-    /** 0. */
+    /** Returns 0, because a grant creates no revision. */
     @Override
     public long revision() {
         return 0;

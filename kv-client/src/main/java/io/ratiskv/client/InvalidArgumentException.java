@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** A field of the request holds what it must not. */
+/** Thrown when a field of a request or a setting has an invalid value. */
 public final class InvalidArgumentException extends InvalidRequestException {
     private static final long serialVersionUID = 1;
 

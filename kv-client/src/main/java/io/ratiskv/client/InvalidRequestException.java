@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The request itself is wrong; it was not applied, and sending it again as it is will not help. */
+/** Thrown when a request is invalid. It was not applied, and retrying it unchanged will fail again. */
 public abstract sealed class InvalidRequestException extends KvException
         permits InvalidArgumentException, TooLargeException {
     private static final long serialVersionUID = 1;
@@ -14,7 +14,7 @@ public abstract sealed class InvalidRequestException extends KvException
         this.field = field;
     }
 
-    /** What is wrong, dotted: {@code put.key}. */
+    /** Returns the path of the invalid field, such as {@code put.key}. */
     public final String field() {
         return field;
     }

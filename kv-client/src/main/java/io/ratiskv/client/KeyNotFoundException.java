@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** A put was to keep the value or lease of a key that does not exist. */
+/** Thrown when a put is to keep the value or lease of a key that does not exist. */
 public final class KeyNotFoundException extends RejectedException {
     private static final long serialVersionUID = 1;
 

@@ -3,10 +3,10 @@ package io.ratiskv.client;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Which keys: one, or those from {@code start} (in) to {@code end} (out).
+ * A single key, or the keys from {@code start} (inclusive) to {@code end} (exclusive).
  *
- * @param start first key
- * @param end empty: just {@code start}; one zero byte: every key from {@code start} on; else the first key not meant
+ * @param start the first key
+ * @param end the exclusive upper bound; empty for the single key {@code start}; one zero byte for no upper bound
  */
 public record KeyRange(Bytes start, Bytes end) {
     static final Bytes TO_THE_LAST = Bytes.of(new byte[] {0});
@@ -36,7 +36,7 @@ public record KeyRange(Bytes start, Bytes end) {
         return prefix(Bytes.of(prefix));
     }
 
-    /** Every key that starts with {@code prefix}; all keys if it is empty. */
+    /** Returns the range of keys that start with {@code prefix}, which is all keys if the prefix is empty. */
     public static KeyRange prefix(Bytes prefix) {
         return prefix.isEmpty() ? all() : new KeyRange(prefix, prefix.prefixEnd());
     }
@@ -50,9 +50,9 @@ public record KeyRange(Bytes start, Bytes end) {
     }
 
     /**
-     * Keys from {@code start} (in) to {@code end} (out).
+     * Returns the range from {@code start} (inclusive) to {@code end} (exclusive).
      *
-     * @throws InvalidArgumentException if {@code end} is not after {@code start}
+     * @throws InvalidArgumentException if {@code end} is not greater than {@code start}
      */
     public static KeyRange between(Bytes start, Bytes end) {
         if (start.compareTo(end) >= 0) {
@@ -69,12 +69,12 @@ public record KeyRange(Bytes start, Bytes end) {
         return from(Bytes.of(start));
     }
 
-    /** {@code start} and every key after it. */
+    /** Returns the range of {@code start} and all greater keys. */
     public static KeyRange from(Bytes start) {
         return new KeyRange(start.isEmpty() ? TO_THE_LAST : start, TO_THE_LAST);
     }
 
-    /** Every key. */
+    /** Returns the range of all keys. */
     public static KeyRange all() {
         return new KeyRange(TO_THE_LAST, TO_THE_LAST);
     }
@@ -83,7 +83,7 @@ public record KeyRange(Bytes start, Bytes end) {
         return end.isEmpty();
     }
 
-    /** Has no end: reaches to the last key. */
+    /** Returns whether the range has no upper bound. */
     public boolean isOpenEnded() {
         return end.equals(TO_THE_LAST);
     }

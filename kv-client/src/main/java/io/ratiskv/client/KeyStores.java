@@ -21,9 +21,10 @@ public final class KeyStores {
     }
 
     /**
-     * For a client without a certificate, until {@link #withKey} adds one.
+     * Returns key stores without a client certificate; {@link #withKey} adds one.
      *
-     * @param trustStore holds the authorities that sign members, as trusted certificate entries
+     * @param trustStore contains the certificate authorities (CAs) that sign the members' certificates, as trusted
+     *     certificate entries
      */
     public static KeyStores trusting(KeyStore trustStore) {
         return new KeyStores(trustStore, null, null, new char[0]);
@@ -51,7 +52,7 @@ public final class KeyStores {
         return Optional.ofNullable(alias);
     }
 
-    /** A copy. */
+    /** Returns a copy of the private key's password. */
     public char[] keyPassword() {
         return keyPassword.clone();
     }

@@ -1,22 +1,22 @@
 package io.ratiskv.client;
 
 /**
- * A key as the store held it at some revision.
+ * A key with its value and metadata at some revision.
  *
- * @param value empty if the range was asked for keys only
- * @param createRevision revision at which the key was created, since it last did not exist
- * @param modRevision revision at which the key was last written
- * @param version number of writes since it was created; the first is 1
- * @param lease lease that the key hangs on; 0 = none
+ * @param value the value; empty if only keys were requested
+ * @param createRevision the revision at which the key was most recently created
+ * @param modRevision the revision at which the key was last written
+ * @param version the number of writes since the key was created, starting at 1
+ * @param lease the lease that the key is attached to; 0 for none
  */
 public record KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {
 
-    /** The key read as UTF-8. */
+    /** Returns the key decoded as UTF-8. */
     public String keyText() {
         return key.utf8();
     }
 
-    /** The value read as UTF-8. */
+    /** Returns the value decoded as UTF-8. */
     public String valueText() {
         return value.utf8();
     }

@@ -6,30 +6,35 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keys and values, waiting for each answer. Thread-safe; at home on virtual threads.
+ * The blocking key-value API. Instances are thread-safe and suitable for virtual threads.
  *
- * <p>Every call ends within the deadline of its view, all retries included. Every write happens once, however often it
- * had to be sent. Failures are {@link KvException}s: {@link InvalidRequestException}, {@link RejectedException},
- * {@link UnavailableException}, {@link OutcomeUnknownException} (writes only), {@link SessionLostException} (writes
- * only) and {@link ClientClosedException} can come from any method and are not listed again.
+ * <p>Every call returns within the deadline of its view, including all retries. Retries are idempotent: a write is
+ * applied at most once, however often the client has to send it.
  *
- * <p>A waiting thread that is interrupted gives the call up: it gets {@link OutcomeUnknownException} if a write may
- * have been sent, else {@link UnavailableException}, and finds its interrupt flag set.
+ * <p>Failures are {@link KvException}s. Any method can throw {@link InvalidRequestException},
+ * {@link RejectedException}, {@link UnavailableException} or {@link ClientClosedException}, and any write can also
+ * throw {@link OutcomeUnknownException} or {@link SessionLostException}. The methods do not list these again.
+ *
+ * <p>Interrupting a waiting thread aborts its call. The call throws {@link OutcomeUnknownException} if a write may have
+ * been sent and {@link UnavailableException} otherwise, and leaves the interrupt flag set.
  */
 public interface Kv {
-    /** This, with so long for each call. Shares everything else. */
+    /** Returns a view with this deadline for each call. The view shares everything else with this one. */
     Kv withDeadline(Duration deadline);
 
-    /** The same view, with reads of this consistency unless a request has its own. */
+    /** Returns a view whose reads have this consistency, unless a request specifies its own. */
     Kv withConsistency(Consistency consistency);
 
-    /** This, with reads at least as new as {@code revision}: what another service wrote and passed on the revision of. */
+    /**
+     * Returns a view whose reads reflect at least {@code revision}. Use it to read a write of another service that has
+     * passed on its revision.
+     */
     Kv withMinRevision(long revision);
 
-    /** This, with fences for writes to protected ranges. */
+    /** Returns a view that sends these fencing tokens with its writes, as protected ranges require. */
     Kv withFences(Fence... fences);
 
-    /** This, with keys and values of the program's own types. */
+    /** Returns a view that converts keys and values to and from the application's types. */
     default <K, V> TypedKv<K, V> view(Codec<K> keys, Codec<V> values) {
         return new TypedKv<>(this, keys, values);
     }
@@ -65,23 +70,28 @@ public interface Kv {
     }
 
     /**
-     * The whole answer at once; for large ranges use {@link #pages} or {@link #scan}.
+     * Reads a range and returns the whole result. For large ranges, use {@link #pages} or {@link #scan}.
      *
-     * @throws TooLargeException if the answer is larger than {@link KvClientBuilder#rangeBytesMax}
+     * @throws TooLargeException if the result is larger than {@link KvClientBuilder#rangeBytesMax}
      */
     RangeResult range(Range range);
 
     /**
-     * The answer page by page, all of one revision, across reconnects and other members; the next page is fetched
-     * while this one is looked at. Each page has the deadline to itself, from when it is waited for. After an {@link
-     * UnavailableException}, {@code next} can be called again and goes on there.
+     * Reads a range page by page. All pages are read at the same revision, even across reconnects and members. The
+     * client prefetches the next page while the caller processes the current one.
+     *
+     * <p>The deadline applies to each page separately, from when the caller starts waiting for it. After an
+     * {@link UnavailableException}, calling {@code next} again resumes at the same page.
      *
      * @throws InvalidArgumentException if the order is not ascending by key
-     * @throws CompactedException while iterating, if the revision was compacted meanwhile
+     * @throws CompactedException during iteration, if the revision has been compacted
      */
     Iterator<RangeResult> pages(Range range);
 
-    /** The entries of {@link #pages}, one by one. A stream that has thrown has ended: who wants to go on takes pages. */
+    /**
+     * Returns the entries of {@link #pages} as a stream. The stream cannot continue after an exception; to resume after
+     * failures, use {@link #pages}.
+     */
     default Stream<KeyValue> scan(Range range) {
         return PageIterator.stream(pages(range));
     }
@@ -107,8 +117,9 @@ public interface Kv {
     TxnResult txn(Txn txn);
 
     /**
-     * Writes {@code value} if the key was last written at {@code modRevision}; 0: if it does not exist. The key hangs on no
-     * lease afterwards: {@link #compareAndSetKeepingLease(Bytes, long, Bytes)}.
+     * Writes {@code value} if the key's modification revision is {@code modRevision}, where 0 means that the key must
+     * not exist. The write detaches the key from its lease; to keep the lease, use
+     * {@link #compareAndSetKeepingLease(Bytes, long, Bytes)}.
      */
     default CasResult compareAndSet(Bytes key, long modRevision, Bytes value) {
         return CompareAndSet.result(txn(CompareAndSet.byRevision(key, modRevision, value)));
@@ -122,19 +133,19 @@ public interface Kv {
         return compareAndSet(Bytes.of(key), modRevision, Bytes.of(value));
     }
 
-    /** As {@link #compareAndSet(Bytes, long, Bytes)} of a key that exists, which keeps the lease that it has. */
+    /** Like {@link #compareAndSet(Bytes, long, Bytes)} for an existing key, but the key stays attached to its lease. */
     default CasResult compareAndSetKeepingLease(Bytes key, long modRevision, Bytes value) {
         return CompareAndSet.result(txn(CompareAndSet.byRevisionKeepingLease(key, modRevision, value)));
     }
 
-    /** As {@link #compareAndSet(Bytes, Bytes, Bytes)}; the key keeps the lease that it has. */
+    /** Like {@link #compareAndSet(Bytes, Bytes, Bytes)}, but the key stays attached to its lease. */
     default CasResult compareAndSetKeepingLease(Bytes key, Bytes expected, Bytes value) {
         return CompareAndSet.result(txn(CompareAndSet.byValueKeepingLease(key, expected, value)));
     }
 
     /**
-     * Writes {@code value} if the key holds {@code expected}. The key hangs on no lease afterwards: {@link
-     * #compareAndSetKeepingLease(Bytes, Bytes, Bytes)}.
+     * Writes {@code value} if the key's current value is {@code expected}. The write detaches the key from its lease;
+     * to keep the lease, use {@link #compareAndSetKeepingLease(Bytes, Bytes, Bytes)}.
      */
     default CasResult compareAndSet(Bytes key, Bytes expected, Bytes value) {
         return CompareAndSet.result(txn(CompareAndSet.byValue(key, expected, value)));
@@ -162,17 +173,19 @@ public interface Kv {
     }
 
     /**
-     * Runs {@code body} on a snapshot and commits what it wrote, if nothing it read has changed meanwhile: strictly
-     * serializable. On conflict it runs again, with jittered back-off, until the deadline, which counts for all
-     * attempts together. A body that only reads needs no commit. What the body throws comes out as it is, and nothing
-     * is written.
+     * Runs {@code body} in an optimistic, strictly serializable transaction. The body reads from a snapshot, and its
+     * writes are committed only if nothing that it read has changed. A read-only body needs no commit.
      *
-     * @throws ConflictException if the last attempt in time was in conflict too; names the key
+     * <p>After a conflict the body runs again, with jittered backoff, until the deadline, which covers all attempts
+     * together. If the body throws, the exception propagates unchanged and nothing is written.
+     *
+     * @throws ConflictException if the last attempt before the deadline also had a conflict; the exception names the
+     *     key
      */
     default <T> T transact(TransactionBody<T> body) {
         return transactReporting(body).value();
     }
 
-    /** {@link #transact}, with the revision of the commit and the number of attempts. */
+    /** Like {@link #transact}, but also returns the revision of the commit and the number of attempts. */
     <T> Committed<T> transactReporting(TransactionBody<T> body);
 }

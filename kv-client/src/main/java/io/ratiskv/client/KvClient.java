@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.Flow;
 
 /**
- * A client of one cluster. Make one per process, share it among threads, close it at the end.
+ * A client of one cluster. Create one for each process, share it between threads, and close it on shutdown.
  *
  * <pre>{@code
  * try (KvClient db = KvClient.builder().endpoints("127.0.0.1:7101", "127.0.0.1:7102").build()) {
@@ -14,99 +14,105 @@ import java.util.concurrent.Flow;
  * }
  * }</pre>
  *
- * <p>Building one touches no network; connections are made when first needed. Inside are one network thread and, if no
- * executor was given, a small pool for what callers chain to futures. All are daemons and gone after {@link #close}.
+ * <p>Building a client does not use the network; it connects when first needed. A client has one network thread and,
+ * unless it was given an executor, a small pool for callbacks. All its threads are daemon threads, and {@link #close}
+ * stops them.
  */
 public interface KvClient extends Kv, AutoCloseable {
     static KvClientBuilder builder() {
         return new KvClientBuilder();
     }
 
-    /** The same client without waiting. */
+    /** Returns the asynchronous API of this client. */
     AsyncKvClient async();
 
-    /** Status, members, compaction and the like. */
+    /** Returns the administrative API: status, membership, compaction, backups and protected ranges. */
     Admin admin();
 
     Leases leases();
 
     /**
-     * Durable queues whose messages commit with the data.
+     * Returns the API of durable queues, whose messages commit atomically with data.
      *
-     * @throws UnsupportedOperationException if this is another implementation, which does not know queues
+     * @throws UnsupportedOperationException if the implementation does not support queues
      */
     default Queues queues() {
         throw new UnsupportedOperationException("queues");
     }
 
     /**
-     * Users, roles, and what these allow.
+     * Returns the API for users, roles and grants.
      *
-     * @throws UnsupportedOperationException if this is another implementation, which does not know users
+     * @throws UnsupportedOperationException if the implementation does not support access control
      */
     default AccessControl accessControl() {
         throw new UnsupportedOperationException("accessControl");
     }
 
-    /** Opens a watch, to be taken item by item. Returns at once; close it. */
+    /** Opens a watch from which the caller takes items. Returns immediately. The caller must close the stream. */
     WatchStream watch(Watch watch);
 
-    /** Opens a watch that calls {@code listener} with each item. Returns at once; close it. */
+    /**
+     * Opens a watch that passes each item to {@code listener}. Returns immediately. The caller must close the handle.
+     */
     WatchHandle watch(Watch watch, WatchListener listener);
 
     /**
-     * A watch for each subscriber, opened when it subscribes, with the demand it asks for: what was not requested waits
-     * in the member. Signals come on the client's executor. {@code onError} is only ever an end, that of the client
-     * included ({@link ClientClosedException}); {@code onComplete} is never called, for a watch has no last item.
+     * Returns a publisher that opens a watch for each subscriber. Demand provides backpressure: items that were not
+     * requested wait at the member. Signals are delivered on the client's executor. {@code onError} is called only when
+     * the watch has ended, which includes closing the client ({@link ClientClosedException}). {@code onComplete} is
+     * never called, because a watch has no last item.
      */
     Flow.Publisher<WatchItem> publish(Watch watch);
 
     /**
-     * How late the slowest of the open watches is: the time from a change until its consumer has taken it, also while that
-     * hangs or no member answers. For metrics: reading it begins the next measurement, by one small question for each watch,
-     * so that a value is that of the reading before. Zero if there is none.
+     * Returns the lag of the slowest open watch, for use as a metric: the time from a change until the application
+     * takes it. The lag keeps growing while the application hangs or no member responds. Each call starts the next
+     * measurement, with one small request for each watch, and returns the result of the previous one. Returns zero if
+     * there is none.
      */
     default Duration watchLag() {
         return Duration.ZERO;
     }
 
     /**
-     * What became of a write whose outcome was unknown. Never makes it happen: if it has not happened by now, the
-     * client takes its own session over anew, after which it never will (its other writes wait for this, at most until
-     * their own deadlines). Ids of an earlier run are best resolved before the first write of this one.
+     * Determines the outcome of a write that ended with an unknown outcome. This never causes the write to be applied:
+     * if it has not been applied yet, the client starts a new incarnation of its session, after which it never can be.
+     * The client's other writes wait for that, each until its own deadline at most. Resolve the ids from an earlier run
+     * of the process before the first write of this run, if possible.
      *
-     * @throws InvalidArgumentException if the id is of another identity
-     * @throws OutcomeUnknownException if it was not found out within the deadline; ask again
+     * @throws InvalidArgumentException if the id belongs to another identity
+     * @throws OutcomeUnknownException if the outcome could not be determined within the deadline; call again later
      */
     Resolution resolve(RequestId requestId);
 
     /**
-     * Writes whose outcome may not have been reported: those of this client that ended in
-     * {@link OutcomeUnknownException}, and, for a client with a stable identity, those that an earlier run of it had
-     * applied and not confirmed. Answers are confirmed by the next write, so the last ones of an earlier run are among
-     * them even if it had seen the answers. Opens the session if need be.
+     * Returns the writes whose outcome may not have reached the application. These are this client's writes that threw
+     * {@link OutcomeUnknownException} and, for a client with a stable identity, the writes of an earlier run that were
+     * applied but not confirmed. A client confirms responses with its next write, so the list includes the last writes
+     * of an earlier run even if that run received their responses. The call opens the session if necessary.
      *
-     * <p>The cluster keeps the answers of all of these, and the space for them is bounded: once half of the session's
-     * window (4,096 answers, as members are built) is taken, the client finds out about the oldest by itself, as
-     * {@link #resolve} does, keeps what it finds in memory (the newest 4,096), and lets the cluster forget it. Of more
-     * than 4,096 ids the oldest go, as if abandoned.
+     * <p>The cluster stores the responses to all these writes in limited space, the session's window (4,096 responses
+     * by default). Once half of the window is used, the client resolves the oldest writes automatically, as
+     * {@link #resolve} does, keeps the latest 4,096 results in memory, and lets the cluster discard them. Beyond 4,096
+     * ids, the oldest are dropped as if they had been abandoned.
      */
     List<RequestId> unresolved();
 
-    /** Forgets a write without wanting to know: as if it had been resolved. */
+    /** Stops tracking a write without determining its outcome, as if it had been resolved. */
     void abandon(RequestId requestId);
 
-    /** The name under which the session is opened; a random one if none was given. */
+    /** Returns the name under which the client opens its session, which is random unless one was configured. */
     String identity();
 
-    /** {@link #close(Duration)} with the client's deadline. */
+    /** Calls {@link #close(Duration)} with the client's deadline. */
     @Override
     void close();
 
     /**
-     * Takes no more calls, waits up to {@code drain} for those that are open, ends the session if the identity was
-     * random, closes connections and threads. Calls still open then end with {@link ClientClosedException}. Closing
-     * twice does no harm; a second caller waits for the first.
+     * Closes the client. It rejects new calls, waits up to {@code drain} for calls in flight, ends its session if the
+     * identity is random, closes its connections and stops its threads. Calls that are still in flight then fail with
+     * {@link ClientClosedException}. This method is idempotent; a second caller waits for the first.
      */
     void close(Duration drain);
 }

@@ -11,13 +11,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a {@link KvClient}. Not thread-safe; can build several clients. */
+/** Builds a {@link KvClient}. A builder can build several clients, but is not thread-safe. */
 public final class KvClientBuilder {
     /**
-     * How long the cluster keeps the session of a client whose identity nobody else will ever have, counted from its last
-     * write. A retry may come as late as {@link Deadlines#MAX} after its first copy, and must find the first answer; for as
-     * long again the caller of a write that ended unknown can ask what became of it. Not longer, because killed processes
-     * leave their sessions behind, and a cluster has only so many.
+     * How long after its last write the cluster keeps the session of a client with a random identity. A retry may
+     * arrive up to {@link Deadlines#MAX} after the first attempt and must find the stored response, and the caller gets
+     * the same time again to resolve an unknown outcome. It is no longer than that because killed processes leave their
+     * sessions behind, and the number of sessions is limited.
      */
     static final Duration RANDOM_IDENTITY_RETENTION = Deadlines.MAX.multipliedBy(2);
 
@@ -25,7 +25,7 @@ public final class KvClientBuilder {
     private String name = "kv-client";
     private @Nullable String identity;
     private @Nullable String clusterId;
-    // A new process on a busy machine loads classes and connects for seconds before its first call is on its way.
+    // On a busy machine, a new process spends seconds loading classes and connecting before it sends its first call.
     private Duration deadline = Duration.ofSeconds(10);
     private Consistency consistency = Consistency.LINEARIZABLE;
     private int inFlightMax = 1_024;
@@ -43,7 +43,10 @@ public final class KvClientBuilder {
 
     KvClientBuilder() {}
 
-    /** Some or all members, {@code host:port} each; others are learnt from them. At least one. */
+    /**
+     * Sets the members to contact first, each as {@code host:port}. At least one is required; the client discovers the
+     * others.
+     */
     public KvClientBuilder endpoints(String... hostsAndPorts) {
         return endpoints(List.of(hostsAndPorts));
     }
@@ -54,48 +57,52 @@ public final class KvClientBuilder {
         return this;
     }
 
-    /** For thread names and the members' logs. Default {@code kv-client}. */
+    /** Sets the name that appears in thread names and in the members' logs. The default is {@code kv-client}. */
     public KvClientBuilder name(String newName) {
         name = requireNonNull(newName);
         return this;
     }
 
     /**
-     * Stable name of this client, unique to this process: after a restart, the client that is built with it can find
-     * out what became of its predecessor's writes. Default: a random one.
+     * Sets a stable identity, which must be unique to this process. After a restart, a client with the same identity
+     * can resolve the writes of its predecessor. The default is a random identity.
      */
     public KvClientBuilder identity(String newIdentity) {
         identity = requireNonNull(newIdentity);
         return this;
     }
 
-    /** Refuse members of any other cluster. Default: whichever cluster answers first. */
+    /** Makes the client reject members of any other cluster. By default it accepts the cluster that responds first. */
     public KvClientBuilder clusterId(String newClusterId) {
         clusterId = requireNonNull(newClusterId);
         return this;
     }
 
-    /** Time that a call may take, all retries included. Default 10 s; 1 ms to 1 h. */
+    /** Sets the time that a call may take, including all retries: from 1 ms to 1 hour. The default is 10 seconds. */
     public KvClientBuilder deadline(Duration newDeadline) {
         deadline = newDeadline;
         return this;
     }
 
-    /** How fresh reads are that name no consistency. Default {@link Consistency#LINEARIZABLE}. */
+    /** Sets the consistency of reads that do not specify one. The default is {@link Consistency#LINEARIZABLE}. */
     public KvClientBuilder consistency(Consistency newConsistency) {
         consistency = requireNonNull(newConsistency);
         return this;
     }
 
-    /** Most calls open at a time: more wait (blocking) or are refused (async). Default 1,024. */
+    /**
+     * Sets the maximum number of calls in flight. Further blocking calls wait, and further asynchronous calls fail. The
+     * default is 1,024.
+     */
     public KvClientBuilder inFlightMax(int newInFlightMax) {
         inFlightMax = newInFlightMax;
         return this;
     }
 
     /**
-     * Time for a connection to be made and greeted before it is given up and made anew; with TLS it begins again
-     * when the member has answered the handshake. Calls do not wait for it so long: {@link #attemptTimeout}. Default 2 s.
+     * Sets the timeout for connecting and exchanging the protocol greeting, after which the client connects again. With
+     * TLS, the timeout restarts when the member responds to the handshake. A call tries another member sooner; see
+     * {@link #attemptTimeout}. The default is 2 seconds.
      */
     public KvClientBuilder connectTimeout(Duration newConnectTimeout) {
         connectTimeout = newConnectTimeout;
@@ -103,8 +110,8 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Time to wait for a member's answer before asking another one as well, with the same request id; doubles from
-     * attempt to attempt. Default 500 ms.
+     * Sets how long a call waits for a member's response before it also tries another member, with the same request id.
+     * The timeout doubles with each attempt. The default is 500 ms.
      */
     public KvClientBuilder attemptTimeout(Duration newAttemptTimeout) {
         attemptTimeout = newAttemptTimeout;
@@ -112,37 +119,45 @@ public final class KvClientBuilder {
     }
 
     /**
-     * How long the cluster shall keep the session after its last write. Default: 2 hours for a client with a random
-     * identity, else as the cluster is set.
+     * Sets how long the cluster keeps the session after its last write. The default is 2 hours for a client with a
+     * random identity, and otherwise the cluster's setting.
      */
     public KvClientBuilder sessionRetention(Duration newSessionRetention) {
         sessionRetention = newSessionRetention;
         return this;
     }
 
-    /** Most bytes of keys and values that {@link Kv#range} gathers. Default 64 MiB. */
+    /** Sets the maximum size of the keys and values in one result of {@link Kv#range}. The default is 64 MiB. */
     public KvClientBuilder rangeBytesMax(long newRangeBytesMax) {
         rangeBytesMax = newRangeBytesMax;
         return this;
     }
 
-    /** How calls are held back while members refuse them for overload. Default {@link Throttling#DEFAULT}. */
+    /**
+     * Sets how the client throttles its calls while members reject them because of overload. The default is
+     * {@link Throttling#DEFAULT}.
+     */
     public KvClientBuilder throttling(Throttling newThrottling) {
         throttling = requireNonNull(newThrottling);
         return this;
     }
 
-    /** Every call is sent, however many members refuse: for clients that hold back by other means, or measure refusals. */
+    /**
+     * Disables throttling, so that every call is sent however many the members reject. This is for applications that
+     * limit their load in another way, or that measure rejections.
+     */
     public KvClientBuilder withoutThrottling() {
         throttling = null;
         return this;
     }
 
     /**
-     * Where futures complete, and so where what is chained to them runs, where bodies of async transactions run, and where
-     * listeners and subscribers of watches and handlers of messages are called.
-     * Never closed by the client. Default: a pool of the client's own, with a thread for each processor but not fewer than
-     * 16, which makes up for threads that wait for the client in it; handlers then get threads of their own.
+     * Sets the executor for callbacks. It completes futures, and so runs their dependent stages. It also runs the
+     * bodies of asynchronous transactions, watch listeners, subscribers and message handlers. The client never shuts it
+     * down.
+     *
+     * <p>The default is a pool with one thread for each processor, but at least 16, which adds threads to compensate
+     * for those that block in calls to the client. Message handlers then have their own threads.
      */
     public KvClientBuilder executor(Executor newExecutor) {
         executor = requireNonNull(newExecutor);
@@ -150,27 +165,33 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Where a call finds the trace that it is part of: asked on the caller's thread, once for each call, for a W3C {@code
-     * traceparent}; null or empty = none. With OpenTelemetry, that of the current span. It goes along to the members, into
-     * their logs of slow requests and flight recordings, and as a header of that name with messages that are sent. Must not
-     * block or throw. Default: none, which costs nothing.
+     * Sets the source of the trace context. For each call, the client invokes the supplier once on the caller's thread.
+     * The supplier returns a W3C {@code traceparent}, such as that of the current OpenTelemetry span, or null or an
+     * empty string for none. It must not block or throw.
+     *
+     * <p>The value appears in the members' slow-request logs and flight recordings, and as the {@code traceparent}
+     * header of sent messages. By default there is no trace context, and no overhead.
      */
     public KvClientBuilder traceParent(Supplier<@Nullable String> newTraceParent) {
         traceParent = requireNonNull(newTraceParent);
         return this;
     }
 
-    /** Receives every call and handled message, for metrics and traces. Default: none, which costs nothing. */
+    /**
+     * Sets an observer of every call and handled message, for metrics and traces. By default there is no observer, and
+     * no overhead.
+     */
     public KvClientBuilder observer(ClientObserver newObserver) {
         observer = requireNonNull(newObserver);
         return this;
     }
 
     /**
-     * TLS, as the user whose certificate is in this directory: {@code tls.crt}, its key {@code tls.key} and {@code
-     * ca.crt}, the authorities that sign members; {@code kvctl cert issue user} makes it. Members must show a
-     * certificate for the host that they are connected to by. Files that are replaced are used for new connections within
-     * ten seconds. Default: connections are not encrypted.
+     * Enables TLS and authenticates with the client certificate in this directory. The directory contains the
+     * certificate {@code tls.crt}, its key {@code tls.key}, and {@code ca.crt} with the certificate authorities (CAs)
+     * that sign the members' certificates; {@code kvctl cert issue user} creates it. A member's certificate must be
+     * valid for the host that the client connects to. When the files are replaced, new connections use them within ten
+     * seconds. By default, connections are not encrypted.
      */
     public KvClientBuilder certificates(Path directory) {
         certificates = requireNonNull(directory);
@@ -178,26 +199,29 @@ public final class KvClientBuilder {
     }
 
     /**
-     * TLS without a certificate of one's own, in place of {@link #certificates}.
+     * Enables TLS without a client certificate, as an alternative to {@link #certificates}.
      *
-     * @param authorities file of those that sign members, {@code ca.crt}
+     * @param authorities the file {@code ca.crt}, with the CAs that sign the members' certificates
      */
     public KvClientBuilder trust(Path authorities) {
         certificates = requireNonNull(authorities);
         return this;
     }
 
-    /** TLS with the certificates in these key stores, in place of {@link #certificates} and {@link #trust}. */
+    /**
+     * Enables TLS with the certificates in these key stores, as an alternative to {@link #certificates} and
+     * {@link #trust}.
+     */
     public KvClientBuilder keyStores(KeyStores stores) {
         requireNonNull(stores);
         return keyStores(() -> stores);
     }
 
     /**
-     * As {@link #keyStores(KeyStores)}, for certificates that are renewed while the client runs.
+     * Like {@link #keyStores(KeyStores)}, for certificates that are renewed while the client runs.
      *
-     * @param stores called when the client is built and then every five seconds, on a thread of the client that may wait for
-     *     a file. When it returns another object, new connections use that
+     * @param stores called when the client is built and then every five seconds, on a client thread that may block on
+     *     file I/O. When it returns a different object, new connections use that object
      */
     public KvClientBuilder keyStores(Supplier<KeyStores> stores) {
         keyStores = requireNonNull(stores);
@@ -205,10 +229,10 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Logs in as this user, for a client without a certificate of its own; needs {@link #trust}.
+     * Logs in with a password, for a client without a certificate. Requires {@link #trust}.
      *
-     * @param password asked for at each login, so that it can be changed while the client runs; on a thread of the client's
-     *     that may wait for a file. It is never sent
+     * @param password called for each login, so the password can change while the client runs. It is called on a client
+     *     thread that may block on file I/O. The password itself is never sent
      */
     public KvClientBuilder login(String user, Supplier<String> password) {
         login = new Login(requireNonNull(user), requireNonNull(password));
@@ -216,8 +240,8 @@ public final class KvClientBuilder {
     }
 
     /**
-     * May do what this user may, with a member's {@link #certificates}: for a program that has found out by itself who asks, as the web
-     * console of a member does.
+     * Makes the client act with the permissions of this user. Requires a member's {@link #certificates}. This is for a
+     * program that has authenticated the user itself, such as a member's web console.
      */
     public KvClientBuilder onBehalfOf(String user) {
         login = new Login(requireNonNull(user), null);
@@ -225,10 +249,11 @@ public final class KvClientBuilder {
     }
 
     /**
-     * For a member's web console: names the browser that the preceding {@link #login} or {@link #onBehalfOf} is made for, so that the
-     * audit log records its address. Members ignore it unless this client has a member's certificate or the proof is valid.
+     * Sets the address of the browser for which a member's web console makes the preceding {@link #login} or
+     * {@link #onBehalfOf}, so that the audit log records that address. Members ignore it unless this client has a
+     * member's certificate or the proof is valid.
      *
-     * @param proof issued by the member that has seen the address; may be empty with {@link #onBehalfOf}
+     * @param proof issued by the member that saw the address; may be empty with {@link #onBehalfOf}
      * @throws InvalidArgumentException if neither of these methods was called before
      */
     public KvClientBuilder forwardedFor(String address, String proof) {
@@ -240,8 +265,10 @@ public final class KvClientBuilder {
     }
 
     /**
-     * @throws InvalidArgumentException if a setting is out of bounds, there is no endpoint, or certificates cannot be used;
-     *     names the setting
+     * Builds a client with the current settings.
+     *
+     * @throws InvalidArgumentException if a setting is out of range, there is no endpoint, or the certificates cannot
+     *     be used; the exception names the setting
      */
     public KvClient build() {
         return BlockingKvClient.over(settings());
@@ -262,7 +289,7 @@ public final class KvClientBuilder {
         check(
                 login == null || certificates != null || keyStores != null,
                 "login",
-                "needs TLS: name the members' authorities by trust()");
+                "needs TLS: call trust() with the CA certificates of the members");
         check(login == null || !login.user().isEmpty(), "login", "the user's name must not be empty");
         check(identity == null || !identity.isEmpty(), "identity", "must not be empty");
         return new ClientSettings(

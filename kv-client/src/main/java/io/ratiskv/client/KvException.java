@@ -4,10 +4,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every failure of the client, and the answer to the question that matters: did it happen? Nothing else is thrown by
- * a call, except what a caller's own code throws (a transaction body, a codec) and {@link NullPointerException}.
+ * The base class of all client failures. Its {@link #outcome} says whether the operation was applied. A call throws no
+ * other exception, except {@link NullPointerException} and those from the application's own code, such as a transaction
+ * body or a codec.
  *
- * <p>Messages are for people; programs look at the type and its fields.
+ * <p>Exception messages are for human readers. Programs should check the exception's type and fields.
  */
 public abstract sealed class KvException extends RuntimeException
         permits InvalidRequestException,
@@ -38,20 +39,20 @@ public abstract sealed class KvException extends RuntimeException
         this.requestId = requestId;
     }
 
-    /** What became of the call. */
+    /** Returns whether the operation was applied. */
     public final Outcome outcome() {
         return outcome;
     }
 
     /**
-     * Whether the same call, made anew a little later, may succeed. The client has already retried within the
-     * deadline. Never true while the outcome is unknown: resolve that first.
+     * Returns whether repeating the call later may succeed. The client has already retried it until the deadline. This
+     * is never true while the outcome is unknown: resolve the write first.
      */
     public final boolean retryable() {
         return retryable;
     }
 
-    /** The write's id, if it was a write that got so far as to have one. */
+    /** Returns the request id, if the call was a write and had already been assigned one. */
     public final Optional<RequestId> requestId() {
         return Optional.ofNullable(requestId);
     }

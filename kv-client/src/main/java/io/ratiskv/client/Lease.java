@@ -4,16 +4,19 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * A lease that this client keeps alive: it asks anew at a third of the time to live.
+ * A lease that this client keeps alive, by renewing it after each third of its time to live.
  *
- * <p>By this client's own monotonic clock it knows until when the store must keep the lease: time to live after it sent
- * the last request that was answered, less a millisecond, in which the store counts. A fifth of the time to live before that the lease is {@link State#AT_RISK}: what
- * must not outlive it should stop now. At that time it is {@link State#LOST}, even if the store may still keep it: from
- * then on somebody else may hold what it stood for. A lease that was at risk is {@link State#ALIVE} again once an answer
- * comes; one that is lost stays so.
+ * <p>The client uses its own monotonic clock to compute how long the store is guaranteed to keep the lease: for the
+ * time to live from when it sent the last successful request, less one millisecond for the resolution of the store's
+ * clock.
+ *
+ * <p>A fifth of the time to live before that point, the lease becomes {@link State#AT_RISK}, and work that must not
+ * outlive it should stop. At that point it becomes {@link State#LOST}, even if the store still has it, because another
+ * client may now acquire whatever the lease protected. A lease at risk becomes {@link State#ALIVE} again when a renewal
+ * succeeds. A lost lease stays lost.
  */
 public interface Lease extends AutoCloseable {
-    /** How certain it is. */
+    /** The state of a lease as this client knows it. */
     enum State {
         ALIVE,
         AT_RISK,
@@ -21,7 +24,7 @@ public interface Lease extends AutoCloseable {
         CLOSED
     }
 
-    /** Part of the time to live before its end from which on a lease is at risk: 1/5. */
+    /** A lease is at risk during the last {@code 1 / AT_RISK_FRACTION} of its time to live. */
     int AT_RISK_FRACTION = 5;
 
     long id();
@@ -30,30 +33,31 @@ public interface Lease extends AutoCloseable {
 
     State state();
 
-    /** For how long it is certainly valid from now; zero once it is lost or closed. */
+    /** Returns how much longer the lease is guaranteed to be valid; zero once it is lost or closed. */
     Duration remaining();
 
     /**
-     * Reports each change of the state, in order, one at a time, on the client's executor; first the present one.
+     * Registers a listener that receives the current state and then every change, in order and one at a time, on the
+     * client's executor.
      */
     void onState(Consumer<State> listener);
 
     /**
-     * As {@link #onState}, but before any listener of that, and on whichever thread has found out: the client's own
-     * timer, mostly. For what cannot wait, such as interrupting who works under the lease; it must not wait itself, nor
-     * call the client, for all leases of the client wait with it.
+     * Like {@link #onState}, but the listener runs before those listeners and on the thread that detected the change,
+     * usually the client's timer. Use it for urgent actions, such as interrupting a thread that works under the lease.
+     * The listener must not block or call the client, because that would delay all leases of the client.
      */
     default void onStateAtOnce(Consumer<State> listener) {
         onState(listener);
     }
 
     /**
-     * Revokes it: its keys go now. If that cannot be done within the client's deadline they go when it ends. A thread that
-     * is interrupted does not wait until it is done.
+     * Revokes the lease, which deletes its keys immediately. If that fails within the client's deadline, the keys are
+     * deleted when the lease expires. An interrupted thread does not wait for the revocation.
      */
     @Override
     void close();
 
-    /** Stops keeping it alive without revoking it. */
+    /** Stops renewing the lease without revoking it. */
     void abandon();
 }

@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The id chosen for a lease is taken. */
+/** Thrown when the id requested for a lease is already in use. */
 public final class LeaseExistsException extends RejectedException {
     private static final long serialVersionUID = 1;
 

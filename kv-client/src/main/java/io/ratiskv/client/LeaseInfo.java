@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * One lease as the store sees it.
+ * The state of a lease in the store.
  *
- * @param ttl granted time to live
- * @param remaining it is valid at least so long from when it was read
- * @param keyCount keys that hang on it
- * @param keys those keys, if they were asked for
+ * @param ttl the granted time to live
+ * @param remaining how long the lease is valid at least, from the time of the read
+ * @param keyCount the number of attached keys
+ * @param keys the attached keys, if they were requested
  */
 public record LeaseInfo(long id, Duration ttl, Duration remaining, long keyCount, List<Bytes> keys) {}

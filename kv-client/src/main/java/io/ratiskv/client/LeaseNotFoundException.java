@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** There is no such lease, or no more. */
+/** Thrown when a lease does not exist, for example because it has expired or was revoked. */
 public final class LeaseNotFoundException extends RejectedException {
     private static final long serialVersionUID = 1;
 

@@ -4,57 +4,63 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Leases: keys put with one ({@link Put#withLease}) go away when it ends. Blocking; every call ends within the client's
- * deadline. The store never ends a lease before its time to live has passed since it was last kept alive, whatever
- * clocks, pauses and elections do; how late it may be is described in docs/guarantees.md.
+ * Manages leases. Keys that are attached to a lease ({@link Put#withLease}) are deleted when it expires or is revoked.
+ * Every call blocks, and returns within the client's deadline.
+ *
+ * <p>A lease never expires before its time to live has passed since the last keep-alive, regardless of clock changes,
+ * pauses and elections. docs/guarantees.md describes how late it may expire.
  */
 public interface Leases {
     Duration TTL_MIN = Duration.ofMillis(100);
     Duration TTL_MAX = Duration.ofHours(24);
 
     /**
-     * A new lease, kept alive in the background until it is closed.
+     * Grants a lease and keeps it alive in the background until it is closed.
      *
      * @throws InvalidArgumentException if {@code ttl} is out of range
-     * @throws LimitReachedException if there are too many
+     * @throws LimitReachedException if there are too many leases
      */
     Lease grant(Duration ttl);
 
     /**
-     * A new lease with an id of the caller's choice (1 or more).
+     * Like {@link #grant(Duration)}, with a positive id that the caller chooses.
      *
-     * @throws LeaseExistsException if the id is taken
+     * @throws LeaseExistsException if the id is in use
      */
     Lease grant(Duration ttl, long id);
 
-    /** A new lease that nobody keeps alive: it ends after {@code ttl}, or when it is revoked. Returns its id. */
+    /**
+     * Grants a lease that the client does not keep alive, and returns its id. The lease expires after {@code ttl},
+     * unless it is renewed or revoked.
+     */
     long grantOnce(Duration ttl);
 
-    /** As {@link #grantOnce(Duration)}, with an id of the caller's choice. */
+    /** Like {@link #grantOnce(Duration)}, with an id that the caller chooses. */
     long grantOnce(Duration ttl, long id);
 
     /**
-     * Renews the lease for its whole time to live.
+     * Renews a lease for its whole time to live.
      *
-     * @return that time
-     * @throws LeaseNotFoundException if there is no such lease
+     * @return the time to live
+     * @throws LeaseNotFoundException if the lease does not exist
      */
     Duration keepAlive(long id);
 
     /**
-     * Ends it and deletes its keys, in one revision. Returns how many.
+     * Revokes a lease and deletes its keys in one revision.
      *
-     * @throws LeaseNotFoundException if there is no such lease
+     * @return the number of deleted keys
+     * @throws LeaseNotFoundException if the lease does not exist
      */
     long revoke(long id);
 
     /**
-     * For how long it is valid, and, if wanted, the keys that are attached to it.
+     * Returns the remaining time of a lease and, optionally, its attached keys.
      *
-     * @throws LeaseNotFoundException if there is no such lease
+     * @throws LeaseNotFoundException if the lease does not exist
      */
     LeaseInfo timeToLive(long id, boolean withKeys);
 
-    /** Every lease, ascending by id, without keys. */
+    /** Returns all leases, sorted by id and without their keys. */
     List<LeaseInfo> list();
 }

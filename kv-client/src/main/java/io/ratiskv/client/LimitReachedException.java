@@ -2,7 +2,10 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** There are as many leases, keys of a lease, protected ranges, or watches of a member, as there may be. Nothing was changed. */
+/**
+ * Thrown when a request would exceed a limit on a count, such as the number of leases, keys of a lease, protected
+ * ranges or watches of a member. Nothing was changed.
+ */
 public final class LimitReachedException extends RejectedException {
     private static final long serialVersionUID = 1;
 

@@ -4,15 +4,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who a client is, if that is not what its certificate says.
+ * The user that a client logs in as, if its certificate does not identify the user.
  *
- * @param password asked for at each login, on a thread that may wait, so that it can be changed while the client runs; null: the
- *     certificate is a member's, which speaks for this user
- * @param clientAddress see {@link KvClientBuilder#forwardedFor}; empty: none
- * @param clientAddressProof see there
+ * @param password called for each login, on a thread that may block, so the password can change while the client runs;
+ *     null if the client has a member's certificate and acts on behalf of the user
+ * @param clientAddress see {@link KvClientBuilder#forwardedFor}; empty for none
+ * @param clientAddressProof see {@link KvClientBuilder#forwardedFor}
  */
 public record Login(String user, @Nullable Supplier<String> password, String clientAddress, String clientAddressProof) {
-    /** A login from the address of the connection itself. */
+    /** Creates a login without a forwarded address. */
     public Login(String user, @Nullable Supplier<String> password) {
         this(user, password, "", "");
     }

@@ -1,14 +1,14 @@
 package io.ratiskv.client;
 
 /**
- * A member of the cluster as its configuration names it.
+ * A member as listed in the cluster's configuration.
  *
- * @param raftAddress where other members reach it
- * @param clientAddress where clients reach it; empty if not known
- * @param incarnation changes whenever it starts on an empty disk; empty if not known
+ * @param raftAddress the address that other members connect to
+ * @param clientAddress the address that clients connect to; empty if unknown
+ * @param incarnation changes whenever the member starts with an empty disk; empty if unknown
  */
 public record Member(String id, String raftAddress, String clientAddress, String incarnation) {
-    /** A member whose incarnation does not matter. */
+    /** Creates a member with an unknown incarnation. */
     public Member(String id, String raftAddress, String clientAddress) {
         this(id, raftAddress, clientAddress, "");
     }

@@ -3,9 +3,10 @@ package io.ratiskv.client;
 import java.util.List;
 
 /**
- * One member with what monitoring sees of it.
+ * The status, metrics and readiness of one member.
  *
- * @param metrics in Prometheus' text format; empty if the member is too busy for them, or of a build that does not send them
- * @param unready why it is not ready, {@code name: detail}; empty if it is
+ * @param metrics the metrics in the Prometheus text format; empty if the member is too busy or its version does not
+ *     send them
+ * @param unready the reasons why the member is not ready, each as {@code name: detail}; empty if it is ready
  */
 public record MemberFigures(MemberStatus status, String metrics, List<String> unready) {}

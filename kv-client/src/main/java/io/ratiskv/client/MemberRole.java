@@ -1,10 +1,10 @@
 package io.ratiskv.client;
 
-/** What a member is to the cluster at the moment. */
+/** The current Raft role of a member. */
 public enum MemberRole {
     FOLLOWER,
     CANDIDATE,
     LEADER,
-    /** Not yet part of the group, or the group is not running there. */
+    /** The member has not joined the Raft group yet, or Raft is not running on it. */
     STARTING
 }

@@ -1,27 +1,27 @@
 package io.ratiskv.client;
 
 /**
- * How much space a member has, in bytes.
+ * The storage use of a member, in bytes.
  *
- * @param usedBytes what the database takes: tables, and what is in none yet
- * @param quotaBytes most that it may take; 0 = no bound
- * @param freeDiskBytes free where the member keeps its data
- * @param totalDiskBytes size of that disk; 0 = the member is of a build that does not report it
+ * @param usedBytes the size of the database, including data that is not yet flushed to tables
+ * @param quotaBytes the maximum size of the database; 0 for no limit
+ * @param freeDiskBytes the free space on the disk of the data directory
+ * @param totalDiskBytes the size of that disk; 0 if the member's version does not report it
  */
 public record MemberSpace(
         Level quotaLevel, Level diskLevel, long usedBytes, long quotaBytes, long freeDiskBytes, long totalDiskBytes) {
-    /** How short of space it is. */
+    /** How close a member is to running out of space. */
     public enum Level {
         ROOMY,
-        /** Gives space back beforehand; refuses nothing. */
+        /** The member reclaims space early, but rejects no writes. */
         PRESSED,
-        /** Writes that grow the data are refused, if it leads; deletes work. */
+        /** If the member is the leader, it rejects writes that add data. Deletes still work. */
         FULL,
-        /** Only the reserve is left: no leader takes writes that grow the data, and deletes go step by step. */
+        /** Only the reserve is left. Any leader rejects writes that add data, and deletes proceed in small steps. */
         CRITICAL
     }
 
-    /** The worse of both. */
+    /** Returns the more severe of the quota level and the disk level. */
     public Level level() {
         return quotaLevel.compareTo(diskLevel) > 0 ? quotaLevel : diskLevel;
     }

@@ -6,18 +6,18 @@ import java.util.List;
 /**
  * The status of one member.
  *
- * @param leaderId who leads, as far as this member knows; empty if nobody
- * @param compactRevision oldest revision that can still be read
- * @param storeBytes bytes of the live store's files on disk
- * @param snapshotIndex log index of the newest snapshot
- * @param sessions open sessions
- * @param logTime time that the cluster counts for leases and sessions
- * @param keysEstimate keys that exist now, roughly
+ * @param leaderId the leader as far as this member knows; empty if there is none
+ * @param compactRevision the oldest revision that can still be read
+ * @param storeBytes the size of the live store's files on disk
+ * @param snapshotIndex the log index of the latest snapshot
+ * @param sessions the number of open sessions
+ * @param logTime the cluster's clock, by which leases and sessions expire
+ * @param keysEstimate the approximate number of keys
  * @param snapshotTime how long the last snapshot took
- * @param snapshotPause how long applying stood still for it
+ * @param snapshotPause how long the last snapshot paused the applying of entries
  * @param members the cluster's configuration
- * @param alarms why the member does not serve, if so
- * @param space how much space it has
+ * @param alarms the reasons why the member is not serving requests, if any
+ * @param space the member's storage use
  */
 public record MemberStatus(
         String clusterId,

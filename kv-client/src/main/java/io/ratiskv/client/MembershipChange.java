@@ -3,21 +3,22 @@ package io.ratiskv.client;
 import java.util.Objects;
 
 /**
- * One change of who is in the cluster. Each is safe to repeat: where there is nothing to do, that is success.
+ * A change to the cluster's membership. Every change is idempotent: it succeeds if the cluster is already in the
+ * requested state.
  *
- * @param kind what is to be done
- * @param member the member; for {@link Kind#REMOVE} and {@link Kind#MOVE_LEADER} only its name counts
+ * @param kind the kind of change
+ * @param member the affected member; {@link Kind#REMOVE} and {@link Kind#MOVE_LEADER} use only its name
  */
 public record MembershipChange(Kind kind, Member member) {
-    /** What can be changed. */
+    /** The kinds of membership change. */
     public enum Kind {
-        /** Takes in a member whose process runs, on an empty disk, at these addresses. */
+        /** Adds a member. Its process must be running at the given addresses, with an empty disk. */
         ADD,
-        /** Lets a member go, dead or alive, the leader too. */
+        /** Removes a member, whether or not it is running. It may be the leader. */
         REMOVE,
-        /** The member of this name is from now on the process, on an empty disk, at these addresses. */
+        /** Replaces the member of this name with the process at the given addresses, which must have an empty disk. */
         REPLACE,
-        /** Has this member lead. */
+        /** Transfers leadership to this member. */
         MOVE_LEADER
     }
 
@@ -27,8 +28,11 @@ public record MembershipChange(Kind kind, Member member) {
     }
 
     /**
-     * @param raftAddress {@code host:port} where the other members reach it; a host name is looked up at every connect
-     * @param clientAddress {@code host:port} where clients reach it
+     * Returns a change that adds a member.
+     *
+     * @param raftAddress the {@code host:port} that other members connect to; a host name is resolved for every
+     *     connection
+     * @param clientAddress the {@code host:port} that clients connect to
      */
     public static MembershipChange add(String name, String raftAddress, String clientAddress) {
         return new MembershipChange(Kind.ADD, new Member(name, raftAddress, clientAddress));
@@ -38,7 +42,7 @@ public record MembershipChange(Kind kind, Member member) {
         return new MembershipChange(Kind.REMOVE, new Member(name, "", ""));
     }
 
-    /** See {@link #add} for the addresses. */
+    /** Returns a change that replaces a member. See {@link #add} for the addresses. */
     public static MembershipChange replace(String name, String raftAddress, String clientAddress) {
         return new MembershipChange(Kind.REPLACE, new Member(name, raftAddress, clientAddress));
     }

@@ -1,36 +1,39 @@
 package io.ratiskv.client;
 
-/** A change of the members was refused, and not begun; the message has the reason and what to do instead. */
+/**
+ * Thrown when the cluster rejects a membership change. Except for {@link Reason#FAILED}, the change was not started.
+ * The message gives the reason and the remedy.
+ */
 public final class MembershipException extends RejectedException {
     private static final long serialVersionUID = 1;
 
-    /** Why it was refused. */
+    /** The reason for the rejection. */
     public enum Reason {
         /** No member has this name. */
         NOT_A_MEMBER,
-        /** A member has this name, at other addresses. */
+        /** A member with this name exists at other addresses. */
         NAME_TAKEN,
         /** Another member has this address. */
         ADDRESS_TAKEN,
-        /** A name or an address is not one. */
+        /** A name or an address is invalid. */
         MALFORMED,
-        /** No process of this member answers at the address. */
+        /** No process of this member responds at the address. */
         UNREACHABLE,
         /** The process at the address belongs to another cluster. */
         WRONG_CLUSTER,
-        /** The process at the address runs a version that does not understand what the others write. */
+        /** The process at the address runs a version that cannot read the cluster's log format. */
         TOO_OLD,
-        /** The member that is to be replaced is alive. */
+        /** The member to be replaced is still running. */
         STILL_ALIVE,
-        /** Nobody would be left. */
+        /** The change would remove the last voting member. */
         LAST_VOTER,
-        /** Too few members answer for the change, or would afterwards. */
+        /** Too few members respond to make the change, or to form a majority after it. */
         QUORUM,
-        /** Another change is under way. */
+        /** Another membership change is in progress. */
         IN_PROGRESS,
         /**
-         * It was begun, and given up: the new member stopped answering, or leadership was lost. In the latter case the
-         * next leader may complete it; ask again to find out.
+         * The change was started and then aborted, because the new member stopped responding or the leader changed. In
+         * the latter case the next leader may complete it; repeat the request to find out.
          */
         FAILED,
         /** A reason that this version of the client does not know. */

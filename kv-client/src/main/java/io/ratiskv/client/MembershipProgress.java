@@ -3,14 +3,14 @@ package io.ratiskv.client;
 import java.util.List;
 
 /**
- * How far a change of the members is.
+ * The progress of a membership change.
  *
- * @param done nothing is left to do
- * @param what is being done, or is the case, as a sentence for people
- * @param reached how far a member that is being filled has come; 0 if none is
- * @param goal how far it must come
- * @param inBytes these are bytes of a snapshot; else entries of the log
- * @param members the cluster's configuration at this moment
+ * @param done whether the change is complete
+ * @param what a human-readable description of the current step or state
+ * @param reached the position of a member that is catching up; 0 if there is none
+ * @param goal the position that it must reach
+ * @param inBytes whether the positions are bytes of a snapshot, as opposed to log entries
+ * @param members the cluster's current configuration
  */
 public record MembershipProgress(
         boolean done, String what, long reached, long goal, boolean inBytes, List<Member> members) {

@@ -10,22 +10,28 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * What is sent to a queue: by itself ({@link Queues#send}), or in the commit that writes the data it is about ({@link
- * Transaction#send}, or as an operation of a {@link Txn}). Immutable; the methods return changed copies.
+ * A message for a queue or topic. Send it on its own with {@link Queues#send}, or atomically with the data that it
+ * refers to, with {@link Transaction#send} or as an operation of a {@link Txn}. Instances are immutable; the methods
+ * return modified copies.
  *
- * @param queue which it is sent to; of one that was received: which it was sent to, or which got this copy from the topic
- * @param topic each queue with a matching binding gets a copy; empty: it is sent to a queue
- * @param body up to {@link #BODY_BYTES_MAX}
- * @param headers for programs in between, up to {@link #HEADERS_BYTES_MAX} together, in the order in which they were added
- * @param group messages of one are handed out one after the other, in the order in which they were sent; empty: of none
- * @param priority 0 to {@link #PRIORITY_MAX}; the greatest goes first, but within a group
- * @param delay it is not delivered earlier. It joins the order of its group only when the delay ends, so later messages of the
- *     group can overtake it
- * @param timeToLive counted from the send; zero: the {@linkplain QueueSpec#timeToLive(Duration) queue's default}
- * @param messageId chosen by the sender: a second message with it is refused ({@link DuplicateMessageException}), and so is
- *     all that was to be committed with it, for as long as the queue remembers ids; empty: none
- * @param routingKey words separated by dots, up to 255 bytes, which are matched against the {@linkplain Binding patterns} of the
- *     topic; empty: none. Needs log format 5
+ * @param queue the destination queue; in a received message, the queue that it was sent to or that received this copy
+ *     from the topic
+ * @param topic the topic, from which each queue with a matching binding receives a copy; empty if the message is sent
+ *     directly to a queue
+ * @param body the payload, up to {@link #BODY_BYTES_MAX} bytes
+ * @param headers metadata in insertion order, up to {@link #HEADERS_BYTES_MAX} bytes in total
+ * @param group the messages of a group are delivered one at a time, in the order in which they were sent; empty for no
+ *     group
+ * @param priority from 0 to {@link #PRIORITY_MAX}. Higher priorities are delivered first, but do not change the order
+ *     within a group
+ * @param delay the minimum time before delivery. The message joins the order of its group only when the delay ends, so
+ *     later messages of the group can overtake it
+ * @param timeToLive the time from the send until the message expires; zero for the
+ *     {@linkplain QueueSpec#timeToLive(Duration) queue's default}
+ * @param messageId a deduplication id that the sender chooses; empty for none. While the queue remembers the id, a
+ *     second message with it is rejected with {@link DuplicateMessageException}, together with the rest of its commit
+ * @param routingKey words separated by dots, up to 255 bytes, which are matched against the topic's {@linkplain Binding
+ *     patterns}; empty for none. Requires log format 5
  */
 public record Message(
         String queue,
@@ -43,7 +49,7 @@ public record Message(
     public static final int HEADERS_BYTES_MAX = 16 * 1024;
     public static final int PRIORITY_MAX = 9;
 
-    /** Bounds are not checked here, but by the methods: what comes from members of a later version may be larger. */
+    /** Does not check limits, because members of a later version may send larger values. The methods check them. */
     public Message {
         requireNonNull(queue, "queue");
         requireNonNull(topic, "topic");
@@ -56,7 +62,7 @@ public record Message(
         requireNonNull(routingKey, "routingKey");
     }
 
-    /** Without a routing key. */
+    /** Creates a message without a routing key. */
     public Message(
             String queue,
             String topic,
@@ -70,14 +76,14 @@ public record Message(
         this(queue, topic, body, headers, group, priority, delay, timeToLive, messageId, "");
     }
 
-    /** An empty one for a queue. */
+    /** Returns an empty message for a queue. */
     public static Message to(String queue) {
         return empty(queue, "");
     }
 
     /**
-     * An empty one for a topic: each queue with a matching binding gets a copy, or none does, since one full queue refuses for all. A topic
-     * without queues keeps nothing.
+     * Returns an empty message for a topic. Either every queue with a matching binding receives a copy or none does: if
+     * one of them is full, the send fails. A topic without queues discards the message.
      */
     public static Message toTopic(String topic) {
         return empty("", QueueBounds.name("send.topic", topic));
@@ -110,17 +116,17 @@ public record Message(
         return body(Bytes.of(newBody));
     }
 
-    /** In UTF-8. */
+    /** Sets the body, encoded as UTF-8. */
     public Message body(String newBody) {
         return body(Bytes.of(newBody));
     }
 
-    /** The body read as UTF-8. */
+    /** Returns the body decoded as UTF-8. */
     public String bodyText() {
         return body.utf8();
     }
 
-    /** In place of one that has the same name. */
+    /** Adds a header, replacing any header with the same name. */
     public Message header(String name, String value) {
         return with(draft -> draft.headers.put(requireNonNull(name, "name"), requireNonNull(value, "value")));
     }
@@ -137,7 +143,10 @@ public record Message(
         return with(draft -> draft.delay = newDelay);
     }
 
-    /** With the delay from now, by this machine's clock, until then; none if that is past. */
+    /**
+     * Sets the delay to the time from now until {@code time}, by this machine's clock. A time in the past means no
+     * delay.
+     */
     public Message deliverAt(Instant time) {
         Duration left = Duration.between(Instant.now(), time);
         return delay(left.isNegative() ? Duration.ZERO : left);
@@ -155,7 +164,7 @@ public record Message(
         return with(draft -> draft.routingKey = newRoutingKey);
     }
 
-    /** The same for another queue: to pass on what was received. */
+    /** Returns a copy that is addressed to another queue, to forward a received message. */
     public Message passedTo(String newQueue) {
         return with(draft -> {
             draft.queue = newQueue;
@@ -169,7 +178,7 @@ public record Message(
         return draft.done().checked();
     }
 
-    /** A copy while it is changed. */
+    /** A mutable copy, from which the modified instance is built. */
     private static final class Draft {
         private String queue;
         private String topic;

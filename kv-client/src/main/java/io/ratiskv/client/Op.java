@@ -1,4 +1,4 @@
 package io.ratiskv.client;
 
-/** What a branch of a {@link Txn} may hold: the same requests that can be sent on their own. */
+/** An operation in a branch of a {@link Txn}. These are the same requests that can be sent on their own. */
 public sealed interface Op permits Put, Delete, Range, Txn, Message, Settlement {}

@@ -1,7 +1,7 @@
 package io.ratiskv.client;
 
-/** What one {@link Op} of a transaction answered. */
+/** The result of one {@link Op} in a transaction. */
 public sealed interface OpResult permits PutResult, DeleteResult, RangeResult, TxnResult, SendResult, SettleResult {
-    /** Store revision after the operation. */
+    /** Returns the store revision after the operation. */
     long revision();
 }

@@ -5,8 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members have no space for more, and this write might grow what they keep; it was not applied. Deletes work, and what they
- * delete is given back within seconds, so the same write may succeed a little later without anybody doing anything else.
+ * Thrown when the cluster is out of storage space and the write might add data. The write was not applied. Deletes
+ * still work, and their space is reclaimed within seconds, so a later retry may succeed without an operator's
+ * intervention.
  */
 public sealed class OutOfSpaceException extends OverloadedException permits QuotaExceededException {
     private static final long serialVersionUID = 1;
@@ -29,17 +30,20 @@ public sealed class OutOfSpaceException extends OverloadedException permits Quot
         this.actualBytes = actualBytes;
     }
 
-    /** The members' setting that is the bound: {@code storage.quota-bytes}, {@code storage.min-free-bytes}, … */
+    /**
+     * Returns the member setting that defines the limit, such as {@code storage.quota-bytes} or
+     * {@code storage.min-free-bytes}.
+     */
     public String setting() {
         return setting;
     }
 
-    /** The bound. */
+    /** Returns the limit. */
     public long limitBytes() {
         return limitBytes;
     }
 
-    /** What was found: for a quota what is used, for a disk what is free. */
+    /** Returns the measured value: the used bytes for a quota, or the free bytes for a disk. */
     public long actualBytes() {
         return actualBytes;
     }

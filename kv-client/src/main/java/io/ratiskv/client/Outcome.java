@@ -1,11 +1,16 @@
 package io.ratiskv.client;
 
-/** What became of a call that failed. */
+/** Whether the operation of a failed call was applied. */
 public enum Outcome {
-    /** The store has applied the command; only its answer is missing. */
+    /** The store applied the operation; only its response is missing. */
     APPLIED,
-    /** The store has not applied the command and, under its request id, never will. A failed read is this too. */
+    /**
+     * The store has not applied the operation, and never will under its request id. A failed read also has this
+     * outcome.
+     */
     NOT_APPLIED,
-    /** It may have been applied, or may still be; {@link KvClient#resolve} finds out. */
+    /**
+     * The operation may have been applied, or may be applied later. {@link KvClient#resolve} determines the outcome.
+     */
     UNKNOWN
 }

@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deadline passed after the write had been sent and before its outcome was known. It may have been
- * applied, or may still be: {@link KvClient#resolve} with the {@link #id} finds out, now or after a restart.
+ * Thrown when the deadline expires after a write was sent but before its outcome is known. The write may have been
+ * applied, or may be applied later. To determine the outcome, now or after a restart, pass {@link #id} to
+ * {@link KvClient#resolve}.
  */
 public final class OutcomeUnknownException extends KvException {
     private static final long serialVersionUID = 1;
@@ -22,12 +23,12 @@ public final class OutcomeUnknownException extends KvException {
         this.tried = List.copyOf(tried);
     }
 
-    /** What to resolve. */
+    /** Returns the id to pass to {@link KvClient#resolve}. */
     public RequestId id() {
         return id;
     }
 
-    /** Each endpoint that was tried, with its last failure. */
+    /** Returns each endpoint that the client tried, with its last failure. */
     public List<UnavailableException.Tried> tried() {
         return tried;
     }

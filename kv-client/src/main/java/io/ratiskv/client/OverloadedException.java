@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A bound was hit, in this client or on the members; it was not applied. */
+/** Thrown when the client or the members have reached a load limit. The request was not applied. */
 public sealed class OverloadedException extends UnavailableException permits OutOfSpaceException, RateLimitedException {
     private static final long serialVersionUID = 1;
 
@@ -16,8 +16,8 @@ public sealed class OverloadedException extends UnavailableException permits Out
     }
 
     /**
-     * Without a stack: refusals come in numbers just when everybody is busy, and the place where one is made is of no
-     * use. Blocking calls give it the stack of their caller.
+     * Does not record a stack trace. Rejections are frequent exactly when the process is busy, and the stack of the
+     * thread that creates them is not useful. Blocking calls set their caller's stack trace instead.
      */
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized") // does nothing, so there is nothing to guard
@@ -25,7 +25,7 @@ public sealed class OverloadedException extends UnavailableException permits Out
         return this;
     }
 
-    /** When to come back; zero if that is not known. */
+    /** Returns how long to wait before retrying; zero if unknown. */
     public Duration retryAfter() {
         return retryAfter;
     }

@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The caller may not do this, or has not proved who it is. */
+/** Thrown when the caller lacks the required permission or has not authenticated. */
 public final class PermissionDeniedException extends RejectedException {
     private static final long serialVersionUID = 1;
 

@@ -1,12 +1,12 @@
 package io.ratiskv.client;
 
 /**
- * Answer to a change of what is protected, which makes no revision.
+ * The result of protecting or unprotecting a range, which creates no revision.
  *
- * @param changed whether it was otherwise before
+ * @param changed whether the protection changed
  */
 public record ProtectResult(boolean changed) implements WriteResult {
-    /** 0. */
+    /** Returns 0, because the change creates no revision. */
     @Override
     public long revision() {
         return 0;

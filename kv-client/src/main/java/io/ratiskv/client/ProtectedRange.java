@@ -1,8 +1,8 @@
 package io.ratiskv.client;
 
 /**
- * Keys that only writes with a {@link Fence} may change.
+ * A key range that only writes with a {@link Fence} may change.
  *
- * @param newestToken greatest token seen; 0 = none yet
+ * @param newestToken the highest fencing token that the range has seen; 0 for none
  */
 public record ProtectedRange(KeyRange keys, long newestToken) {}

@@ -1,8 +1,8 @@
 package io.ratiskv.client;
 
 /**
- * Client and member share no version of the protocol, or the endpoint does not support it at all; or what is asked for
- * is new, and not every member of the cluster knows it yet.
+ * Thrown when the client and a member have no protocol version in common, the endpoint does not speak the protocol, or
+ * the request uses a feature that not all members support yet.
  */
 public final class ProtocolMismatchException extends KvException {
     private static final long serialVersionUID = 1;

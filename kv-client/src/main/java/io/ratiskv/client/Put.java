@@ -3,12 +3,12 @@ package io.ratiskv.client;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Writes one key. Immutable; the methods answer changed copies.
+ * A request to write one key. Instances are immutable; the methods return modified copies.
  *
- * @param lease lease that the key shall hang on; 0 = none
- * @param wantsPrevious answer with the key's previous state
- * @param keepsValue keep the value that the key has; the key must exist
- * @param keepsLease keep the lease that the key has; the key must exist
+ * @param lease the lease to attach the key to; 0 for none
+ * @param wantsPrevious whether the result includes the key's previous state
+ * @param keepsValue whether the key keeps its current value; the key must exist
+ * @param keepsLease whether the key keeps its current lease; the key must exist
  */
 public record Put(Bytes key, Bytes value, long lease, boolean wantsPrevious, boolean keepsValue, boolean keepsLease)
         implements Op {
@@ -34,7 +34,10 @@ public record Put(Bytes key, Bytes value, long lease, boolean wantsPrevious, boo
         return new Put(key, value, 0, false, false, false);
     }
 
-    /** Writes the key again with the value it has: a new revision, a new version, perhaps another lease. */
+    /**
+     * Returns a put that rewrites the key with its current value. The key gets a new revision and version, and may be
+     * attached to another lease.
+     */
     public static Put touch(Bytes key) {
         return new Put(key, Bytes.EMPTY, 0, false, true, false);
     }

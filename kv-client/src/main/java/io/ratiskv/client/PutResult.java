@@ -3,9 +3,9 @@ package io.ratiskv.client;
 import java.util.Optional;
 
 /**
- * Answer to a {@link Put}.
+ * The result of a {@link Put}.
  *
- * @param revision the revision that the put made
- * @param previous the key's previous state, if asked for and if it existed
+ * @param revision the revision that the put created
+ * @param previous the key's previous state, if it was requested and the key existed
  */
 public record PutResult(long revision, Optional<KeyValue> previous) implements OpResult, WriteResult {}

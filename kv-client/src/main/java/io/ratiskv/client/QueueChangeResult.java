@@ -1,14 +1,14 @@
 package io.ratiskv.client;
 
 /**
- * Answer to a change of queues or consumers, which makes no revision.
+ * The result of a change to queues or consumers, which creates no revision.
  *
- * @param created the queue, or the binding, was not there
- * @param messages that were deleted or moved
- * @param nextId where to go on, if there is more to do; else 0
+ * @param created whether the queue or binding is new
+ * @param messages the number of messages that were deleted or moved
+ * @param nextId the message id at which to continue; 0 if the change is complete
  */
 public record QueueChangeResult(boolean created, int messages, long nextId) implements WriteResult {
-    /** 0. */
+    /** Returns 0, because the change creates no revision. */
     @Override
     public long revision() {
         return 0;

@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A queue with its consumers and waiting groups.
+ * A queue with its consumers, blocked groups and bindings.
  *
- * @param consumers up to 1,000
- * @param heldGroups groups that wait because one of their messages has failed or is a dead letter, up to 100
- * @param topics of which it gets copies
- * @param bindings to these topics, ascending by topic and pattern
+ * @param consumers up to 1,000 consumers
+ * @param heldGroups up to 100 groups that are blocked by a failed message or a dead letter
+ * @param topics the topics that the queue is bound to
+ * @param bindings the bindings to these topics, sorted by topic and pattern
  */
 public record QueueDetails(
         QueueInfo info,
@@ -17,7 +17,7 @@ public record QueueDetails(
         List<HeldGroup> heldGroups,
         List<String> topics,
         List<Binding> bindings) {
-    /** Of a queue that gets every message of its topics. */
+    /** Creates the details of a queue that receives every message of its topics. */
     public QueueDetails(QueueInfo info, List<Consumer> consumers, List<HeldGroup> heldGroups, List<String> topics) {
         this(
                 info,
@@ -32,13 +32,13 @@ public record QueueDetails(
     /**
      * A registered consumer.
      *
-     * @param name {@link Consume#name}
-     * @param lease with which it ends
-     * @param prefetch how many messages it has at a time
-     * @param workers how many of them it works on at a time
-     * @param messages that it has
-     * @param oldestId message that it has had for longest; 0 = none
-     * @param oldestTime for how long
+     * @param name see {@link Consume#name}
+     * @param lease the lease whose expiry removes the consumer
+     * @param prefetch the maximum number of messages that it holds
+     * @param workers how many of them it processes concurrently
+     * @param messages the number of messages that it holds
+     * @param oldestId the message that it has held the longest; 0 for none
+     * @param oldestTime how long it has held that message
      */
     public record Consumer(
             long id,
@@ -51,10 +51,10 @@ public record QueueDetails(
             Duration oldestTime) {}
 
     /**
-     * A group that does not go on.
+     * A message group that is blocked.
      *
-     * @param waiting messages behind the one that holds it up
-     * @param failedId message that has failed and comes again; 0: a dead letter holds the group
+     * @param waiting the number of messages behind the one that blocks the group
+     * @param failedId the failed message that awaits redelivery; 0 if a dead letter blocks the group
      */
     public record HeldGroup(String group, int waiting, long failedId) {}
 }

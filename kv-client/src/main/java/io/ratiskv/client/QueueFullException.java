@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The queue has no space for the message. Nothing was changed, nothing that was to be committed with it either. */
+/** Thrown when a queue has no space for a message. Nothing was changed, including any writes in the same commit. */
 public final class QueueFullException extends RejectedException {
     private static final long serialVersionUID = 1;
 
@@ -19,7 +19,7 @@ public final class QueueFullException extends RejectedException {
         return queue;
     }
 
-    /** Most messages, or most bytes, as the queue was defined; the message names which. */
+    /** Returns the queue's maximum number of messages or of bytes. The exception message says which was reached. */
     public long limit() {
         return limit;
     }

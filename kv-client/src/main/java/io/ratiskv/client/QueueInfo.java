@@ -3,19 +3,19 @@ package io.ratiskv.client;
 import java.time.Duration;
 
 /**
- * A queue as the store sees it.
+ * The settings and statistics of a queue.
  *
- * @param spec with the values that hold, also where the members' defaults were taken
- * @param paused it takes messages and hands none out
- * @param ready messages that may be handed out, or wait for others of their group
- * @param delayed messages that wait for a time
- * @param held messages that consumers have
- * @param bytes headers and bodies of all of them
- * @param oldestReady how long the oldest of those has waited that may be handed out at once; zero if there is none
- * @param consumers how many are registered
- * @param heldGroups groups that wait because one of their messages has failed or is a dead letter
- * @param counters what has happened to its messages
- * @param deadLettersUsed how full its dead-letter queue is; at 1, sends to this queue are refused
+ * @param spec the effective settings, with the members' defaults filled in
+ * @param paused whether the queue accepts messages but delivers none
+ * @param ready the number of messages that can be delivered or wait behind others of their group
+ * @param delayed the number of messages whose delay has not ended
+ * @param held the number of messages that consumers hold
+ * @param bytes the total size of the headers and bodies of all messages
+ * @param oldestReady how long the oldest immediately deliverable message has waited; zero if there is none
+ * @param consumers the number of registered consumers
+ * @param heldGroups the number of groups that are blocked by a failed message or a dead letter
+ * @param counters the counts of sends, deliveries and their outcomes
+ * @param deadLettersUsed the used fraction of the dead-letter queue; at 1, sends to this queue are rejected
  */
 public record QueueInfo(
         QueueSpec spec,
@@ -30,19 +30,19 @@ public record QueueInfo(
         Counters counters,
         double deadLettersUsed) {
     /**
-     * Numbers of messages since the member that answered was started. They begin again when another member becomes the leader.
+     * Message counts since the responding member started. They restart when another member becomes the leader.
      *
-     * @param delivered redeliveries included
-     * @param failed retries, timeouts and crashes of consumers
-     * @param released returned without a failure
-     * @param refused not sent, because the queue or its dead-letter queue was full
+     * @param delivered deliveries, including redeliveries
+     * @param failed retries, timeouts and consumer crashes
+     * @param released messages that were returned without a failure
+     * @param refused sends that were rejected because the queue or its dead-letter queue was full
      */
     public record Counters(
             long sent, long delivered, long done, long failed, long released, long dead, long expired, long refused) {
         public static final Counters NONE = new Counters(0, 0, 0, 0, 0, 0, 0, 0);
     }
 
-    /** Without counters and dead letters. */
+    /** Creates an instance without counters or dead-letter usage. */
     public QueueInfo(
             QueueSpec spec,
             boolean paused,
@@ -60,7 +60,7 @@ public record QueueInfo(
         return spec.name();
     }
 
-    /** All of them. */
+    /** Returns the total number of ready, delayed and held messages. */
     public long messages() {
         return ready + delayed + held;
     }

@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The queue was not deleted, since there are messages in it. */
+/** Thrown when a queue cannot be deleted because it contains messages. */
 public final class QueueNotEmptyException extends RejectedException {
     private static final long serialVersionUID = 1;
 

@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** There is no such queue. Nothing was changed, nothing that was to be committed with a message to it either. */
+/** Thrown when a queue does not exist. Nothing was changed, including any writes in the same commit. */
 public final class QueueNotFoundException extends RejectedException {
     private static final long serialVersionUID = 1;
 

@@ -7,24 +7,29 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The settings of a queue. Immutable; the methods return changed copies. What is not set has the members' default.
+ * The settings of a queue. Instances are immutable; the methods return modified copies. A setting that is not specified
+ * has the members' default.
  *
- * <p>The limits and the overflow policy of a dead-letter queue bound the dead letters: while it is full, sends to the queues that
- * it serves are refused, unless it has {@link Overflow#OLDEST_DELETED}. A dead-letter queue that was created implicitly counts as
- * full at the {@code messagesMax} of the queue that it serves, but not below 1,000 messages.
+ * <p>The limits and overflow policy of a dead-letter queue bound the number of dead letters. While it is full, sends to
+ * the queues that it serves are rejected, unless it has {@link Overflow#OLDEST_DELETED}. An implicitly created
+ * dead-letter queue is full at the {@code messagesMax} of the queue that it serves, but not below 1,000 messages.
  *
- * @param name text without control characters, up to 255 bytes
- * @param messagesMax most messages in it, those that consumers have included; 0 = 1,000,000
- * @param bytesMax most bytes of headers and bodies; 0 = 1 GiB
- * @param failuresMax a message that has failed so often becomes a dead letter; 0 = 10
- * @param handlerTime how long a consumer may have a message before that counts as a failure; zero = 10 minutes
- * @param dedupeTime how long message ids are remembered, up to 7 days; zero = 10 minutes
- * @param deadLetterQueue where dead letters go; empty = the queue's name and {@code .dead}. Made if it is not there
- * @param keepsExpired messages whose time to live is over become dead letters; else they are deleted
- * @param holdsGroups after a dead letter its group waits until that is redriven or deleted: for copies that are kept by changes
- * @param overflow what happens to a message for which there is no space
- * @param backoff delays after failures; empty: the queue keeps its value, initially {@link Backoff#DEFAULT}
- * @param timeToLive of messages that arrive without one; zero: unlimited; empty: the queue keeps its value, initially unlimited
+ * @param name up to 255 bytes of text without control characters
+ * @param messagesMax the maximum number of messages, including those that consumers hold; 0 for 1,000,000
+ * @param bytesMax the maximum total size of headers and bodies; 0 for 1 GiB
+ * @param failuresMax the number of failures after which a message moves to the dead-letter queue; 0 for 10
+ * @param handlerTime how long a consumer may hold a message before the delivery times out and counts as a failure; zero
+ *     for 10 minutes
+ * @param dedupeTime how long message ids are remembered for deduplication, up to 7 days; zero for 10 minutes
+ * @param deadLetterQueue the dead-letter queue, which is created if necessary; empty for the queue's name followed by
+ *     {@code .dead}
+ * @param keepsExpired whether expired messages move to the dead-letter queue instead of being deleted
+ * @param holdsGroups whether a dead letter blocks its group until it is redriven or deleted. Use this when consumers
+ *     maintain a copy of data from a sequence of changes
+ * @param overflow what happens when a message is sent to the full queue
+ * @param backoff the delays after failures; empty to keep the queue's value, initially {@link Backoff#DEFAULT}
+ * @param timeToLive the time to live of messages that have none of their own; zero for unlimited; empty to keep the
+ *     queue's value, initially unlimited
  */
 public record QueueSpec(
         String name,
@@ -39,7 +44,10 @@ public record QueueSpec(
         Overflow overflow,
         Optional<Backoff> backoff,
         Optional<Duration> timeToLive) {
-    /** After its n-th failure a message waits for {@code first * multiplier ^ (n - 1)}, but no longer than {@code max}. */
+    /**
+     * Exponential backoff: after its n-th failure a message waits for {@code first * multiplier ^ (n - 1)}, but no
+     * longer than {@code max}.
+     */
     public record Backoff(Duration first, Duration max, double multiplier) {
         public static final Backoff DEFAULT = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(5), 2);
 
@@ -49,20 +57,20 @@ public record QueueSpec(
         }
     }
 
-    /** What happens to a message for which a queue has no space. */
+    /** What happens when a message is sent to a full queue. */
     public enum Overflow {
-        /** It is refused with {@link QueueFullException}. */
+        /** The send is rejected with {@link QueueFullException}. */
         REFUSE,
         /**
-         * The oldest messages that no consumer has become dead letters: for copies from a topic, whose slow reader must not stop
-         * senders.
+         * The oldest messages that no consumer holds move to the dead-letter queue. Use this for a topic's subscriber
+         * that must not block senders when it is slow.
          */
         OLDEST_DEAD,
-        /** The oldest messages that no consumer has are deleted. */
+        /** The oldest messages that no consumer holds are deleted. */
         OLDEST_DELETED
     }
 
-    /** Bounds are not checked here, but by the methods: what comes from members of a later version may be larger. */
+    /** Does not check limits, because members of a later version may send larger values. The methods check them. */
     public QueueSpec {
         requireNonNull(name, "name");
         requireNonNull(handlerTime, "handlerTime");
@@ -73,7 +81,7 @@ public record QueueSpec(
         requireNonNull(timeToLive, "timeToLive");
     }
 
-    /** Without a backoff and a time to live. */
+    /** Creates settings without a backoff or a time to live. */
     public QueueSpec(
             String name,
             int messagesMax,
@@ -146,12 +154,12 @@ public record QueueSpec(
         return with(draft -> draft.deadLetterQueue = newDeadLetterQueue);
     }
 
-    /** Messages whose time to live is over become dead letters. */
+    /** Moves expired messages to the dead-letter queue instead of deleting them. */
     public QueueSpec keepingExpired() {
         return with(draft -> draft.keepsExpired = true);
     }
 
-    /** After a dead letter its group waits until that is redriven or deleted. */
+    /** Makes a dead letter block its group until it is redriven or deleted. */
     public QueueSpec holdingGroups() {
         return with(draft -> draft.holdsGroups = true);
     }
@@ -161,21 +169,21 @@ public record QueueSpec(
     }
 
     /**
-     * Sets the delays after failures. Needs log format 5.
+     * Sets the delays after failures. Requires log format 5.
      *
-     * @param first after the first failure; at least a millisecond
-     * @param max from {@code first} to 365 days
-     * @param multiplier for each further failure; 1 to 100, rounded to three decimals
+     * @param first the delay after the first failure, at least a millisecond
+     * @param max the maximum delay, from {@code first} to 365 days
+     * @param multiplier the factor for each further failure, from 1 to 100, rounded to three decimals
      */
     public QueueSpec backoff(Duration first, Duration max, double multiplier) {
         return with(draft -> draft.backoff = Optional.of(new Backoff(first, max, multiplier)));
     }
 
     /**
-     * Sets the time to live of messages that arrive from now on and have none of their own, dead letters included. It counts from
-     * their arrival, or from the end of their delay. Needs log format 5.
+     * Sets the time to live of messages that arrive from now on and have none of their own, including dead letters. It
+     * counts from their arrival, or from the end of their delay. Requires log format 5.
      *
-     * @param newTimeToLive up to 365 days; zero: unlimited
+     * @param newTimeToLive up to 365 days; zero for unlimited
      */
     public QueueSpec timeToLive(Duration newTimeToLive) {
         return with(draft -> draft.timeToLive = Optional.of(newTimeToLive));
@@ -187,7 +195,7 @@ public record QueueSpec(
         return draft.done().checked();
     }
 
-    /** A copy while it is changed. */
+    /** A mutable copy, from which the modified instance is built. */
     private static final class Draft {
         private final String name;
         private int messagesMax;

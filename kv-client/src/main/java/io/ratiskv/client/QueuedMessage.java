@@ -4,17 +4,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A message as it lies in a queue.
+ * A message in a queue, with its delivery state.
  *
- * @param sent as it was sent; of a dead letter, {@code queue} is where it goes back to
- * @param id rises over all queues
- * @param revision whoever reads at this revision sees what was committed with the message
- * @param stateTime for how long it has been in this state
- * @param due when something happens to it by itself: it is ready, its time to live is over, or its consumer took too long; empty: never
+ * @param sent the message as it was sent; for a dead letter, its {@code queue} is the one that a redrive returns it to
+ * @param id the message's id; ids increase across all queues
+ * @param revision a read at this revision sees the data that was committed with the message
+ * @param stateTime how long the message has been in its state
+ * @param due the time until its next automatic transition: the end of its delay, its expiry, or the timeout of its
+ *     delivery; empty if there is none
  * @param failures how often it has failed
- * @param reason why it has failed the last time; empty if it has not
- * @param consumer who has it ({@link QueueDetails.Consumer#id}); 0 = nobody
- * @param bytes of headers and body
+ * @param reason the reason for its last failure; empty if it has not failed
+ * @param consumer the {@linkplain QueueDetails.Consumer#id consumer} that holds it; 0 for none
+ * @param bytes the size of its headers and body
  */
 public record QueuedMessage(
         Message sent,
@@ -27,17 +28,17 @@ public record QueuedMessage(
         String reason,
         long consumer,
         long bytes) {
-    /** Where it is between being sent and being done. */
+    /** The state of a message between its send and its acknowledgement. */
     public enum State {
-        /** May be handed out, or waits for others of its group. */
+        /** The message can be delivered, or waits behind others of its group. */
         READY,
-        /** Waits for its time. */
+        /** The message waits for its delay to end. */
         DELAYED,
-        /** A consumer has it. */
+        /** A consumer holds the message. */
         HELD
     }
 
-    /** Empty if it has none. */
+    /** Returns the routing key, which is empty if the message has none. */
     public String routingKey() {
         return sent.routingKey();
     }

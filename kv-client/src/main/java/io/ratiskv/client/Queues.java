@@ -6,28 +6,29 @@ import java.util.Optional;
 import java.util.concurrent.Flow;
 
 /**
- * Durable queues whose messages commit with the data: sent in the commit that writes what they are about ({@link
- * Transaction#send}), done in the commit that holds the consumer's own writes ({@link #consume}). Blocking; every call but those that
- * wait for messages ends within the client's deadline.
+ * Manages durable queues, whose messages commit atomically with data. A producer sends a message in the same commit as
+ * the writes that it refers to ({@link Transaction#send}), and a consumer acknowledges it in the same commit as its own
+ * writes ({@link #consume}). Every call blocks and, unless it waits for messages, returns within the client's deadline.
  *
- * <p>Methods that name a queue throw {@link QueueNotFoundException} if there is none.
+ * <p>Methods that take a queue name throw {@link QueueNotFoundException} if the queue does not exist.
  */
 public interface Queues {
     /**
-     * Makes a queue and the one for its dead letters, or changes the settings of one that is there. Settings that the
-     * spec does not name return to their defaults, except for the backoff and the time to live.
+     * Creates a queue and its dead-letter queue, or changes the settings of an existing queue. Settings that the spec
+     * does not specify return to their defaults, except for the backoff and the time to live.
      *
-     * @return whether it is new
-     * @throws LimitReachedException if there are too many
+     * @return whether the queue was created
+     * @throws LimitReachedException if there are too many queues
      */
     boolean define(QueueSpec queue);
 
     /**
-     * Creates the queue if it is absent, and never changes an existing one: for applications that start, while operators own the
-     * settings. Below log format 5 this takes two steps, and can overwrite a definition made between them.
+     * Creates a queue if it does not exist, and never changes an existing one. Use this at application startup when
+     * operators manage the settings. Below log format 5 it takes two steps, and can overwrite a definition that was
+     * made between them.
      *
-     * @return whether it is new
-     * @throws LimitReachedException if there are too many
+     * @return whether the queue was created
+     * @throws LimitReachedException if there are too many queues
      */
     default boolean declare(QueueSpec queue) {
         return find(queue.name()).isEmpty() && define(queue);
@@ -35,93 +36,99 @@ public interface Queues {
 
     Optional<QueueInfo> find(String queue);
 
-    /** With its consumers, and the groups that wait. */
+    /** Returns a queue with its consumers, blocked groups and bindings. */
     QueueDetails details(String queue);
 
-    /** Every queue, ascending by name. */
+    /** Returns all queues, sorted by name. */
     List<QueueInfo> list();
 
-    /** It takes messages, and hands none out until {@link #resume}. */
+    /** Pauses a queue: it accepts messages but delivers none until {@link #resume}. */
     void pause(String queue);
 
     void resume(String queue);
 
     /**
-     * Messages as they lie in the queue, ascending by id; nothing is handed out.
+     * Returns messages of a queue in ascending order of id, without delivering them.
      *
-     * @param afterId only messages with greater ids; 0 = from the first on
-     * @param limit 1 to 1,000; fewer come if there are no more, or if they are large: then {@code afterId} goes on
+     * @param afterId only messages with greater ids are returned; 0 to start with the first
+     * @param limit from 1 to 1,000. Fewer are returned at the end of the queue or if the messages are large; continue
+     *     with {@code afterId}
      */
     List<QueuedMessage> peek(String queue, long afterId, int limit);
 
-    /** Deletes the messages that no consumer has. Returns how many. */
+    /** Deletes all messages that no consumer holds, and returns their number. */
     long purge(String queue);
 
-    /** Deletes one message, unless a consumer has it. Returns whether it was there. */
+    /** Deletes one message unless a consumer holds it, and returns whether it was deleted. */
     boolean purge(String queue, long id);
 
     /**
-     * Sends dead letters back to where they came from, to their old places, with no failures counted. Returns how many.
+     * Moves dead letters back to their original queues and positions, and resets their failure counts.
      *
-     * @param deadLetterQueue {@link QueueSpec#deadLetterQueue}
+     * @param deadLetterQueue see {@link QueueSpec#deadLetterQueue}
+     * @return the number of moved messages
      */
     long redrive(String deadLetterQueue);
 
-    /** Sends one dead letter back. Returns whether it was there. */
+    /** Moves one dead letter back to its original queue, and returns whether it was found. */
     boolean redrive(String deadLetterQueue, long id);
 
     /**
-     * Ends a queue without messages. The one for its dead letters stays.
+     * Deletes an empty queue. Its dead-letter queue remains.
      *
-     * @throws QueueNotEmptyException if there are messages
+     * @throws QueueNotEmptyException if the queue contains messages
      */
     void delete(String queue);
 
-    /** Ends a queue with all its messages, also those that consumers have. Returns how many. */
+    /**
+     * Deletes a queue with all its messages, including those that consumers hold, and returns the number of messages.
+     */
     long deleteWithMessages(String queue);
 
     /**
-     * The queue gets a copy of what is sent to the topic from now on ({@link Message#toTopic}). A topic exists while a queue is bound to it.
+     * Binds a queue to a topic, so that it receives a copy of every message sent to the topic from now on
+     * ({@link Message#toTopic}). A topic exists as long as a queue is bound to it.
      *
-     * @return whether it did not before
+     * @return whether the binding is new
      * @throws LimitReachedException if the topic has too many queues
      */
     boolean bind(String topic, String queue);
 
     /**
-     * The queue gets a copy of the topic's messages whose routing keys match the {@linkplain Binding pattern}. A queue may have
-     * several patterns, and gets one copy even if several match. Needs log format 5, except for {@link Binding#ALL}.
+     * Binds a queue to those messages of a topic whose routing keys match the {@linkplain Binding pattern}. A queue may
+     * have several patterns, and receives one copy even if several match. Requires log format 5, except for
+     * {@link Binding#ALL}.
      *
      * @return whether the binding is new
-     * @throws InvalidArgumentException if the pattern is not valid
+     * @throws InvalidArgumentException if the pattern is invalid
      * @throws LimitReachedException if the topic has too many queues or patterns
      */
     default boolean bind(String topic, String queue, String pattern) {
         throw new UnsupportedOperationException(getClass().getName() + " does not support patterns");
     }
 
-    /** The queue gets no more copies of what is sent to the topic: removes all its patterns. */
+    /** Removes all bindings of a queue to a topic. */
     void unbind(String topic, String queue);
 
-    /** Removes one pattern, if the queue has it. Needs log format 5. */
+    /** Removes the binding with this pattern, if it exists. Requires log format 5. */
     default void unbind(String topic, String queue, String pattern) {
         throw new UnsupportedOperationException(getClass().getName() + " does not support patterns");
     }
 
-    /** Every binding, ascending by topic, queue and pattern. */
+    /** Returns all bindings, sorted by topic, queue and pattern. */
     default List<Binding> bindings() {
         return Binding.ofAll(topics());
     }
 
-    /** Every topic with its queues, ascending by name. */
+    /** Returns all topics with their queues, sorted by name. */
     Map<String, List<String>> topics();
 
     /**
-     * Sends one message by itself.
+     * Sends one message outside a transaction.
      *
-     * @return its id, which rises over all queues; 0 if it was for a topic and no binding matched
-     * @throws QueueFullException if there is no space for it
-     * @throws DuplicateMessageException if its message id is known
+     * @return the message's id, which increases across all queues; 0 if it was sent to a topic and no binding matched
+     * @throws QueueFullException if the queue is full
+     * @throws DuplicateMessageException if the queue has already received a message with the same message id
      */
     long send(Message message);
 
@@ -129,46 +136,53 @@ public interface Queues {
      * Starts a consumer that passes each message to a handler, and commits the handler's writes together with the
      * acknowledgement. Returns once the consumer is registered.
      *
-     * <p>After five consecutive failures the consumer retries one failed message a second until a message succeeds, so
-     * that a faulty release does not move a whole queue to the dead letters. First attempts are not slowed down.
+     * <p>After five consecutive failures the consumer retries only one failed message per second until a message
+     * succeeds, so that a faulty release does not move a whole queue to the dead-letter queue. First attempts are not
+     * slowed down.
      *
      * @throws LimitReachedException if there are too many consumers
      */
     ConsumeHandle consume(Consume consume, MessageHandler handler);
 
     /**
-     * As {@link #consume}, but a message is acknowledged only when the stage that the handler returns has succeeded. Each
-     * pending stage occupies a worker and its thread, so a stage must not need a thread of {@link Consume#executor}.
+     * Like {@link #consume}, but acknowledges a message only when the stage that the handler returns has succeeded.
+     * Each pending stage occupies a worker and its thread, so a stage must not depend on a thread of
+     * {@link Consume#executor}.
      */
     default ConsumeHandle consumeAsync(Consume consume, AsyncMessageHandler handler) {
         return consume(consume, new AwaitingHandler(handler));
     }
 
     /**
-     * As {@link #consume}, with several messages in each call of the handler and in each commit; see {@link Consume#batch}.
+     * Like {@link #consume}, with several messages in each handler call and each commit; see {@link Consume#batch}.
      *
-     * @throws UnsupportedOperationException if this is another implementation, which has no batches
+     * @throws UnsupportedOperationException if the implementation does not support batches
      */
     default ConsumeHandle consumeBatches(Consume consume, BatchHandler handler) {
         throw new UnsupportedOperationException("consumeBatches");
     }
 
-    /** The open consumers of this client, of every kind. Sends no request. Other implementations may report none. */
+    /**
+     * Returns the state of all open consumers of this client, without sending a request. The default implementation
+     * returns an empty list.
+     */
     default List<ConsumerState> consumers() {
         return List.of();
     }
 
     /**
-     * Messages to be taken one by one, and settled by whoever takes them. Returns once the consumer is registered.
+     * Starts a consumer from which the application takes and settles messages itself. Returns once the consumer is
+     * registered.
      *
      * @throws LimitReachedException if there are too many consumers
      */
     Deliveries take(Consume consume);
 
     /**
-     * A consumer for each subscriber, opened when it subscribes. What was not requested waits, up to the prefetch here, the rest in the
-     * queue. Signals come on the client's executor. {@code onError} is only ever an end, that of the client included; {@code onComplete}
-     * is never called. To cancel gives back what is not settled.
+     * Returns a publisher that starts a consumer for each subscriber. Messages that were not requested wait in the
+     * client, up to the prefetch, and otherwise in the queue. Signals are delivered on the client's executor.
+     * {@code onError} is called only when the consumer has ended, which includes closing the client. {@code onComplete}
+     * is never called. Cancelling the subscription releases the unsettled messages.
      */
     Flow.Publisher<Delivery> publisher(Consume consume);
 }

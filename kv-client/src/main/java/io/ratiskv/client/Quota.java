@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 /**
  * A limit on one resource for a user, or for all users of a role together.
  *
- * @param limit bytes, messages, or requests per second; 1 or more
+ * @param limit bytes, messages, or requests per second; at least 1
  */
 public record Quota(Holder holder, Resource resource, long limit) {
-    /** What a quota limits. */
+    /** The resource that a quota limits. */
     public enum Resource {
         /** The current keys and values in the ranges that the holder may write, and the queued messages that it has sent. */
         BYTES,
@@ -20,7 +20,7 @@ public record Quota(Holder holder, Resource resource, long limit) {
 
     /** The user or role that a quota belongs to. */
     public record Holder(Kind kind, String name) {
-        /** Users and roles have separate names. */
+        /** The kind of holder. Users and roles have separate namespaces. */
         public enum Kind {
             USER,
             ROLE
@@ -39,14 +39,18 @@ public record Quota(Holder holder, Resource resource, long limit) {
             return new Holder(Kind.ROLE, name);
         }
 
-        /** "role orders". */
+        /** Returns the kind and the name, such as {@code role orders}. */
         @Override
         public String toString() {
             return (kind == Kind.USER ? "user " : "role ") + name;
         }
     }
 
-    /** @throws InvalidArgumentException if the limit is less than 1 */
+    /**
+     * Creates a quota.
+     *
+     * @throws InvalidArgumentException if the limit is less than 1
+     */
     public Quota {
         requireNonNull(holder, "holder");
         requireNonNull(resource, "resource");

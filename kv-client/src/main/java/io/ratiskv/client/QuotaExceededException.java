@@ -6,15 +6,20 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write would exceed a quota of bytes or messages of the user or one of its roles; it was not applied. The message names
- * the holder. The client does not retry it: it succeeds only after keys or messages are removed, or the quota is raised.
+ * Thrown when a write would exceed a quota on bytes or messages of the user or one of the user's roles. The write was
+ * not applied, and the message names the quota's holder. The client does not retry the write, because it can succeed
+ * only after keys or messages are removed or the quota is raised.
  */
 public final class QuotaExceededException extends OutOfSpaceException {
     private static final long serialVersionUID = 1;
 
     private final Quota.Resource resource;
 
-    /** @param resource {@code BYTES} or {@code MESSAGES} */
+    /**
+     * Creates the exception.
+     *
+     * @param resource {@code BYTES} or {@code MESSAGES}
+     */
     public QuotaExceededException(
             String message,
             Quota.Resource resource,
@@ -31,12 +36,12 @@ public final class QuotaExceededException extends OutOfSpaceException {
         return resource;
     }
 
-    /** The quota, in the unit of {@link #resource}. */
+    /** Returns the quota, in the unit of {@link #resource}. */
     public long limit() {
         return limitBytes();
     }
 
-    /** What was used of it, writes in flight included. */
+    /** Returns the amount used, including writes in flight. */
     public long used() {
         return actualBytes();
     }

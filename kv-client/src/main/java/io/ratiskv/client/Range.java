@@ -6,13 +6,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads one key or a range of keys. Immutable; the methods answer changed copies. Filters on revisions are bounds that
- * are part of what is let through; 0 = no bound. The limit counts after filters and sorting.
+ * A request to read one key or a range of keys. Instances are immutable; the methods return modified copies. The bounds
+ * of revision filters are inclusive, and 0 means no bound. The limit applies after filtering and sorting.
  *
- * @param limit most keys to answer with; 0 = no limit
- * @param revision read the state at this revision; 0 = the newest
- * @param consistency how fresh; empty = that of the view or client. Has no effect inside a transaction
- * @param minRevision wait until the member that answers has applied this revision; 0 = that of the view
+ * @param limit the maximum number of keys to return; 0 for no limit
+ * @param revision the revision to read; 0 for the latest
+ * @param consistency the consistency of the read; empty for that of the view or client. It has no effect inside a
+ *     transaction
+ * @param minRevision the member waits until it has applied this revision; 0 for the view's setting
  */
 public record Range(
         KeyRange keys,
@@ -30,7 +31,7 @@ public record Range(
         long minRevision)
         implements Op {
 
-    /** What the entries are sorted by. */
+    /** The attribute by which entries are sorted. */
     public enum SortBy {
         KEY,
         VERSION,
@@ -39,9 +40,11 @@ public record Range(
         VALUE
     }
 
-    /** Sorted by what, and which way. Any order but {@link #BY_KEY} is gathered in one member's memory. */
+    /**
+     * A sort attribute and direction. For any order except {@link #BY_KEY}, the member collects the result in memory.
+     */
     public record Order(SortBy by, boolean descending) {
-        /** Ascending by key: the store's own order, and the only one that can be read in pages. */
+        /** Ascending by key. This is the store's native order, and the only one that can be read in pages. */
         public static final Order BY_KEY = new Order(SortBy.KEY, false);
 
         public static Order ascending(SortBy by) {
@@ -98,7 +101,7 @@ public record Range(
         return of(KeyRange.all());
     }
 
-    /** Other keys, all else the same. */
+    /** Returns the same request for other keys. */
     public Range over(KeyRange newKeys) {
         return with(draft -> draft.keys = newKeys);
     }
@@ -115,22 +118,25 @@ public record Range(
         return with(draft -> draft.order = newOrder);
     }
 
-    /** Leave the values out. */
+    /** Omits the values from the result. */
     public Range withKeysOnly() {
         return with(draft -> draft.keysOnly = true);
     }
 
-    /** Answer with the count alone. */
+    /** Requests only the number of keys. */
     public Range withCountOnly() {
         return with(draft -> draft.countOnly = true);
     }
 
-    /** Count the keys of the whole range too, whatever limit and filters there are. Costs the member a scan of it. */
+    /**
+     * Also requests the number of keys in the whole range, regardless of the limit and filters. The member scans the
+     * range to count them.
+     */
     public Range withCount() {
         return with(draft -> draft.wantsCount = true);
     }
 
-    /** Only keys last written between these revisions, both in; 0 = no bound. */
+    /** Selects only keys whose modification revision is between these bounds, inclusive; 0 means no bound. */
     public Range modifiedBetween(long min, long max) {
         return with(draft -> {
             draft.minModRevision = min;
@@ -138,7 +144,7 @@ public record Range(
         });
     }
 
-    /** Only keys created between these revisions, both in; 0 = no bound. */
+    /** Selects only keys whose creation revision is between these bounds, inclusive; 0 means no bound. */
     public Range createdBetween(long min, long max) {
         return with(draft -> {
             draft.minCreateRevision = min;
@@ -150,14 +156,14 @@ public record Range(
         return with(draft -> draft.consistency = Optional.of(newConsistency));
     }
 
-    /** Be at least as new as this revision, which another service wrote and passed on. */
+    /** Makes the read reflect at least this revision, such as that of a write by another service. */
     public Range minRevision(long newMinRevision) {
         return with(draft -> draft.minRevision = newMinRevision);
     }
 
     /**
-     * The next part of the very same answer, from any member: same revision, from the first key not yet answered, and
-     * again as many keys as the limit allows.
+     * Returns the request for the page after {@code page}, which any member can serve. It reads the same revision,
+     * starts at the first key that was not returned, and has the same limit.
      *
      * @throws IllegalStateException if {@code page} has no next key
      */
@@ -172,7 +178,7 @@ public record Range(
         return draft.done();
     }
 
-    /** A copy while it is changed. */
+    /** A mutable copy, from which the modified instance is built. */
     private static final class Draft {
         private KeyRange keys;
         private long limit;

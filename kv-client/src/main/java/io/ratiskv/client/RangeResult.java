@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Answer to a {@link Range}, or one page of it. Everything in it was read at one revision.
+ * The result of a {@link Range}, or one page of it. All its entries were read at the same revision.
  *
- * @param revision store revision that was read
- * @param entries the keys found, in the order asked for
- * @param more there were more than the limit (or the page) allowed
- * @param nextKey first key not answered, if there is more and the order is by ascending key
- * @param count keys in the whole range, if asked for
- * @param age greatest possible age of the state that was read; zero for a linearizable read, and not known (zero) for
- *     a local one
+ * @param revision the store revision that was read
+ * @param entries the entries, in the requested order
+ * @param more whether the limit or the page size excluded further entries
+ * @param nextKey the first key that was not returned, if there are more and the order is ascending by key
+ * @param count the number of keys in the whole range, if it was requested
+ * @param age the maximum staleness of the data; zero for a linearizable read, and also for a local read, whose
+ *     staleness is unknown
  */
 public record RangeResult(
         long revision, List<KeyValue> entries, boolean more, Optional<Bytes> nextKey, OptionalLong count, Duration age)

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user or one of its roles has exceeded its quota of requests per second; the request was not applied. The message names
- * the holder, and {@link #retryAfter} says when the member accepts the next request.
+ * Thrown when the user or one of the user's roles has exceeded its quota of requests per second. The request was not
+ * applied. The message names the quota's holder, and {@link #retryAfter} says when the member accepts the next request.
  */
 public final class RateLimitedException extends OverloadedException {
     private static final long serialVersionUID = 1;
@@ -23,7 +23,7 @@ public final class RateLimitedException extends OverloadedException {
         this.requestsPerSecond = requestsPerSecond;
     }
 
-    /** The quota. */
+    /** Returns the quota. */
     public long requestsPerSecond() {
         return requestsPerSecond;
     }

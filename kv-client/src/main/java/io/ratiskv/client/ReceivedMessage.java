@@ -5,15 +5,16 @@ import static java.util.Objects.requireNonNull;
 import java.util.Optional;
 
 /**
- * A message that a consumer was given.
+ * A message that was delivered to a consumer.
  *
- * @param sent as it was sent
- * @param id rises over all queues: of two messages of one queue, the one with the greater id was sent later
- * @param revision whoever reads at this revision, on any member, sees what was committed with the message
- * @param deliveries how often it was delivered, this time included
+ * @param sent the message as it was sent
+ * @param id the message's id. Ids increase across all queues, so of two messages in a queue, the one with the greater
+ *     id was sent later
+ * @param revision a read at this revision, on any member, sees the data that was committed with the message
+ * @param deliveries how often it was delivered, including this delivery
  * @param failures how often it has failed before
- * @param reason why it has failed the last time; empty if it has not
- * @param token of this delivery: only the newest one of a message settles it
+ * @param reason the reason for its last failure; empty if it has not failed
+ * @param token identifies this delivery; only the token of the latest delivery can settle the message
  */
 public record ReceivedMessage(
         Message sent, long id, long revision, int deliveries, int failures, String reason, long token) {
@@ -26,7 +27,7 @@ public record ReceivedMessage(
         return sent.body();
     }
 
-    /** The body read as UTF-8. */
+    /** Returns the body decoded as UTF-8. */
     public String bodyText() {
         return sent.bodyText();
     }

@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The store decided against the request; nothing was changed. Every member would have decided the same. */
+/** Thrown when the store rejects a request. Nothing was changed, and every member would have made the same decision. */
 public abstract sealed class RejectedException extends KvException
         permits ConflictException,
                 CompactedException,

@@ -3,13 +3,13 @@ package io.ratiskv.client;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Names one write for ever. Its {@link #toString text form} can be stored; a client that is built with the same
- * identity, also after a restart, can {@link KvClient#resolve} it.
+ * Identifies one write permanently. An application can store its {@linkplain #toString text form}, and a client with
+ * the same identity can {@linkplain KvClient#resolve resolve} it later, even after a restart.
  *
- * @param identity name of the client
- * @param sessionId session under which the cluster knows that name
- * @param incarnation rises each time a client takes the identity over
- * @param sequence number of the write
+ * @param identity the client's identity
+ * @param sessionId the cluster's session for that identity
+ * @param incarnation increases each time a client takes over the identity
+ * @param sequence the sequence number of the write
  */
 public record RequestId(String identity, long sessionId, long incarnation, long sequence) {
 
@@ -18,9 +18,9 @@ public record RequestId(String identity, long sessionId, long incarnation, long 
     }
 
     /**
-     * Reads the text form back.
+     * Parses the text form.
      *
-     * @throws InvalidArgumentException if it is none
+     * @throws InvalidArgumentException if the text is not a request id
      */
     public static RequestId parse(String text) {
         String[] parts = text.split("/", -1);
@@ -45,7 +45,7 @@ public record RequestId(String identity, long sessionId, long incarnation, long 
                 "requestId", "expected identity/session/incarnation/sequence, got \"" + text + "\"", cause);
     }
 
-    /** {@code identity/session/incarnation/sequence}. */
+    /** Returns the text form, {@code identity/session/incarnation/sequence}. */
     @Override
     public String toString() {
         return identity + "/" + sessionId + "/" + incarnation + "/" + sequence;

@@ -3,12 +3,12 @@ package io.ratiskv.client;
 import java.util.Optional;
 
 /**
- * What became of a write whose outcome was unknown.
+ * The result of resolving a write whose outcome was unknown.
  *
- * @param outcome {@code APPLIED}, {@code NOT_APPLIED} (and never will be), or {@code UNKNOWN} if the cluster no longer
- *     holds what is needed to find out: the answer was confirmed, or the session is past its retention
- * @param answer the first answer, if it was applied and the answer is still kept
- * @param rejection why the store refused it, if it did
+ * @param outcome {@code APPLIED}; {@code NOT_APPLIED}, which is final; or {@code UNKNOWN} if the cluster can no longer
+ *     tell, because the response was confirmed or the session has expired
+ * @param answer the original result, if the write was applied and the cluster still has its response
+ * @param rejection the reason, if the store rejected the write
  */
 public record Resolution(
         RequestId requestId, Outcome outcome, Optional<WriteResult> answer, Optional<KvException> rejection) {}

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown by a handler to have its message redelivered after a delay, without counting a failure. Nothing is committed,
- * and the message's group waits for it. It is also recognized as the cause of another exception.
+ * and later messages of the group wait for the message. The consumer also recognizes this exception as the cause of
+ * another one.
  */
 public final class RetryLaterException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -15,12 +16,20 @@ public final class RetryLaterException extends RuntimeException {
 
     private final Duration delay;
 
-    /** @throws InvalidArgumentException unless the delay is from a millisecond to 365 days */
+    /**
+     * Requests a redelivery after {@code delay}.
+     *
+     * @throws InvalidArgumentException unless the delay is from a millisecond to 365 days
+     */
     public RetryLaterException(Duration delay) {
         this(delay, null);
     }
 
-    /** @throws InvalidArgumentException unless the delay is from a millisecond to 365 days */
+    /**
+     * Requests a redelivery after {@code delay}.
+     *
+     * @throws InvalidArgumentException unless the delay is from a millisecond to 365 days
+     */
     public RetryLaterException(Duration delay, @Nullable Throwable cause) {
         super("retry after " + delay, cause);
         this.delay = KvClientBuilder.within("retryLater.delay", delay, DELAY_MIN, DELAY_MAX);

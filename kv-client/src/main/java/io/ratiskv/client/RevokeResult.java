@@ -1,9 +1,9 @@
 package io.ratiskv.client;
 
 /**
- * Answer to the revocation of a lease.
+ * The result of revoking a lease.
  *
- * @param revision store revision after it
- * @param deleted keys that hung on it
+ * @param revision the store revision after the revocation
+ * @param deleted the number of attached keys that were deleted
  */
 public record RevokeResult(long revision, long deleted) implements WriteResult {}

@@ -3,10 +3,10 @@ package io.ratiskv.client;
 import java.time.Instant;
 
 /**
- * A certificate that is refused although it is in time.
+ * A certificate that members reject although it has not expired.
  *
- * @param fingerprint SHA-256 of the part that its authority has signed (TBSCertificate)
- * @param subject whose it was
- * @param end after which the cluster need not remember it
+ * @param fingerprint the SHA-256 hash of the part that the certificate authority signed (TBSCertificate)
+ * @param subject the certificate's subject
+ * @param end when the certificate expires, after which the cluster can forget it
  */
 public record RevokedCertificate(Bytes fingerprint, String subject, Instant end) {}

@@ -2,5 +2,5 @@ package io.ratiskv.client;
 
 import java.util.List;
 
-/** A role and what it allows. */
+/** A role and its grants. */
 public record RoleInfo(String name, List<Grant> grants) {}

@@ -1,11 +1,11 @@
 package io.ratiskv.client;
 
 /**
- * Answer to a {@link Message} that was sent.
+ * The result of sending a {@link Message}.
  *
- * @param revision store revision after the commit that sent it; sending alone makes none
- * @param id of the message; rises over all queues. Of a topic's copies the first has it, and the others those after it, by names of
- *     queues; 0 if no queue got one
- * @param queues how many queues got it
+ * @param revision the store revision after the commit; a send alone creates no revision
+ * @param id the message's id, which increases across all queues. The copies from a topic have consecutive ids in the
+ *     order of the queue names, and this is the first; 0 if no queue received a copy
+ * @param queues the number of queues that received the message
  */
 public record SendResult(long revision, long id, int queues) implements OpResult {}

@@ -2,7 +2,7 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** A member answered that it has a fault of its own, or answered what it should not; look into its log. */
+/** Thrown when a member reports an internal error or sends an invalid response. Check the member's log. */
 public final class ServerFaultException extends KvException {
     private static final long serialVersionUID = 1;
 

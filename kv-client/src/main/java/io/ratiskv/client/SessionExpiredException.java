@@ -3,8 +3,8 @@ package io.ratiskv.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session was past its retention, or closed, when the write (or the question after it) arrived, and the client had
- * already sent the write before: its outcome can no longer be found out. The next write opens a new session.
+ * Thrown when the session had expired or was closed by the time a retried write, or the request to resolve it, arrived.
+ * The write's outcome can no longer be determined. The next write opens a new session.
  */
 public final class SessionExpiredException extends SessionLostException {
     private static final long serialVersionUID = 1;

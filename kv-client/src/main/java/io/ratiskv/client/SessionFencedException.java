@@ -3,8 +3,8 @@ package io.ratiskv.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another client was opened with the same identity and has taken the session over. This client can still read; every
- * further write of it ends like this. Two processes must not share an identity.
+ * Thrown when another client with the same identity has taken over the session. This client can still read, but all its
+ * further writes throw this exception. Two processes must not share an identity.
  */
 public final class SessionFencedException extends SessionLostException {
     private static final long serialVersionUID = 1;

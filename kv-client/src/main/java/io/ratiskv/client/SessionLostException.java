@@ -2,7 +2,10 @@ package io.ratiskv.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The session that made writes happen once is gone or belongs to somebody else. See {@link #outcome}. */
+/**
+ * Thrown when the session that makes writes idempotent has expired or was taken over by another client.
+ * {@link #outcome} says whether the write was applied.
+ */
 public abstract sealed class SessionLostException extends KvException
         permits SessionExpiredException, SessionFencedException {
     private static final long serialVersionUID = 1;

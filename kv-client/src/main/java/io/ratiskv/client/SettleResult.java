@@ -1,8 +1,8 @@
 package io.ratiskv.client;
 
 /**
- * Answer to a {@link Settlement}.
+ * The result of a {@link Settlement}.
  *
- * @param revision store revision after the commit that it was part of; settling alone makes none
+ * @param revision the store revision after the commit; a settlement alone creates no revision
  */
 public record SettleResult(long revision) implements OpResult {}

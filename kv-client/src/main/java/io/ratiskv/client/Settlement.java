@@ -5,26 +5,29 @@ import static java.util.Objects.requireNonNull;
 import java.time.Duration;
 
 /**
- * What becomes of a message that a consumer has: an operation of a {@link Txn} or of a {@link Transaction}, committed with the
- * rest of it or not at all. Refused with {@link DeliveryGoneException}, and all of the commit with it, once the message was taken
- * back or is settled.
+ * Acknowledges, retries, releases, dead-letters or extends a delivery, as an operation of a {@link Txn} or a
+ * {@link Transaction}. It commits atomically with the other operations. If the cluster has revoked the delivery or it
+ * is already settled, the whole commit is rejected with {@link DeliveryGoneException}.
  *
- * @param token of the delivery
- * @param time of {@link Kind#RETRY}, {@link Kind#RELEASE} and {@link Kind#EXTEND}; else zero
- * @param reason of {@link Kind#RETRY} and {@link Kind#DEAD}, for people; what is longer than 1,024 bytes is cut
+ * @param token the token of the delivery
+ * @param time the duration for {@link Kind#RETRY}, {@link Kind#RELEASE} and {@link Kind#EXTEND}; otherwise zero
+ * @param reason a human-readable reason for {@link Kind#RETRY} and {@link Kind#DEAD}, truncated to 1,024 bytes
  */
 public record Settlement(long token, Kind kind, Duration time, String reason) implements Op {
-    /** See {@link Settlement}. */
+    /** What a settlement does with the message. */
     public enum Kind {
-        /** The message is done, and deleted. */
+        /** Acknowledges the message, which deletes it. */
         DONE,
-        /** It has failed, and comes again after {@code time} or longer; after too many failures it is a dead letter. */
+        /**
+         * Counts a failure and redelivers the message after at least {@code time}. After too many failures the message
+         * moves to the dead-letter queue.
+         */
         RETRY,
-        /** It is redelivered after {@code time}, and no failure is counted. */
+        /** Redelivers the message after {@code time}, without counting a failure. */
         RELEASE,
-        /** It becomes a dead letter; one that is a dead letter already is deleted. */
+        /** Moves the message to the dead-letter queue. A message that is already a dead letter is deleted. */
         DEAD,
-        /** The consumer may have it for {@code time} from now on. */
+        /** Lets the consumer hold the message for {@code time} from now. */
         EXTEND
     }
 
@@ -42,7 +45,11 @@ public record Settlement(long token, Kind kind, Duration time, String reason) im
         return new Settlement(message.token(), Kind.DONE, Duration.ZERO, "");
     }
 
-    /** @param delay at least so long; the members wait longer if it fails often */
+    /**
+     * Returns a settlement that counts a failure and schedules a redelivery.
+     *
+     * @param delay the minimum delay; the queue's backoff lengthens it after repeated failures
+     */
     public static Settlement retry(ReceivedMessage message, Duration delay, String reason) {
         return new Settlement(message.token(), Kind.RETRY, delay, reason);
     }
@@ -52,8 +59,9 @@ public record Settlement(long token, Kind kind, Duration time, String reason) im
     }
 
     /**
-     * Redelivers the message after a delay without counting a failure. Its group waits for it. A cluster below log format 5
-     * redelivers it at once, and moves it to the dead letters after 1,000 deliveries.
+     * Returns a settlement that redelivers the message after a delay, without counting a failure. Later messages of its
+     * group wait for it. A cluster below log format 5 redelivers it immediately, and moves it to the dead-letter queue
+     * after 1,000 deliveries.
      *
      * @param delay up to 365 days
      */

@@ -3,7 +3,7 @@ package io.ratiskv.client;
 import java.time.Duration;
 import java.util.List;
 
-/** No member could prove its state to be as fresh as a bounded read asked. */
+/** Thrown when no member can prove that its state is as recent as a bounded-staleness read requires. */
 public final class StaleReadException extends UnavailableException {
     private static final long serialVersionUID = 1;
 
@@ -14,7 +14,7 @@ public final class StaleReadException extends UnavailableException {
         this.age = age;
     }
 
-    /** Age of the state of the member that was asked last. */
+    /** Returns the staleness of the member that was tried last. */
     public Duration age() {
         return age;
     }

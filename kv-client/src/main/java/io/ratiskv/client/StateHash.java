@@ -1,8 +1,8 @@
 package io.ratiskv.client;
 
 /**
- * Rolling hash over the effects of every command up to an index: equal on every member at the same index.
+ * A rolling hash of the effects of all commands up to a log index. All members have the same hash at the same index.
  *
- * @param hash 64 bits
+ * @param hash the 64-bit hash
  */
 public record StateHash(long appliedIndex, long revision, long hash) {}

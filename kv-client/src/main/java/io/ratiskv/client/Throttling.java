@@ -3,24 +3,30 @@ package io.ratiskv.client;
 import java.time.Duration;
 
 /**
- * How a client holds calls back by itself while members refuse its calls for overload: it refuses the greater part of what
- * they would refuse, at once and with the same {@link OverloadedException}, instead of having them do it. That costs a
- * hundredth of what sending a call costs client and member, so that they have time left for those that are taken. While members
- * refuse nothing, nothing is held back; that a member keeps silent does not count. Writes and reads are counted apart.
+ * The settings of adaptive client-side throttling. While members reject calls because of overload, the client rejects
+ * most of the excess calls itself, immediately and with the same {@link OverloadedException}. A local rejection costs
+ * about a hundredth of a remote one, which leaves the client and the members time for the accepted calls.
  *
- * @param multiplier how many calls members are asked for each that they take, 1.01 to 100. The nearer to 1, the fewer are
- *     refused by members; the further, the sooner more are sent when members can do a little more
- * @param window how far back is counted, 100 ms to 1 min. Nothing is held back any more when members have refused
- *     nothing for a fifth of it
+ * <p>The client throttles nothing while members reject nothing, and a member that does not respond does not count as
+ * rejecting. Reads and writes are counted separately.
+ *
+ * @param multiplier how many calls the client sends for each one that members accept, from 1.01 to 100. A value near 1
+ *     means fewer rejections by members; a larger value uses recovered capacity sooner
+ * @param window the period over which calls are counted, from 100 ms to 1 minute. Throttling stops when members have
+ *     rejected nothing for a fifth of this period
  */
 public record Throttling(double multiplier, Duration window) {
-    /** As clients have it unless configured otherwise: six calls for five that are taken, of the last second. */
+    /** The default: six calls are sent for every five that were accepted in the last second. */
     public static final Throttling DEFAULT = new Throttling(1.2, Duration.ofSeconds(1));
 
     private static final double MULTIPLIER_MIN = 1.01;
     private static final double MULTIPLIER_MAX = 100;
 
-    /** @throws InvalidArgumentException if a setting is out of bounds; names the setting */
+    /**
+     * Creates throttling settings.
+     *
+     * @throws InvalidArgumentException if a setting is out of range; the exception names the setting
+     */
     public Throttling {
         if (!(multiplier >= MULTIPLIER_MIN && multiplier <= MULTIPLIER_MAX)) {
             throw new InvalidArgumentException(

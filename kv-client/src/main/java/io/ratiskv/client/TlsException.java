@@ -1,8 +1,9 @@
 package io.ratiskv.client;
 
 /**
- * No member can be reached securely: its certificate is not trusted, has expired or is for another host, or it speaks without
- * TLS. The message says which. Trying again does not help before somebody has changed that, here or there.
+ * Thrown when no member can be reached securely, because its certificate is untrusted, expired or for another host, or
+ * because it does not use TLS. The message says which. Retrying does not help until an operator corrects the
+ * configuration of the client or the member.
  */
 public final class TlsException extends KvException {
     private static final long serialVersionUID = 1;

@@ -1,6 +1,6 @@
 package io.ratiskv.client;
 
-/** A field of the request, or what would be answered, is larger than a stated limit. */
+/** Thrown when a field of a request, or the response, exceeds a documented limit. */
 public final class TooLargeException extends InvalidRequestException {
     private static final long serialVersionUID = 1;
 
@@ -13,12 +13,12 @@ public final class TooLargeException extends InvalidRequestException {
         this.actual = actual;
     }
 
-    /** In the field's own unit: bytes, or operations. */
+    /** Returns the limit in the field's unit: bytes or operations. */
     public long limit() {
         return limit;
     }
 
-    /** What it was; 0 if not known. */
+    /** Returns the actual size; 0 if unknown. */
     public long actual() {
         return actual;
     }

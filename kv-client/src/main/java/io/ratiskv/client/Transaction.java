@@ -4,11 +4,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * One run of a {@link Kv#transact} body. The first read fixes the revision that all reads see; writes are kept here,
- * visible to this transaction's own reads, until the body returns. Not thread-safe; of no use after the body.
+ * One attempt of a {@link Kv#transact} body. The first read fixes the revision that all reads see. Writes are buffered
+ * until the body returns, and are visible to the transaction's own reads. A transaction is not thread-safe, and cannot
+ * be used after the body has returned.
  */
 public interface Transaction {
-    /** The key as of the snapshot, or as this transaction has written it (then with revisions and version 0). */
+    /**
+     * Reads a key from the snapshot. If this transaction has written the key, returns that value, with revisions and
+     * version 0.
+     */
     Optional<KeyValue> get(Bytes key);
 
     default Optional<KeyValue> get(String key) {
@@ -20,21 +24,20 @@ public interface Transaction {
     }
 
     /**
-     * The keys as of the snapshot, own writes included. Of the request's fields only keys, limit and keysOnly may be
-     * set. Everything in the part of the range that was read becomes part of what must not change, appearing keys
-     * included.
+     * Reads a range from the snapshot, merged with this transaction's writes. Only the keys, limit and keysOnly of the
+     * request may be set. Any change in the part of the range that was read, including a new key, causes a conflict.
      *
      * @throws InvalidArgumentException if another field is set
      */
     RangeResult range(Range range);
 
-    /** The key hangs on no lease afterwards: {@link #putKeepingLease}. */
+    /** Writes a key and detaches it from its lease. To keep the lease, use {@link #putKeepingLease}. */
     void put(Bytes key, Bytes value);
 
     /**
-     * As {@link #put(Bytes, Bytes)} of a key that exists, which keeps the lease that it has.
+     * Like {@link #put(Bytes, Bytes)} for an existing key, but the key stays attached to its lease.
      *
-     * @throws UnsupportedOperationException if this is another implementation, which does not know leases
+     * @throws UnsupportedOperationException if the implementation does not support leases
      */
     default void putKeepingLease(Bytes key, Bytes value) {
         throw new UnsupportedOperationException("putKeepingLease");
@@ -59,23 +62,25 @@ public interface Transaction {
     }
 
     /**
-     * The message is sent if and only if the transaction commits, in the same revision as its writes; who receives it sees them.
+     * Sends a message if and only if the transaction commits. It is sent in the same revision as the transaction's
+     * writes, so its consumer sees them.
      *
-     * @throws UnsupportedOperationException if this is another implementation, which does not know queues
+     * @throws UnsupportedOperationException if the implementation does not support queues
      */
     default void send(Message message) {
         throw new UnsupportedOperationException("send");
     }
 
     /**
-     * Settles a message if and only if the transaction commits, which it does not once the message was taken back.
+     * Settles a delivery if and only if the transaction commits. The commit fails if the cluster has revoked the
+     * delivery.
      *
-     * @throws UnsupportedOperationException if this is another implementation, which does not know queues
+     * @throws UnsupportedOperationException if the implementation does not support queues
      */
     default void settle(Settlement settlement) {
         throw new UnsupportedOperationException("settle");
     }
 
-    /** The revision that reads see; empty before the first read. */
+    /** Returns the revision that reads see; empty before the first read. */
     OptionalLong snapshotRevision();
 }

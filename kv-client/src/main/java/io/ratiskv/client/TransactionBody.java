@@ -1,9 +1,9 @@
 package io.ratiskv.client;
 
 /**
- * What a transaction does. Runs once for every attempt, so it must have no effect but through the transaction.
+ * The body of a transaction. It runs once for each attempt, so it must have no side effects outside the transaction.
  *
- * @param <T> what it answers
+ * @param <T> the type of its result
  */
 @FunctionalInterface
 public interface TransactionBody<T> {

@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Compare, then act: if all compares hold the {@code success} branch runs, else the {@code failure} branch; one
- * command, one revision. Branches may hold further transactions. Immutable; the methods answer changed copies.
+ * A conditional transaction. If all comparisons are true the {@code success} branch runs, and otherwise the
+ * {@code failure} branch, atomically and in one revision. Branches may contain nested transactions. Instances are
+ * immutable; the methods return modified copies.
  *
  * <pre>{@code
  * db.txn(Txn.when(Compare.value("stock/7").equalTo("3"))
@@ -21,29 +22,32 @@ public record Txn(List<Compare> compares, List<Op> success, List<Op> failure) im
         failure = List.copyOf(failure);
     }
 
-    /** All of these must hold; none: the success branch runs. */
+    /**
+     * Returns a transaction with these conditions, all of which must be true. Without conditions, the success branch
+     * runs.
+     */
     public static Txn when(Compare... compares) {
         return new Txn(List.of(compares), List.of(), List.of());
     }
 
-    /** Without a condition. */
+    /** Returns an unconditional transaction of these operations. */
     public static Txn of(Op... operations) {
         return new Txn(List.of(), List.of(operations), List.of());
     }
 
-    /** Must hold too. */
+    /** Adds a condition that must also be true. */
     public Txn and(Compare compare) {
         List<Compare> all = new ArrayList<>(compares);
         all.add(compare);
         return new Txn(all, success, failure);
     }
 
-    /** Appends to the success branch. */
+    /** Appends operations to the success branch. */
     public Txn then(Op... operations) {
         return new Txn(compares, joined(success, operations), failure);
     }
 
-    /** Appends to the failure branch. */
+    /** Appends operations to the failure branch. */
     public Txn otherwise(Op... operations) {
         return new Txn(compares, success, joined(failure, operations));
     }

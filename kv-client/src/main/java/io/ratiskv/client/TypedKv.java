@@ -4,10 +4,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A {@link Kv} in the program's own types. Immutable and thread-safe, as long as the codecs are.
+ * A view of a {@link Kv} that uses the application's types for keys and values. It is immutable and thread-safe if its
+ * codecs are.
  *
- * @param <K> type of the keys
- * @param <V> type of the values
+ * @param <K> the type of the keys
+ * @param <V> the type of the values
  */
 public final class TypedKv<K, V> {
     private final Kv kv;
@@ -21,9 +22,9 @@ public final class TypedKv<K, V> {
     }
 
     /**
-     * A key with its value and the revision to compare with.
+     * A key with its value and modification revision.
      *
-     * @param modRevision revision at which the key was last written
+     * @param modRevision the revision at which the key was last written
      */
     public record Entry<K, V>(K key, V value, long modRevision) {}
 
@@ -31,33 +32,35 @@ public final class TypedKv<K, V> {
         return kv.get(keys.encode(key)).map(found -> values.decode(found.value().toArray()));
     }
 
-    /** The value with the revision that {@link #compareAndSet} wants. */
+    /** Returns the key's value together with the revision that {@link #compareAndSet} takes. */
     public Optional<Entry<K, V>> entry(K key) {
         return kv.get(keys.encode(key)).map(this::entry);
     }
 
-    /** Answers the revision that the put made. */
+    /** Writes a key, and returns the revision that the write created. */
     public long put(K key, V value) {
         return kv.put(keys.encode(key), values.encode(value)).revision();
     }
 
-    /** Whether the key did not exist and now holds {@code value}. */
+    /** Writes {@code value} if the key does not exist, and returns whether it did so. */
     public boolean putIfAbsent(K key, V value) {
         return compareAndSet(key, 0, value);
     }
 
-    /** Whether the key was last written at {@code modRevision} and now holds {@code value}. */
+    /**
+     * Writes {@code value} if the key's modification revision is {@code modRevision}, and returns whether it did so.
+     */
     public boolean compareAndSet(K key, long modRevision, V value) {
         return kv.compareAndSet(keys.encode(key), modRevision, values.encode(value))
                 .succeeded();
     }
 
-    /** Whether there was such a key. */
+    /** Deletes a key, and returns whether it existed. */
     public boolean delete(K key) {
         return kv.delete(keys.encode(key)).deleted() > 0;
     }
 
-    /** The entries of a range, fetched in pages as they are asked for. */
+    /** Returns the entries of a range as a stream, which fetches pages on demand. */
     public Stream<Entry<K, V>> scan(Range range) {
         return kv.scan(range).map(this::entry);
     }

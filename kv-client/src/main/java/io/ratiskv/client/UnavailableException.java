@@ -3,7 +3,7 @@ package io.ratiskv.client;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Nobody could serve the call within its deadline, and it was certainly not applied. */
+/** Thrown when no member could serve the call within its deadline. The operation was definitely not applied. */
 public sealed class UnavailableException extends KvException
         permits OverloadedException, StaleReadException, ConsumerStalledException {
     private static final long serialVersionUID = 1;
@@ -11,10 +11,10 @@ public sealed class UnavailableException extends KvException
     private final transient List<Tried> tried;
 
     /**
-     * An endpoint and why it did not serve.
+     * An endpoint and the reason why it did not serve the call.
      *
-     * @param endpoint {@code host:port}
-     * @param failure a sentence
+     * @param endpoint the {@code host:port}
+     * @param failure a human-readable reason
      */
     public record Tried(String endpoint, String failure) {}
 
@@ -23,7 +23,7 @@ public sealed class UnavailableException extends KvException
         this.tried = List.copyOf(tried);
     }
 
-    /** Each endpoint that was tried, with its last failure. */
+    /** Returns each endpoint that the client tried, with its last failure. */
     public List<Tried> tried() {
         return tried;
     }

@@ -3,10 +3,10 @@ package io.ratiskv.client;
 import java.util.List;
 
 /**
- * A user as the cluster knows them.
+ * A user of the cluster.
  *
- * @param name common name of their certificates, and name of their login
- * @param enabled else every connection of theirs is refused
- * @param hasPassword can log in without a certificate
+ * @param name the common name of the user's certificates, which is also the login name
+ * @param enabled if false, members reject all connections of the user
+ * @param hasPassword whether the user can log in without a certificate
  */
 public record UserInfo(String name, List<String> roles, boolean enabled, boolean hasPassword) {}

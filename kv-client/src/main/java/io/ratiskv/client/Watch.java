@@ -6,25 +6,28 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Which changes to receive. Immutable; the methods return changed copies.
+ * Specifies the changes that a watch delivers. Instances are immutable; the methods return modified copies.
  *
- * <p>By default: every change of the range after everything that was acknowledged when the watch was opened, each once,
- * in the order of revisions, all of one revision together, for as long as the watch is open, across lost connections,
- * members and leaders. Opening takes a moment, and does not wait for itself: the first item contains from which
- * revision on changes are delivered, and what is written after that item was taken is delivered for certain.
+ * <p>By default a watch delivers every change to its range that follows the writes acknowledged before it was opened.
+ * Each change is delivered once, in revision order, together with the other changes of its revision. This holds across
+ * lost connections, member failures and leader changes, for as long as the watch is open.
  *
- * @param fromRevision first revision to deliver; 0 = what comes now
- * @param snapshot first the range's state, then what changes after it
- * @param previous each event carries the state before it, too, as far as that is not compacted
- * @param puts deliver puts
- * @param deletes deliver deletions
- * @param coalesced a watch that falls behind receives the newest state of each key, not every one in between
- * @param resets when what comes next was compacted away: deliver the state anew ({@link WatchItem.Reset}) and go on.
- *     Else the watch ends with {@link CompactedException}
- * @param progress longest time without an item; zero = the member's default
- * @param windowBytes most bytes that members send ahead of what was consumed; 0 = their default, which is also the maximum
- * @param name for operators who list watches
- * @param minRevision be served by a member that has applied at least this revision; 0 = that of the view
+ * <p>A watch opens asynchronously. Its first item gives the revision after which changes are delivered, and any write
+ * made after that item was taken is guaranteed to be delivered.
+ *
+ * @param fromRevision the first revision to deliver; 0 to start now
+ * @param snapshot whether to deliver the range's state first, followed by its changes
+ * @param previous whether each event includes the key's previous state, unless that is compacted
+ * @param puts whether to deliver puts
+ * @param deletes whether to deliver deletions
+ * @param coalesced whether a watch that falls behind receives only the latest state of each key
+ * @param resets whether a watch whose next revision was compacted receives the current state ({@link WatchItem.Reset})
+ *     and continues. Otherwise it fails with {@link CompactedException}
+ * @param progress the maximum time without an item; zero for the member's default
+ * @param windowBytes the maximum number of bytes that a member sends ahead of the application; 0 for the member's
+ *     default, which is also the upper limit
+ * @param name the name shown to operators who list watches
+ * @param minRevision the serving member must have applied at least this revision; 0 for the view's setting
  */
 public record Watch(
         KeyRange keys,
@@ -47,7 +50,9 @@ public record Watch(
             throw new InvalidArgumentException("watch.start_revision", "must not be negative, is " + fromRevision);
         }
         if (snapshot && fromRevision > 0) {
-            throw new InvalidArgumentException("watch.start_revision", "a watch with a snapshot begins where that is");
+            throw new InvalidArgumentException(
+                    "watch.start_revision",
+                    "cannot be set for a watch with a snapshot, which starts at the snapshot's revision");
         }
         if (!puts && !deletes) {
             throw new InvalidArgumentException("watch.no_put", "a watch without puts and deletions delivers nothing");
@@ -72,7 +77,7 @@ public record Watch(
         return of(KeyRange.prefix(prefix));
     }
 
-    /** Everything from this revision on, as long as that is kept. */
+    /** Delivers all changes from this revision on, provided that it is not compacted. */
     public Watch from(long revision) {
         return with(draft -> {
             draft.fromRevision = revision;
@@ -80,7 +85,7 @@ public record Watch(
         });
     }
 
-    /** First the state of the range, then what changes after it. */
+    /** Delivers the state of the range first, followed by its changes. */
     public Watch fromSnapshot() {
         return with(draft -> {
             draft.fromRevision = 0;
@@ -106,17 +111,20 @@ public record Watch(
         });
     }
 
-    /** When behind: only the newest state of each key. Events of one revision may then arrive in several items. */
+    /**
+     * Delivers only the latest state of each key when the watch falls behind. The events of one revision may then
+     * arrive in several items.
+     */
     public Watch coalescing() {
         return with(draft -> draft.coalesced = true);
     }
 
-    /** End with {@link CompactedException} instead of delivering the state anew. */
+    /** Fails with {@link CompactedException} instead of delivering a reset. */
     public Watch failingWhenCompacted() {
         return with(draft -> draft.resets = false);
     }
 
-    /** Deliver a {@link WatchItem.Progress} after so long without changes. */
+    /** Delivers a {@link WatchItem.Progress} after this time without changes. */
     public Watch progressEvery(Duration newProgress) {
         return with(draft -> draft.progress = newProgress);
     }
@@ -139,7 +147,7 @@ public record Watch(
         return draft.done();
     }
 
-    /** A copy while it is changed. */
+    /** A mutable copy, from which the modified instance is built. */
     private static final class Draft {
         private KeyRange keys;
         private long fromRevision;

@@ -3,52 +3,53 @@ package io.ratiskv.client;
 import java.util.List;
 
 /**
- * What a watch delivers. Items come in the order of their revisions; whoever has taken one has every change of the range
- * up to {@link #revision} (parts of a snapshot or reset: with the last one), and can go on later, in another process,
- * with {@code Watch.from(revision + 1)}.
+ * An item that a watch delivers. Items arrive in revision order. After taking an item, the application has seen every
+ * change to the range up to its {@link #revision}; for a snapshot or reset, this holds after the last part. It can
+ * resume later, even in another process, with {@code Watch.from(revision + 1)}.
  *
- * <p>The first item is a {@link Progress} with the revision from which on changes are delivered; of a watch with a
- * snapshot, the snapshot's first part.
+ * <p>The first item is a {@link Progress} with the revision after which changes are delivered or, for a watch with a
+ * snapshot, the first part of the snapshot.
  *
- * <p>Snapshots and resets come in parts, each key once, and are only whole with the last part. If the connection breaks
- * before that, the rest follows if nothing has changed meanwhile; else the snapshot or reset begins anew: a part of another
- * revision than the part before is the first of a new state, and the parts before it are void. So: forget the keys you
- * hold whenever a part's revision is not that of the part before.
+ * <p>Snapshots and resets arrive in parts, contain each key once, and are complete only with the last part. If the
+ * connection breaks earlier and nothing has changed in the meantime, the remaining parts follow. Otherwise the snapshot
+ * or reset restarts at a new revision, and the earlier parts are obsolete. An application must therefore discard the
+ * keys that it holds whenever a part's revision differs from that of the previous part.
  */
 public sealed interface WatchItem {
     long revision();
 
     /**
-     * A part of the range's state at {@code revision}, ascending by key.
+     * A part of the range's state at {@code revision}, sorted by key.
      *
-     * @param last no further part follows; changes after {@code revision} do
+     * @param last whether this is the last part, which is followed by the changes after {@code revision}
      */
     record Snapshot(long revision, List<KeyValue> entries, boolean last) implements WatchItem {}
 
     /**
-     * All events of one revision, in the order in which they were made; at least one. A large revision is gathered
-     * before it is delivered, whatever the watch's window: 100,000 events and 64 MiB of previous states are most.
+     * All events of one revision, at least one, in the order in which they occurred. The client assembles a large
+     * revision before delivering it, regardless of the watch's window. A revision has at most 100,000 events and 64 MiB
+     * of previous states.
      */
     record Changes(long revision, List<Event> events) implements WatchItem {}
 
     /**
-     * Nothing new: everything up to {@code revision} has been delivered. Comes first, when the watch is open; on request;
-     * after a while without changes; and before history is compacted. One that was not taken yet is replaced by the next.
+     * Reports that all changes up to {@code revision} have been delivered. It is sent when the watch opens, on request,
+     * after a period without changes, and before history is compacted. A newer progress item replaces one that has not
+     * been taken yet.
      */
     record Progress(long revision) implements WatchItem {}
 
     /**
-     * A part of the range's state at {@code revision}, ascending by key: what happened between the item before and this
-     * revision was compacted away, and is replaced by it. A key of the range that is in no part does not exist at
-     * {@code revision}.
+     * A part of the range's state at {@code revision}, sorted by key. A reset replaces the changes since the previous
+     * item, which have been compacted. A key of the range that appears in no part does not exist at {@code revision}.
      *
-     * @param last no further part follows
-     * @param removed with the last part: keys that this watch had delivered and that do not exist any more;
-     *     empty if {@code removedKnown} is false
-     * @param removedKnown with the last part: whether the watch could remember all keys it had delivered (at most 10,000); if
-     *     not, compare with what you hold. Keys that existed before the watch and were not delivered by it are not known to
-     *     it either
-     * @param compactRevision up to where history was compacted
+     * @param last whether this is the last part
+     * @param removed in the last part, the keys that this watch had delivered and that no longer exist; empty if
+     *     {@code removedKnown} is false
+     * @param removedKnown in the last part, whether the watch could remember all the keys that it had delivered, which
+     *     it does for up to 10,000. If not, compare the reset with the keys that you hold. The watch also does not know
+     *     keys that existed before it and that it never delivered
+     * @param compactRevision the revision up to which history was compacted
      */
     record Reset(
             long revision,

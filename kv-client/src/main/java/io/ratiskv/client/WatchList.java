@@ -5,8 +5,8 @@ import java.util.List;
 /**
  * The watches of one member.
  *
- * @param watches those that fit into its answer
- * @param leftOut so many more are open
+ * @param watches the watches that fit into the response
+ * @param leftOut the number of further open watches
  */
 public record WatchList(List<WatchStatus> watches, int leftOut) {
     public WatchList {

@@ -3,18 +3,22 @@ package io.ratiskv.client;
 import java.util.Optional;
 
 /**
- * Receives a watch's items: one call at a time, in order, on the client's executor, never on its network thread. It may
- * wait, and call the client, also if the executor has one thread; only a future of the async client, which completes on
- * that same executor, must then not be waited for. While it works, further items wait in the member.
+ * Receives the items of a watch, one call at a time and in order. Calls run on the client's executor, never on its
+ * network thread. While the listener runs, further items wait at the member.
+ *
+ * <p>A listener may block and may call the client, even if the executor has only one thread. In that case it must not
+ * wait for a future of the asynchronous API, because the same executor completes that future.
  */
 public interface WatchListener {
     /** Receives the next item. */
     void told(WatchItem item);
 
     /**
-     * The watch is over; called once, last. What {@link #told} throws ends the watch, too, and comes here.
+     * Called once, as the last call, when the watch has ended. An exception from {@link #told} also ends the watch, and
+     * is passed to this method.
      *
-     * @param reason why; empty if the watch was closed, {@link ClientClosedException} if its client was
+     * @param reason empty if the watch was closed; {@link ClientClosedException} if its client was closed; otherwise
+     *     the failure
      */
     void ended(Optional<Throwable> reason);
 }

@@ -1,14 +1,14 @@
 package io.ratiskv.client;
 
 /**
- * One watch of one member.
+ * The status of one watch on a member.
  *
- * @param remote {@code host:port} of its client
- * @param revision everything up to here has been sent
- * @param lag revisions that it is behind the member's state
- * @param synced is sent changes as they are applied; else it reads history, or waits for its client
- * @param blocked waits for its client to consume
- * @param windowUsedBytes sent and not consumed
+ * @param remote the {@code host:port} of its client
+ * @param revision the revision up to which all changes have been sent
+ * @param lag the number of revisions that it is behind the member's state
+ * @param synced whether it receives changes as they are applied; otherwise it reads history or waits for its client
+ * @param blocked whether it waits for its client to consume items
+ * @param windowUsedBytes the bytes that were sent but not yet consumed
  */
 public record WatchStatus(
         String remote,

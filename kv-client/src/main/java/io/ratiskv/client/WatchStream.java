@@ -4,32 +4,34 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * An open watch, taken item by item. It resumes by itself for as long as it is open, whatever becomes of connections,
- * members and leaders: that is no failure and not reported. Its end always is.
+ * An open watch from which the application takes items. It resumes automatically and silently after lost connections,
+ * member failures and leader changes. The end of the watch is always reported.
  *
- * <p>What is not taken waits in the member, not here, but for at most the watch's window of bytes and one frame. When the
- * connection breaks, the watch goes on once what is here has been taken. Thread-safe; meant for one consumer.
+ * <p>The client buffers at most the watch's window plus one frame; further items wait at the member. After a lost
+ * connection, the watch resumes once the buffered items have been taken. A stream is thread-safe, but intended for one
+ * consumer.
  */
 public interface WatchStream extends AutoCloseable {
     /**
-     * The next item; waits for it.
+     * Waits for the next item and returns it.
      *
-     * @throws CompactedException if history was compacted and the watch wants no resets
-     * @throws FutureRevisionException if the watch shall begin at a revision that does not exist yet
-     * @throws InvalidRequestException if the watch is refused for what it asks
-     * @throws PermissionDeniedException if it may not see the range
-     * @throws LimitReachedException if no member takes a further watch, before this one was there
-     * @throws ClientClosedException if the watch or the client was closed; also once any of the others was thrown
+     * @throws CompactedException if history was compacted and the watch has resets disabled
+     * @throws FutureRevisionException if the watch starts at a revision that does not exist yet
+     * @throws InvalidRequestException if the watch's settings are invalid
+     * @throws PermissionDeniedException if the user may not read the range
+     * @throws LimitReachedException if the watch could not be opened because no member accepts another watch
+     * @throws ClientClosedException if the watch or the client was closed, or one of the other exceptions was already
+     *     thrown
      */
     WatchItem next() throws InterruptedException;
 
-    /** As {@link #next}, waiting at most so long; empty if nothing came. */
+    /** Like {@link #next}, but returns empty if no item arrives within the timeout. */
     Optional<WatchItem> poll(Duration patience) throws InterruptedException;
 
-    /** The items that were taken hold everything up to this revision; 0 before the first. */
+    /** Returns the revision up to which the items taken so far contain all changes; 0 before the first item. */
     long revision();
 
-    /** Ask for a {@link WatchItem.Progress} as soon as everything is delivered that the member has applied by then. */
+    /** Requests a {@link WatchItem.Progress}, which arrives after all changes that the member has applied so far. */
     void requestProgress();
 
     @Override

@@ -1,6 +1,6 @@
 package io.ratiskv.client;
 
-/** The answer to a write that was applied. */
+/** The result of a write that was applied. */
 public sealed interface WriteResult
         permits PutResult,
                 DeleteResult,
@@ -12,6 +12,6 @@ public sealed interface WriteResult
                 ProtectResult,
                 QueueChangeResult,
                 AccessResult {
-    /** Store revision after the write; 0 for those that are documented to make none. */
+    /** Returns the store revision after the write, or 0 for writes that are documented to create no revision. */
     long revision();
 }

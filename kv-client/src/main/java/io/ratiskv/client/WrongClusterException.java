@@ -1,6 +1,6 @@
 package io.ratiskv.client;
 
-/** An endpoint belongs to another cluster than the client was configured for. */
+/** Thrown when an endpoint belongs to a different cluster than the one that the client is configured for. */
 public final class WrongClusterException extends KvException {
     private static final long serialVersionUID = 1;
 
