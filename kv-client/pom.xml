@@ -124,7 +124,7 @@
                 <version>3.12.0</version>
                 <configuration>
                     <!-- Internal. -->
-                    <excludePackageNames>io.ratiskv.client.backup:io.ratiskv.client.connection</excludePackageNames>
+                    <excludePackageNames>io.ratiskv.client.backup:io.ratiskv.client.connection:io.ratiskv.client.internal:io.ratiskv.client.internal.*</excludePackageNames>
                     <doclint>none</doclint>
                     <quiet>true</quiet>
                     <notimestamp>true</notimestamp>

@@ -2,6 +2,8 @@ package io.ratiskv.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ratiskv.client.internal.queue.QueueBounds;
+import io.ratiskv.client.internal.support.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +36,6 @@ public record Consume(
         Duration batchWait,
         List<Class<? extends Throwable>> notRetried,
         Duration extensionLimit) {
-    private static final int BATCH_SIZE_DEFAULT = 100;
     private static final Duration BATCH_WAIT_MAX = Duration.ofMinutes(1);
 
     public Consume {
@@ -50,7 +51,7 @@ public record Consume(
                     "workers times batch size must be at most " + QueueBounds.PREFETCH_MAX + ", is " + workers
                             + " times " + batchSize);
         }
-        KvClientBuilder.within("consumer.batchWait", batchWait, Duration.ZERO, BATCH_WAIT_MAX);
+        Durations.within("consumer.batchWait", batchWait, Duration.ZERO, BATCH_WAIT_MAX);
         notRetried = List.copyOf(notRetried);
         QueueBounds.time("consumer.extensionLimit", extensionLimit);
     }
@@ -135,43 +136,5 @@ public record Consume(
                     "consumer.extensionLimit", "must be at least a millisecond, is " + limit);
         }
         return new Consume(queue, prefetch, workers, name, executor, batchSize, batchWait, notRetried, limit);
-    }
-
-    /** These settings, with the default batch if none is set. */
-    Consume withBatches() {
-        return batchSize > 0
-                ? this
-                : batch(Math.min(BATCH_SIZE_DEFAULT, QueueBounds.PREFETCH_MAX / workers), batchWait);
-    }
-
-    /** Refuses settings that a consumer of single messages would ignore. */
-    Consume requireNoBatches() {
-        if (batchSize > 0) {
-            throw new InvalidArgumentException("consumer.batchSize", "applies only to consumeBatches");
-        }
-        return this;
-    }
-
-    /** Refuses settings that a consumer without a handler would ignore. */
-    Consume requireNoHandler() {
-        if (!notRetried.isEmpty()) {
-            throw new InvalidArgumentException("consumer.notRetried", "applies only to consumers with a handler");
-        }
-        return requireNoBatches();
-    }
-
-    /** The most messages in one call of a handler. */
-    int messagesPerCall() {
-        return Math.max(1, batchSize);
-    }
-
-    /** The most messages that are in handlers at a time. */
-    int concurrency() {
-        return workers * messagesPerCall();
-    }
-
-    /** The most messages that the consumer holds at a time. */
-    int capacity() {
-        return Math.max(prefetch, concurrency());
     }
 }

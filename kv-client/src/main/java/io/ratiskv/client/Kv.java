@@ -1,5 +1,7 @@
 package io.ratiskv.client;
 
+import io.ratiskv.client.internal.kv.CompareAndSet;
+import io.ratiskv.client.internal.kv.PageIterator;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;

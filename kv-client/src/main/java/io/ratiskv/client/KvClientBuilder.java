@@ -2,6 +2,8 @@ package io.ratiskv.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ratiskv.client.internal.BlockingKvClient;
+import io.ratiskv.client.internal.support.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 public final class KvClientBuilder {
     /**
      * How long after its last write the cluster keeps the session of a client with a random identity. A retry may
-     * arrive up to {@link Deadlines#MAX} after the first attempt and must find the stored response, and the caller gets
+     * arrive up to {@link Durations#DEADLINE_MAX} after the first attempt and must find the stored response, and the caller gets
      * the same time again to resolve an unknown outcome. It is no longer than that because killed processes leave their
      * sessions behind, and the number of sessions is limited.
      */
-    static final Duration RANDOM_IDENTITY_RETENTION = Deadlines.MAX.multipliedBy(2);
+    static final Duration RANDOM_IDENTITY_RETENTION = Durations.DEADLINE_MAX.multipliedBy(2);
 
     private final List<String> endpoints = new ArrayList<>();
     private String name = "kv-client";
@@ -276,10 +278,10 @@ public final class KvClientBuilder {
 
     private ClientSettings settings() {
         check(!endpoints.isEmpty(), "endpoints", "at least one host:port is needed");
-        Deadlines.checked(deadline);
-        within("connectTimeout", connectTimeout, Duration.ofMillis(1), Duration.ofHours(1));
-        within("attemptTimeout", attemptTimeout, Duration.ofMillis(1), Duration.ofHours(1));
-        within("sessionRetention", sessionRetention, Duration.ZERO, Duration.ofDays(3_650));
+        Durations.checkedDeadline(deadline);
+        Durations.within("connectTimeout", connectTimeout, Duration.ofMillis(1), Duration.ofHours(1));
+        Durations.within("attemptTimeout", attemptTimeout, Duration.ofMillis(1), Duration.ofHours(1));
+        Durations.within("sessionRetention", sessionRetention, Duration.ZERO, Duration.ofDays(3_650));
         check(inFlightMax >= 1 && inFlightMax <= 1 << 20, "inFlightMax", "must be 1 to 1048576, is " + inFlightMax);
         check(rangeBytesMax >= 1, "rangeBytesMax", "must be positive, is " + rangeBytesMax);
         check(
@@ -311,13 +313,6 @@ public final class KvClientBuilder {
                 Optional.ofNullable(certificates),
                 Optional.ofNullable(login),
                 Optional.ofNullable(keyStores));
-    }
-
-    static Duration within(String field, Duration value, Duration min, Duration max) {
-        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-            throw new InvalidArgumentException(field, "must be " + min + " to " + max + ", is " + value);
-        }
-        return value;
     }
 
     private static void check(boolean holds, String field, String message) {

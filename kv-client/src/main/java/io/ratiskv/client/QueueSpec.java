@@ -2,6 +2,8 @@ package io.ratiskv.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ratiskv.client.internal.queue.QueueBounds;
+import io.ratiskv.client.internal.support.Durations;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -118,7 +120,7 @@ public record QueueSpec(
         QueueBounds.within("queue.define.bytes_max", bytesMax, 0, Long.MAX_VALUE);
         QueueBounds.within("queue.define.failures_max", failuresMax, 0, Integer.MAX_VALUE);
         QueueBounds.time("queue.define.handler_ms", handlerTime);
-        KvClientBuilder.within("queue.define.dedupe_ms", dedupeTime, Duration.ZERO, QueueBounds.DEDUPE_MAX);
+        Durations.within("queue.define.dedupe_ms", dedupeTime, Duration.ZERO, QueueBounds.DEDUPE_MAX);
         if (!deadLetterQueue.isEmpty()) {
             QueueBounds.name("queue.define.dead_letter_queue", deadLetterQueue);
         }

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import io.ratiskv.client.internal.queue.AwaitingHandler;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import io.ratiskv.client.internal.support.Durations;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ public final class RetryLaterException extends RuntimeException {
      */
     public RetryLaterException(Duration delay, @Nullable Throwable cause) {
         super("retry after " + delay, cause);
-        this.delay = KvClientBuilder.within("retryLater.delay", delay, DELAY_MIN, DELAY_MAX);
+        this.delay = Durations.within("retryLater.delay", delay, DELAY_MIN, DELAY_MAX);
     }
 
     public Duration delay() {

@@ -2,6 +2,7 @@ package io.ratiskv.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ratiskv.client.internal.queue.QueueBounds;
 import java.time.Duration;
 
 /**
@@ -75,10 +76,5 @@ public record Settlement(long token, Kind kind, Duration time, String reason) im
 
     public static Settlement extend(ReceivedMessage message, Duration time) {
         return new Settlement(message.token(), Kind.EXTEND, time, "");
-    }
-
-    /** Whether the consumer has the message no more afterwards. */
-    boolean isFinal() {
-        return kind != Kind.EXTEND;
     }
 }

@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import io.ratiskv.client.internal.support.Durations;
 import java.time.Duration;
 
 /**
@@ -33,6 +34,6 @@ public record Throttling(double multiplier, Duration window) {
                     "throttling.multiplier",
                     "must be " + MULTIPLIER_MIN + " to " + MULTIPLIER_MAX + ", is " + multiplier);
         }
-        KvClientBuilder.within("throttling.window", window, Duration.ofMillis(100), Duration.ofMinutes(1));
+        Durations.within("throttling.window", window, Duration.ofMillis(100), Duration.ofMinutes(1));
     }
 }

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.properties.HasModifiers.Predicate
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -16,6 +17,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.ratiskv.client.internal.support.ClientLog;
 import java.util.Set;
 
 /** Dependencies and conventions of the client. */
@@ -48,19 +50,19 @@ class ArchitectureTest {
             .resideInAnyPackage("com.github.benmanes..");
 
     @ArchTest
-    static final ArchRule the_cache_does_what_a_program_could = noClasses()
+    static final ArchRule the_cache_uses_only_the_public_api = noClasses()
             .that()
             .resideInAPackage("io.ratiskv.client.cache")
             .should()
             .dependOnClassesThat()
-            .resideInAPackage("io.ratiskv.client.connection");
+            .resideInAnyPackage("io.ratiskv.client.connection", "io.ratiskv.client.internal..");
 
     @ArchTest
     static final ArchRule the_client_knows_no_server =
             noClasses().should().dependOnClassesThat().resideInAnyPackage("io.ratiskv.server..", "org.apache.ratis..");
 
     @ArchTest
-    static final ArchRule the_package_shows_only_what_the_shells_need = classes()
+    static final ArchRule the_connection_package_exposes_only_its_interface = classes()
             .that()
             .resideInAPackage("io.ratiskv.client.connection")
             .and()
@@ -70,7 +72,7 @@ class ArchitectureTest {
                     ".*\\.(Cluster|Call|CallOptions|Commit|LeaseRef|WatchCall|ConsumerRef|QueueChange|QueueChange\\$Kind|Page|Topic|Taken)");
 
     @ArchTest
-    static final ArchRule what_users_see_is_of_the_jdk_or_of_this_package = classes()
+    static final ArchRule public_signatures_use_only_jdk_and_api_types = classes()
             .that()
             .resideInAnyPackage("io.ratiskv.client", "io.ratiskv.client.cache")
             .and()
@@ -78,12 +80,37 @@ class ArchitectureTest {
             .should(showOnlyOwnTypes());
 
     @ArchTest
-    static final ArchRule recipes_stand_on_what_every_user_has = classes()
+    static final ArchRule recipes_use_only_the_public_api = classes()
             .that()
             .resideInAPackage("io.ratiskv.client.recipes")
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage("io.ratiskv.client.recipes", "java..", "org.jspecify..")
                     .or(resideInAPackage("io.ratiskv.client").and(modifier(JavaModifier.PUBLIC))));
+
+    @ArchTest
+    static final ArchRule the_api_package_holds_no_implementation_classes = classes()
+            .that()
+            .resideInAPackage("io.ratiskv.client")
+            .and()
+            .areTopLevelClasses()
+            .and()
+            .doNotHaveSimpleName("package-info")
+            .should()
+            .bePublic();
+
+    @ArchTest
+    static final ArchRule internal_packages_have_no_cycles =
+            slices().matching("io.ratiskv.client.internal.(*)..").should().beFreeOfCycles();
+
+    /** Applications configure the logger by its name, which must not follow a class into an internal package. */
+    @ArchTest
+    static final ArchRule the_client_has_one_logger = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.ratiskv.client.recipes")
+            .and()
+            .doNotBelongToAnyOf(ClientLog.class)
+            .should()
+            .callMethod(System.class, "getLogger", String.class);
 
     @ArchTest
     static final ArchRule no_method_pins_a_virtual_thread =

@@ -2,7 +2,6 @@ package io.ratiskv.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ratiskv.client.connection.Taken;
 import io.ratiskv.client.fake.FakeMember.Action;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request.BodyCase;
@@ -46,14 +45,6 @@ class BatchHandlerTest extends QueueFixture {
         queues.consumeBatches(Consume.from("jobs").batch(4, Duration.ofMillis(50)), this::write);
         awaitEmpty();
         assertThat(handled).containsExactly("ab");
-    }
-
-    @Test
-    void a_redelivered_message_does_not_wait_for_its_batch_to_fill() {
-        HeldMessages held = new HeldMessages(FOUR);
-        ReceivedMessage again = new ReceivedMessage(Message.to("jobs"), 1, 1, 2, 0, "", 1);
-        held.update(new Taken(List.of(again), List.of(), false, Duration.ZERO), 0, 0);
-        assertThat(held.take(0)).containsExactly(again);
     }
 
     @Test

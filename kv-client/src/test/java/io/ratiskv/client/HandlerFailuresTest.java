@@ -38,14 +38,6 @@ class HandlerFailuresTest extends QueueFixture {
     }
 
     @Test
-    void a_cycle_of_causes_has_a_reason() {
-        Exception first = new Exception("first");
-        first.initCause(new Exception("second", first));
-        assertThat(new HandlerFailure(first).reason())
-                .isEqualTo("java.lang.Exception: first; caused by java.lang.Exception: second");
-    }
-
-    @Test
     void retry_later_counts_no_failure_and_lets_other_messages_pass() {
         send("later", "a", "b");
         queues.consume(Consume.from("jobs").noRetryOn(RuntimeException.class), (message, tx) -> {

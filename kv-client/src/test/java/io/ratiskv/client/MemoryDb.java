@@ -2,6 +2,7 @@ package io.ratiskv.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ratiskv.client.internal.kv.BufferedTransaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,7 @@
 package io.ratiskv.client;
 
 import io.ratiskv.client.connection.LeaseRef;
+import io.ratiskv.client.internal.lease.LeaseKeeper;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

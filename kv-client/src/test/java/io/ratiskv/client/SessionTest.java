@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.fake.FakeMember.Action;
+import io.ratiskv.client.internal.support.Durations;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request.BodyCase;
@@ -201,6 +202,6 @@ class SessionTest extends SessionFixture {
                         request -> Duration.ofMillis(request.getOpenSession().getRetentionMs()))
                 .as("in each copy of the question")
                 .containsOnly(KvClientBuilder.RANDOM_IDENTITY_RETENTION, Duration.ofDays(2), Duration.ZERO);
-        assertThat(KvClientBuilder.RANDOM_IDENTITY_RETENTION).isGreaterThan(Deadlines.MAX);
+        assertThat(KvClientBuilder.RANDOM_IDENTITY_RETENTION).isGreaterThan(Durations.DEADLINE_MAX);
     }
 }

@@ -1,5 +1,7 @@
 package io.ratiskv.client.connection;
 
+import static io.ratiskv.client.internal.support.ClientLog.LOG;
+
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
@@ -30,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: network.
  */
 final class AddressRace implements Greeting.Observer {
-    private static final System.Logger LOG = System.getLogger("io.ratiskv.client");
 
     /** The delay that RFC 8305 recommends. */
     static final Duration HEAD_START = Duration.ofMillis(250);

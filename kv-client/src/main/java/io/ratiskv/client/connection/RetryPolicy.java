@@ -1,12 +1,12 @@
 package io.ratiskv.client.connection;
 
+import io.ratiskv.client.internal.support.Backoff;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /** How long to wait for an answer, and between attempts. Jittered, so that clients do not come back all at once. */
 final class RetryPolicy {
-    static final Duration BACK_OFF_FIRST = Duration.ofMillis(10);
-    static final Duration BACK_OFF_MAX = Duration.ofMillis(250);
+    static final Backoff BACKOFF = new Backoff(Duration.ofMillis(10), Duration.ofMillis(250));
     /** Without a bound, a call that has lost some answers would wait for seconds while everybody is well again. */
     static final int ATTEMPT_GROWTH_MAX = 8;
     /** A healthy member answers sooner, so that calls with short deadlines are not sent twice for nothing. */
@@ -49,11 +49,11 @@ final class RetryPolicy {
     }
 
     /**
-     * Nanoseconds to wait after the {@code round}-th time (from 0) that nobody could serve: doubles from {@link
-     * #BACK_OFF_FIRST} to {@link #BACK_OFF_MAX}, the upper half of it random; never less than a member asked for.
+     * Returns the jittered backoff after round {@code round} (from 0) in which no member could serve the call. It is
+     * never shorter than the delay that a member asked for.
      */
     long backOffNanos(int round, long retryAfterMs) {
-        long ceiling = Math.min(BACK_OFF_MAX.toNanos(), BACK_OFF_FIRST.toNanos() << Math.min(round, 10));
+        long ceiling = BACKOFF.delay(round).toNanos();
         long asked = Duration.ofMillis(Math.max(0, retryAfterMs)).toNanos();
         return Math.max(ceiling / 2, asked) + random.nextLong(ceiling / 2);
     }

@@ -1,5 +1,7 @@
 package io.ratiskv.client.connection;
 
+import static io.ratiskv.client.internal.support.ClientLog.LOG;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
@@ -20,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: {@link #renew} any, but one at a time, for it reads files; the rest network.
  */
 final class Tls {
-    private static final System.Logger LOG = System.getLogger("io.ratiskv.client");
 
     private final String place;
     private final LiveCertificates certificates;

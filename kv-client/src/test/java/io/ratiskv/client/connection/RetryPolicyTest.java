@@ -20,9 +20,9 @@ class RetryPolicyTest {
         assertThat(nanos)
                 .isBetween(
                         Math.max(
-                                RetryPolicy.BACK_OFF_FIRST.toNanos() / 2,
+                                RetryPolicy.BACKOFF.first().toNanos() / 2,
                                 Duration.ofMillis(retryAfterMs).toNanos()),
-                        RetryPolicy.BACK_OFF_MAX.toNanos()
+                        RetryPolicy.BACKOFF.max().toNanos()
                                 + Duration.ofMillis(retryAfterMs).toNanos());
     }
 

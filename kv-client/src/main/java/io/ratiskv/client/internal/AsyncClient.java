@@ -1,0 +1,273 @@
+package io.ratiskv.client.internal;
+
+import io.ratiskv.client.AsyncAdmin;
+import io.ratiskv.client.AsyncKv;
+import io.ratiskv.client.AsyncKvClient;
+import io.ratiskv.client.AsyncLeases;
+import io.ratiskv.client.AsyncQueues;
+import io.ratiskv.client.CompactResult;
+import io.ratiskv.client.Consistency;
+import io.ratiskv.client.Delete;
+import io.ratiskv.client.DeleteResult;
+import io.ratiskv.client.Fence;
+import io.ratiskv.client.GrantResult;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.Lease;
+import io.ratiskv.client.LeaseInfo;
+import io.ratiskv.client.Member;
+import io.ratiskv.client.MemberFigures;
+import io.ratiskv.client.MemberStatus;
+import io.ratiskv.client.MembershipChange;
+import io.ratiskv.client.MembershipProgress;
+import io.ratiskv.client.ProtectResult;
+import io.ratiskv.client.ProtectedRange;
+import io.ratiskv.client.Put;
+import io.ratiskv.client.PutResult;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.RequestId;
+import io.ratiskv.client.Resolution;
+import io.ratiskv.client.RevokeResult;
+import io.ratiskv.client.StateHash;
+import io.ratiskv.client.TransactionBody;
+import io.ratiskv.client.Txn;
+import io.ratiskv.client.TxnResult;
+import io.ratiskv.client.connection.Call;
+import io.ratiskv.client.connection.CallOptions;
+import io.ratiskv.client.connection.Cluster;
+import io.ratiskv.client.connection.LeaseRef;
+import io.ratiskv.client.internal.kv.PageSize;
+import io.ratiskv.client.internal.kv.TransactionRunner;
+import io.ratiskv.client.internal.lease.ClientLeases;
+import io.ratiskv.client.internal.lease.KeptLease;
+import io.ratiskv.client.internal.queue.ClientAsyncQueues;
+import io.ratiskv.client.internal.support.AsyncCalls;
+import io.ratiskv.client.internal.support.Durations;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** The client that does not wait: hands what the network thread completes to the callers' executor. */
+final class AsyncClient implements AsyncKvClient {
+    private final Cluster cluster;
+    private final CallOptions options;
+    private final ClientLeases leases;
+
+    AsyncClient(Cluster cluster, CallOptions options, ClientLeases leases) {
+        this.cluster = cluster;
+        this.options = options;
+        this.leases = leases;
+    }
+
+    @Override
+    public AsyncKv withDeadline(Duration deadline) {
+        return with(options.withDeadline(Durations.checkedDeadline(deadline)));
+    }
+
+    @Override
+    public AsyncKv withConsistency(Consistency consistency) {
+        return with(options.withConsistency(consistency));
+    }
+
+    @Override
+    public AsyncKv withMinRevision(long revision) {
+        return with(options.withMinRevision(revision));
+    }
+
+    @Override
+    public AsyncKv withFences(Fence... fences) {
+        return with(options.withFences(List.of(fences)));
+    }
+
+    private AsyncKv with(CallOptions changed) {
+        return new AsyncClient(cluster, changed, leases);
+    }
+
+    @Override
+    public CompletableFuture<PutResult> put(Put put) {
+        return handedOver(cluster.put(put, options));
+    }
+
+    @Override
+    public CompletableFuture<RangeResult> range(Range range) {
+        Call<RangeResult> call = cluster.range(range, options);
+        CompletableFuture<RangeResult> result = handedOver(call);
+        if (!range.keys().isSingleKey()) {
+            // The caller may cancel the future, or complete it by a timeout: the member then stops reading.
+            result.handle((value, failure) -> {
+                if (!call.isDone()) {
+                    call.giveUp();
+                }
+                return true;
+            });
+        }
+        return result;
+    }
+
+    @Override
+    public CompletableFuture<RangeResult> page(Range range) {
+        return page(range, new PageSize(), options.inCallersTrace());
+    }
+
+    private CompletableFuture<RangeResult> page(Range range, PageSize size, CallOptions traced) {
+        return handedOver(size.ask(cluster, range, traced))
+                .exceptionallyCompose(failure ->
+                        size.shrunkBy(failure) ? page(range, size, traced) : CompletableFuture.failedFuture(failure));
+    }
+
+    @Override
+    public CompletableFuture<DeleteResult> delete(Delete delete) {
+        return handedOver(cluster.delete(delete, options));
+    }
+
+    @Override
+    public CompletableFuture<TxnResult> txn(Txn txn) {
+        return handedOver(cluster.txn(txn, options));
+    }
+
+    @Override
+    public <T> CompletableFuture<T> transact(TransactionBody<T> body) {
+        CallOptions traced = options.inCallersTrace();
+        return CompletableFuture.supplyAsync(
+                () -> new TransactionRunner<>(cluster, traced, body).run().value(), cluster.callbacks());
+    }
+
+    @Override
+    public AsyncAdmin admin() {
+        return new Administration();
+    }
+
+    @Override
+    public AsyncLeases leases() {
+        return new Leasing();
+    }
+
+    @Override
+    public AsyncQueues queues() {
+        return new ClientAsyncQueues(cluster, options);
+    }
+
+    @Override
+    public CompletableFuture<Resolution> resolve(RequestId requestId) {
+        return handedOver(cluster.resolve(requestId, options));
+    }
+
+    @Override
+    public CompletableFuture<List<RequestId>> unresolved() {
+        return handedOver(cluster.unresolved(options));
+    }
+
+    @Override
+    public void abandon(RequestId requestId) {
+        cluster.abandon(requestId);
+    }
+
+    private <T> CompletableFuture<T> handedOver(CompletableFuture<T> call) {
+        return handedOver(call, unwanted -> {});
+    }
+
+    /** @param late takes what is answered after the caller has cancelled, or completed, the future */
+    private <R, T extends R> CompletableFuture<R> handedOver(CompletableFuture<T> call, Consumer<T> late) {
+        return AsyncCalls.<T, R>completeOn(cluster.callbacks(), call, value -> value, late);
+    }
+
+    private final class Administration implements AsyncAdmin {
+        @Override
+        public CompletableFuture<CompactResult> compact(long revision) {
+            return handedOver(cluster.compact(revision, options));
+        }
+
+        @Override
+        public CompletableFuture<MemberStatus> status(String endpoint) {
+            return handedOver(cluster.status(endpoint, options));
+        }
+
+        @Override
+        public CompletableFuture<MemberFigures> figures(String endpoint) {
+            return handedOver(cluster.figures(endpoint, options));
+        }
+
+        @Override
+        public CompletableFuture<List<Member>> members() {
+            return handedOver(cluster.members(options));
+        }
+
+        @Override
+        public CompletableFuture<StateHash> hash(String endpoint) {
+            return handedOver(cluster.hash(endpoint, options));
+        }
+
+        @Override
+        public CompletableFuture<Long> snapshot(String endpoint) {
+            return handedOver(cluster.snapshot(endpoint, options));
+        }
+
+        @Override
+        public CompletableFuture<Boolean> protect(KeyRange keys) {
+            return handedOver(cluster.protect(keys, false, options)).thenApply(ProtectResult::changed);
+        }
+
+        @Override
+        public CompletableFuture<Boolean> unprotect(KeyRange keys) {
+            return handedOver(cluster.protect(keys, true, options)).thenApply(ProtectResult::changed);
+        }
+
+        @Override
+        public CompletableFuture<List<ProtectedRange>> protectedRanges() {
+            return handedOver(cluster.protectedRanges(options));
+        }
+
+        @Override
+        public CompletableFuture<Boolean> change(MembershipChange change, Consumer<MembershipProgress> progress) {
+            return MembershipChangeDriver.take(cluster, options, change, progress);
+        }
+    }
+
+    private final class Leasing implements AsyncLeases {
+        @Override
+        public CompletableFuture<Lease> grant(Duration ttl) {
+            return handedOver(leases.grantLater(ttl, options), this::drop);
+        }
+
+        /** Revokes a lease that no caller received. Should this fail, it ends by itself. */
+        private void drop(KeptLease unwanted) {
+            unwanted.abandon();
+            cluster.giveBackLease(unwanted.ref(), options);
+        }
+
+        @Override
+        public CompletableFuture<Long> grantOnce(Duration ttl) {
+            return handedOver(cluster.grantLease(ClientLeases.checkedTtl(ttl), 0, options))
+                    .thenApply(GrantResult::id);
+        }
+
+        @Override
+        public CompletableFuture<Long> grantOnce(Duration ttl, long id) {
+            return handedOver(cluster.grantLease(ClientLeases.checkedTtl(ttl), ClientLeases.checkedId(id), options))
+                    .thenApply(GrantResult::id);
+        }
+
+        @Override
+        public CompletableFuture<Duration> keepAlive(long id) {
+            return handedOver(cluster.keepLeasesAlive(List.of(LeaseRef.any(ClientLeases.checkedId(id))), options))
+                    .thenApply(ttls -> ClientLeases.found(id, ttls));
+        }
+
+        @Override
+        public CompletableFuture<Long> revoke(long id) {
+            return handedOver(cluster.revokeLease(LeaseRef.any(ClientLeases.checkedId(id)), options))
+                    .thenApply(RevokeResult::deleted);
+        }
+
+        @Override
+        public CompletableFuture<LeaseInfo> timeToLive(long id, boolean withKeys) {
+            return handedOver(cluster.leaseTimeToLive(ClientLeases.checkedId(id), withKeys, options));
+        }
+
+        @Override
+        public CompletableFuture<List<LeaseInfo>> list() {
+            return handedOver(cluster.leases(options));
+        }
+    }
+}

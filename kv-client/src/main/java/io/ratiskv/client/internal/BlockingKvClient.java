@@ -1,0 +1,232 @@
+package io.ratiskv.client.internal;
+
+import static io.ratiskv.client.internal.support.BlockingCalls.await;
+
+import io.ratiskv.client.AccessControl;
+import io.ratiskv.client.Admin;
+import io.ratiskv.client.AsyncKvClient;
+import io.ratiskv.client.Backup;
+import io.ratiskv.client.BackupProgress;
+import io.ratiskv.client.ClientSettings;
+import io.ratiskv.client.CompactResult;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Leases;
+import io.ratiskv.client.Member;
+import io.ratiskv.client.MemberFigures;
+import io.ratiskv.client.MemberStatus;
+import io.ratiskv.client.MembershipChange;
+import io.ratiskv.client.MembershipProgress;
+import io.ratiskv.client.ProtectedRange;
+import io.ratiskv.client.Queues;
+import io.ratiskv.client.RequestId;
+import io.ratiskv.client.Resolution;
+import io.ratiskv.client.StateHash;
+import io.ratiskv.client.Watch;
+import io.ratiskv.client.WatchHandle;
+import io.ratiskv.client.WatchItem;
+import io.ratiskv.client.WatchList;
+import io.ratiskv.client.WatchListener;
+import io.ratiskv.client.WatchStream;
+import io.ratiskv.client.access.ClusterAccess;
+import io.ratiskv.client.backup.BackupDownload;
+import io.ratiskv.client.connection.CallOptions;
+import io.ratiskv.client.connection.Cluster;
+import io.ratiskv.client.internal.kv.BlockingKv;
+import io.ratiskv.client.internal.lease.ClientLeases;
+import io.ratiskv.client.internal.queue.ClientQueues;
+import io.ratiskv.client.internal.support.BlockingCalls;
+import io.ratiskv.client.internal.watch.BlockingWatchStream;
+import io.ratiskv.client.internal.watch.ListeningWatch;
+import io.ratiskv.client.internal.watch.WatchSubscription;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Flow;
+import java.util.function.Consumer;
+
+/** The client that waits: a thin shell over the cluster. */
+public final class BlockingKvClient extends BlockingKv implements KvClient {
+    private final ClientLeases leases;
+    private final ClientQueues queues;
+    private final AsyncClient async;
+
+    private BlockingKvClient(ClientSettings settings, Cluster cluster, CallOptions options) {
+        super(cluster, options);
+        this.leases = new ClientLeases(cluster, options);
+        this.queues = new ClientQueues(settings, cluster, options, leases);
+        this.async = new AsyncClient(cluster, options.waiting(false), leases);
+    }
+
+    public static KvClient over(ClientSettings settings) {
+        return new BlockingKvClient(
+                settings,
+                Cluster.of(settings),
+                new CallOptions(
+                        settings.deadline(),
+                        settings.consistency(),
+                        0,
+                        true,
+                        List.of(),
+                        settings.traceParent().orElse(() -> null),
+                        settings.observer().orElse(null)));
+    }
+
+    @Override
+    public AsyncKvClient async() {
+        return async;
+    }
+
+    @Override
+    public Admin admin() {
+        return new BlockingAdmin(cluster, options);
+    }
+
+    @Override
+    public Leases leases() {
+        return leases;
+    }
+
+    @Override
+    public Queues queues() {
+        return queues;
+    }
+
+    @Override
+    public AccessControl accessControl() {
+        return new ClusterAccess(cluster, options, BlockingCalls::await);
+    }
+
+    @Override
+    public WatchStream watch(Watch watch) {
+        return new BlockingWatchStream(cluster, watch, options);
+    }
+
+    @Override
+    public WatchHandle watch(Watch watch, WatchListener listener) {
+        return new ListeningWatch(cluster, watch, options, listener);
+    }
+
+    @Override
+    public Flow.Publisher<WatchItem> publish(Watch watch) {
+        return WatchSubscription.publisher(cluster, watch, options);
+    }
+
+    @Override
+    public Duration watchLag() {
+        return cluster.watchLag();
+    }
+
+    @Override
+    public Resolution resolve(RequestId requestId) {
+        return await(cluster.resolve(requestId, options));
+    }
+
+    @Override
+    public List<RequestId> unresolved() {
+        return await(cluster.unresolved(options));
+    }
+
+    @Override
+    public void abandon(RequestId requestId) {
+        cluster.abandon(requestId);
+    }
+
+    @Override
+    public String identity() {
+        return cluster.identity();
+    }
+
+    @Override
+    public void close() {
+        close(options.deadline());
+    }
+
+    @Override
+    public void close(Duration drain) {
+        long endNanos = System.nanoTime() + drain.toNanos();
+        // Consumers first: their handlers make calls.
+        queues.close(drain);
+        // Leases last: what was begun under a lock must be done, or known to be lost, before the next holder has it.
+        boolean done = cluster.drain(left(endNanos));
+        leases.close(done ? left(endNanos) : Duration.ZERO);
+        cluster.close(left(endNanos));
+    }
+
+    private static Duration left(long endNanos) {
+        return Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
+    }
+
+    private record BlockingAdmin(Cluster cluster, CallOptions options) implements Admin {
+        @Override
+        public CompactResult compact(long revision) {
+            return await(cluster.compact(revision, options));
+        }
+
+        @Override
+        public MemberStatus status(String endpoint) {
+            return await(cluster.status(endpoint, options));
+        }
+
+        @Override
+        public MemberFigures figures(String endpoint) {
+            return await(cluster.figures(endpoint, options));
+        }
+
+        @Override
+        public List<Member> members() {
+            return await(cluster.members(options));
+        }
+
+        @Override
+        public String clusterId() {
+            return await(cluster.id(options));
+        }
+
+        @Override
+        public StateHash hash(String endpoint) {
+            return await(cluster.hash(endpoint, options));
+        }
+
+        @Override
+        public long snapshot(String endpoint) {
+            return await(cluster.snapshot(endpoint, options));
+        }
+
+        @Override
+        public Backup backup(Path file, Consumer<BackupProgress> progress) throws IOException {
+            return backup(file, "", progress);
+        }
+
+        @Override
+        public Backup backup(Path file, String endpoint, Consumer<BackupProgress> progress) throws IOException {
+            return new BackupDownload(cluster, options, BlockingCalls::await, file, endpoint, progress).run();
+        }
+
+        @Override
+        public WatchList watches(String endpoint) {
+            return await(cluster.watches(endpoint, options));
+        }
+
+        @Override
+        public boolean protect(KeyRange keys) {
+            return await(cluster.protect(keys, false, options)).changed();
+        }
+
+        @Override
+        public boolean unprotect(KeyRange keys) {
+            return await(cluster.protect(keys, true, options)).changed();
+        }
+
+        @Override
+        public List<ProtectedRange> protectedRanges() {
+            return await(cluster.protectedRanges(options));
+        }
+
+        @Override
+        public boolean change(MembershipChange change, Consumer<MembershipProgress> progress) {
+            return BlockingCalls.awaitSteps(MembershipChangeDriver.take(cluster, options, change, progress));
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.ratiskv.client.internal.kv;
+
+import static io.ratiskv.client.internal.support.BlockingCalls.await;
+
+import io.ratiskv.client.Committed;
+import io.ratiskv.client.Consistency;
+import io.ratiskv.client.Delete;
+import io.ratiskv.client.DeleteResult;
+import io.ratiskv.client.Fence;
+import io.ratiskv.client.Kv;
+import io.ratiskv.client.Put;
+import io.ratiskv.client.PutResult;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.TransactionBody;
+import io.ratiskv.client.Txn;
+import io.ratiskv.client.TxnResult;
+import io.ratiskv.client.connection.CallOptions;
+import io.ratiskv.client.connection.Cluster;
+import io.ratiskv.client.internal.support.Durations;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+
+/** A view of the cluster whose calls wait. Holds nothing but their options. */
+public class BlockingKv implements Kv {
+    protected final Cluster cluster;
+    protected final CallOptions options;
+
+    protected BlockingKv(Cluster cluster, CallOptions options) {
+        this.cluster = cluster;
+        this.options = options;
+    }
+
+    @Override
+    public Kv withDeadline(Duration deadline) {
+        return new BlockingKv(cluster, options.withDeadline(Durations.checkedDeadline(deadline)));
+    }
+
+    @Override
+    public Kv withConsistency(Consistency consistency) {
+        return new BlockingKv(cluster, options.withConsistency(consistency));
+    }
+
+    @Override
+    public Kv withMinRevision(long revision) {
+        return new BlockingKv(cluster, options.withMinRevision(revision));
+    }
+
+    @Override
+    public Kv withFences(Fence... fences) {
+        return new BlockingKv(cluster, options.withFences(List.of(fences)));
+    }
+
+    @Override
+    public PutResult put(Put put) {
+        return await(cluster.put(put, options));
+    }
+
+    @Override
+    public RangeResult range(Range range) {
+        return await(cluster.range(range, options));
+    }
+
+    @Override
+    public Iterator<RangeResult> pages(Range range) {
+        return new PageIterator(cluster, options, range);
+    }
+
+    @Override
+    public DeleteResult delete(Delete delete) {
+        return await(cluster.delete(delete, options));
+    }
+
+    @Override
+    public TxnResult txn(Txn txn) {
+        return await(cluster.txn(txn, options));
+    }
+
+    @Override
+    public <T> Committed<T> transactReporting(TransactionBody<T> body) {
+        return new TransactionRunner<>(cluster, options, body).run();
+    }
+}

@@ -1,0 +1,114 @@
+package io.ratiskv.client.internal.kv;
+
+import io.ratiskv.client.Consistency;
+import io.ratiskv.client.InvalidArgumentException;
+import io.ratiskv.client.KeyValue;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.TooLargeException;
+import io.ratiskv.client.UnavailableException;
+import io.ratiskv.client.connection.Call;
+import io.ratiskv.client.connection.CallOptions;
+import io.ratiskv.client.connection.Cluster;
+import io.ratiskv.client.internal.support.BlockingCalls;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pages of a range. The first fixes the revision; the others ask for that revision from where the last ended, so
+ * that any member that has applied it can answer. While one page is looked at, the next is fetched; if that failed before
+ * anybody waited for it, or {@link #next} has thrown, it is asked for anew.
+ *
+ * <p>Not thread-safe. Holds at most two pages.
+ */
+public final class PageIterator implements Iterator<RangeResult> {
+    private final Cluster cluster;
+    private final CallOptions options;
+    private final PageSize size = new PageSize();
+    /** What is left to read; null at the end. */
+    private @Nullable Range rest;
+    /** The next page, if it has been asked for. */
+    private @Nullable Call<RangeResult> coming;
+
+    PageIterator(Cluster cluster, CallOptions options, Range range) {
+        if (!range.order().equals(Range.Order.BY_KEY)) {
+            throw new InvalidArgumentException(
+                    "range.order", "only ascending by key can be read in pages, not " + range.order());
+        }
+        this.cluster = cluster;
+        this.options = options;
+        this.rest = range;
+        this.coming = size.ask(cluster, range, options);
+    }
+
+    public static Stream<KeyValue> stream(Iterator<RangeResult> pages) {
+        int traits = Spliterator.ORDERED | Spliterator.NONNULL | Spliterator.IMMUTABLE;
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(pages, traits), false)
+                .flatMap(page -> page.entries().stream());
+    }
+
+    @Override
+    public boolean hasNext() {
+        return rest != null;
+    }
+
+    @Override
+    public RangeResult next() {
+        Range wanted = rest;
+        if (wanted == null) {
+            throw new NoSuchElementException();
+        }
+        RangeResult page = await(wanted);
+        size.seen(page);
+        boolean limitReached = wanted.limit() > 0 && page.entries().size() >= wanted.limit();
+        rest = page.nextKey().isPresent() && !limitReached ? continued(wanted, page) : null;
+        coming = rest == null ? null : size.ask(cluster, rest, options);
+        return page;
+    }
+
+    /** One that was asked for ahead may have failed long ago: the deadline counts from now on. */
+    private RangeResult await(Range wanted) {
+        long endNanos = System.nanoTime() + options.deadline().toNanos();
+        Call<RangeResult> ahead = coming;
+        coming = null;
+        CallOptions again = options;
+        if (ahead != null) {
+            try {
+                return BlockingCalls.await(ahead);
+            } catch (TooLargeException e) {
+                if (!size.shrunkBy(e)) {
+                    throw e;
+                }
+            } catch (UnavailableException e) {
+                long leftNanos = endNanos - System.nanoTime();
+                if (leftNanos <= 0 || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                again = options.withDeadline(Duration.ofNanos(leftNanos));
+            }
+        }
+        while (true) {
+            try {
+                return BlockingCalls.await(size.ask(cluster, wanted, again));
+            } catch (TooLargeException e) {
+                if (!size.shrunkBy(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static Range continued(Range read, RangeResult page) {
+        // What was read is fixed by its revision, so being local loses nothing, once the member has it.
+        Range after = read.after(page).consistency(Consistency.LOCAL).minRevision(page.revision());
+        return read.limit() == 0
+                ? after
+                : after.limit(read.limit() - page.entries().size());
+    }
+}

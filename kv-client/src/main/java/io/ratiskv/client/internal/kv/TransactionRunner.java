@@ -1,0 +1,109 @@
+package io.ratiskv.client.internal.kv;
+
+import io.ratiskv.client.Committed;
+import io.ratiskv.client.CompactedException;
+import io.ratiskv.client.ConflictException;
+import io.ratiskv.client.Consistency;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.RejectedException;
+import io.ratiskv.client.TransactionBody;
+import io.ratiskv.client.UnavailableException;
+import io.ratiskv.client.connection.CallOptions;
+import io.ratiskv.client.connection.Cluster;
+import io.ratiskv.client.connection.Commit;
+import io.ratiskv.client.internal.support.Backoff;
+import io.ratiskv.client.internal.support.BlockingCalls;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+
+/** Runs a transaction's body until it commits, or the deadline of all attempts together has passed. */
+public final class TransactionRunner<T> {
+    private static final Backoff CONFLICT_BACKOFF = new Backoff(Duration.ofMillis(1), Duration.ofMillis(64));
+
+    private final Cluster cluster;
+    private final CallOptions options;
+    private final TransactionBody<T> body;
+    private final long endNanos;
+
+    public TransactionRunner(Cluster cluster, CallOptions options, TransactionBody<T> body) {
+        this.cluster = cluster;
+        this.options = options;
+        this.body = body;
+        this.endNanos = System.nanoTime() + options.deadline().toNanos();
+    }
+
+    public Committed<T> run() {
+        ConflictException lastConflict = null;
+        for (int attempt = 1; ; attempt++) {
+            long begunNanos = System.nanoTime();
+            BufferedTransaction tx = new BufferedTransaction(this::read);
+            RejectedException overtaken;
+            try {
+                T value = body.run(tx);
+                tx.close();
+                try {
+                    return new Committed<>(value, commit(tx), attempt);
+                } catch (ConflictException | CompactedException late) {
+                    overtaken = late;
+                }
+            } catch (UnavailableException outOfTime) {
+                // It was the conflicts that took the time; who sees this wants to know about what.
+                if (lastConflict == null || !tx.isOver(outOfTime)) {
+                    throw outOfTime;
+                }
+                lastConflict.addSuppressed(outOfTime);
+                throw lastConflict;
+            } catch (CompactedException compacted) {
+                // Only a snapshot that compaction overtook is worth another try; the body's own old reads are not.
+                if (!tx.lostItsSnapshot(compacted)) {
+                    throw compacted;
+                }
+                overtaken = compacted;
+            }
+            if (overtaken instanceof ConflictException conflict) {
+                lastConflict = conflict;
+            }
+            backOff(attempt, System.nanoTime() - begunNanos, overtaken);
+        }
+    }
+
+    private RangeResult read(Range range) {
+        return BlockingCalls.await(cluster.range(range, remaining()));
+    }
+
+    private long commit(BufferedTransaction tx) {
+        Optional<Commit> commit = tx.commit();
+        return commit.isEmpty()
+                ? tx.snapshotRevision().orElse(0)
+                : BlockingCalls.await(cluster.commit(commit.get(), remaining())).revision();
+    }
+
+    private CallOptions remaining() {
+        long nanos = Math.max(Duration.ofMillis(1).toNanos(), endNanos - System.nanoTime());
+        return options.withDeadline(Duration.ofNanos(nanos)).withConsistency(Consistency.LINEARIZABLE);
+    }
+
+    /** How long to wait after so many attempts. */
+    public static long backOffNanos(int attempt) {
+        return CONFLICT_BACKOFF.fullJitterNanos(attempt, ThreadLocalRandom.current());
+    }
+
+    private void backOff(int attempt, long attemptNanos, RejectedException reason) {
+        long nanos = backOffNanos(attempt);
+        if (!hasTimeFor(nanos + attemptNanos)) {
+            throw reason;
+        }
+        LockSupport.parkNanos(nanos);
+        if (Thread.currentThread().isInterrupted() || !hasTimeFor(attemptNanos)) {
+            throw reason;
+        }
+    }
+
+    /** An attempt that the deadline would cut off could only make a clear answer an unclear one. */
+    private boolean hasTimeFor(long nanos) {
+        return endNanos - System.nanoTime() > nanos + options.retryMarginNanos();
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Implements blocking reads and writes, paged ranges and optimistic transactions. Start with {@link BlockingKv}.
+ *
+ * <p>Not here: retries and failover of a single call ({@code connection}).
+ */
+@NullMarked
+package io.ratiskv.client.internal.kv;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,213 @@
+package io.ratiskv.client.internal.lease;
+
+import io.ratiskv.client.ClientClosedException;
+import io.ratiskv.client.GrantResult;
+import io.ratiskv.client.InvalidArgumentException;
+import io.ratiskv.client.KvException;
+import io.ratiskv.client.Lease;
+import io.ratiskv.client.LeaseInfo;
+import io.ratiskv.client.LeaseNotFoundException;
+import io.ratiskv.client.Leases;
+import io.ratiskv.client.OutcomeUnknownException;
+import io.ratiskv.client.RevokeResult;
+import io.ratiskv.client.SessionLostException;
+import io.ratiskv.client.UnavailableException;
+import io.ratiskv.client.connection.Call;
+import io.ratiskv.client.connection.CallOptions;
+import io.ratiskv.client.connection.Cluster;
+import io.ratiskv.client.connection.LeaseRef;
+import io.ratiskv.client.internal.support.BlockingCalls;
+import io.ratiskv.client.internal.support.Durations;
+import io.ratiskv.protocol.time.ElapsedTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The leases of one client: calls that wait, and the keeper of those that shall stay. */
+public final class ClientLeases implements Leases {
+    // When the client closes, its leases are revoked as a courtesy: they would end by themselves.
+    private static final Duration CLOSE_MAX = Duration.ofSeconds(1);
+
+    /** A lease that is not given back by then ends by itself. */
+    private static final Duration REVOKE_MAX = Duration.ofSeconds(2);
+
+    private final Cluster cluster;
+    private final CallOptions options;
+    private final LeaseKeeper keeper;
+
+    public ClientLeases(Cluster cluster, CallOptions options) {
+        this.cluster = cluster;
+        this.options = options;
+        this.keeper = new LeaseKeeper(new OfCluster(), ElapsedTime::nanoTime, new SplittableRandom());
+    }
+
+    public static Duration checkedTtl(Duration ttl) {
+        return Durations.within("lease_grant.ttl_ms", ttl, TTL_MIN, TTL_MAX);
+    }
+
+    public static long checkedId(long id) {
+        if (id < 1) {
+            throw new InvalidArgumentException("lease.id", "must be above 0, is " + id);
+        }
+        return id;
+    }
+
+    @Override
+    public Lease grant(Duration ttl) {
+        return granted(checkedTtl(ttl), 0);
+    }
+
+    @Override
+    public Lease grant(Duration ttl, long id) {
+        return granted(checkedTtl(ttl), checkedId(id));
+    }
+
+    private Lease granted(Duration ttl, long id) {
+        long sentNanos = keeper.nanoTime();
+        GrantResult granted = BlockingCalls.awaitOrElse(cluster.grantLease(ttl, id, options), this::giveBack);
+        try {
+            if (keeper.nanoTime() - sentNanos > ttl.toNanos() / 3) {
+                // The session was opened first, or somebody elected: what is handed out should have its time before it.
+                long askedNanos = keeper.nanoTime();
+                List<Duration> kept =
+                        BlockingCalls.await(cluster.keepLeasesAlive(List.of(LeaseRef.of(granted)), options));
+                sentNanos = kept.get(0).isZero() ? sentNanos : askedNanos;
+            }
+        } catch (KvException interruptedOrSilent) {
+            giveBack(granted);
+            throw interruptedOrSilent;
+        }
+        return keep(granted, sentNanos);
+    }
+
+    private KeptLease keep(GrantResult granted, long sentNanos) {
+        try {
+            return keeper.keep(LeaseRef.of(granted), granted.ttl(), sentNanos);
+        } catch (ClientClosedException closed) {
+            giveBack(granted);
+            throw closed;
+        }
+    }
+
+    /** A lease that nobody waits for any more must not keep others waiting until its end. */
+    private void giveBack(GrantResult unwanted) {
+        cluster.giveBackLease(LeaseRef.of(unwanted), options);
+    }
+
+    /** As {@link Lease#close}, without waiting. */
+    public void giveBackLater(KeptLease lease) {
+        boolean revocable = lease.isRevocable();
+        lease.abandon();
+        if (revocable) {
+            cluster.giveBackLease(lease.ref(), options);
+        }
+    }
+
+    /** As {@link #grant}, without waiting. */
+    public CompletableFuture<KeptLease> grantLater(Duration ttl, CallOptions how) {
+        long sentNanos = keeper.nanoTime();
+        return cluster.grantLease(checkedTtl(ttl), 0, how).thenApply(granted -> keep(granted, sentNanos));
+    }
+
+    @Override
+    public long grantOnce(Duration ttl) {
+        return BlockingCalls.await(cluster.grantLease(checkedTtl(ttl), 0, options))
+                .id();
+    }
+
+    @Override
+    public long grantOnce(Duration ttl, long id) {
+        return BlockingCalls.await(cluster.grantLease(checkedTtl(ttl), checkedId(id), options))
+                .id();
+    }
+
+    @Override
+    public Duration keepAlive(long id) {
+        return found(id, BlockingCalls.await(cluster.keepLeasesAlive(List.of(LeaseRef.any(checkedId(id))), options)));
+    }
+
+    public static Duration found(long id, List<Duration> ttls) {
+        Duration ttl = ttls.get(0);
+        if (ttl.isZero()) {
+            throw new LeaseNotFoundException("there is no lease " + id, null);
+        }
+        return ttl;
+    }
+
+    @Override
+    public long revoke(long id) {
+        return BlockingCalls.await(cluster.revokeLease(LeaseRef.any(checkedId(id)), options))
+                .deleted();
+    }
+
+    @Override
+    public LeaseInfo timeToLive(long id, boolean withKeys) {
+        return BlockingCalls.await(cluster.leaseTimeToLive(checkedId(id), withKeys, options));
+    }
+
+    @Override
+    public List<LeaseInfo> list() {
+        return BlockingCalls.await(cluster.leases(options));
+    }
+
+    /** Ends all leases of the client: revokes what can be revoked in time. */
+    public void close(Duration drain) {
+        Duration patience = drain.compareTo(CLOSE_MAX) < 0 ? drain : CLOSE_MAX;
+        long endNanos = System.nanoTime() + patience.toNanos();
+        List<Call<RevokeResult>> revoked = new ArrayList<>();
+        for (LeaseRef lease : keeper.close()) {
+            long left = endNanos - System.nanoTime();
+            if (left > 0) {
+                revoked.add(cluster.giveBackLease(lease, options.withDeadline(Duration.ofNanos(left))));
+            }
+        }
+        CompletableFuture<Void> all = CompletableFuture.allOf(revoked.toArray(CompletableFuture[]::new));
+        try {
+            all.get(Math.max(0, endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException late) {
+            // They end by themselves, at the latest after their time to live.
+            return;
+        }
+    }
+
+    private final class OfCluster implements LeaseKeeper.World {
+        @Override
+        public CompletableFuture<List<Duration>> keepAlive(List<LeaseRef> leases, Duration deadline) {
+            return cluster.keepLeasesAlive(leases, options.withDeadline(deadline));
+        }
+
+        @Override
+        public void revoke(LeaseRef lease) {
+            try {
+                // Also while the client closes, and not for long: whoever unlocks is done.
+                Duration patience = options.deadline().compareTo(REVOKE_MAX) < 0 ? options.deadline() : REVOKE_MAX;
+                BlockingCalls.awaitUnlessInterrupted(cluster.giveBackLease(lease, options.withDeadline(patience)));
+            } catch (LeaseNotFoundException
+                    | UnavailableException
+                    | OutcomeUnknownException
+                    | SessionLostException
+                    | ClientClosedException late) {
+                // Gone already, or goes when its time is over: answered as such.
+                return;
+            }
+        }
+
+        @Override
+        public void after(long nanos, Runnable task) {
+            cluster.after(nanos, task);
+        }
+
+        @Override
+        public Executor listeners() {
+            return cluster.callbacks();
+        }
+    }
+}

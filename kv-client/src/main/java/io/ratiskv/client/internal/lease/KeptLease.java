@@ -1,0 +1,267 @@
+package io.ratiskv.client.internal.lease;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ratiskv.client.InvalidArgumentException;
+import io.ratiskv.client.Lease;
+import io.ratiskv.client.connection.LeaseRef;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+
+/**
+ * A lease that a {@link LeaseKeeper} keeps alive. Thread-safe.
+ *
+ * <p>States are queued for listeners under the lock, so that they arrive in order, and delivered after the lock is
+ * given back: listeners may run on this very thread, and may wait for others that ask the lease something.
+ */
+public final class KeptLease implements Lease {
+    /**
+     * Most listeners of one lease, of both kinds. Each has at most one state more to receive than there were changes.
+     */
+    static final int LISTENERS_MAX = 1_000;
+
+    private final LeaseKeeper keeper;
+    private final LeaseRef ref;
+    private final LeaseTerm term;
+    private final OrderedTasks atOnce = new OrderedTasks(Runnable::run);
+    private final OrderedTasks later;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final List<Listener> listeners = new ArrayList<>();
+    private boolean asking;
+    private long dueNanos;
+
+    private record Listener(OrderedTasks calls, Consumer<State> listener) {
+        void changed(State state) {
+            calls.add(() -> listener.accept(state));
+        }
+    }
+
+    KeptLease(LeaseKeeper keeper, LeaseRef ref, LeaseTerm term) {
+        this.keeper = keeper;
+        this.ref = ref;
+        this.term = term;
+        this.later = new OrderedTasks(keeper.listenersExecutor());
+        this.dueNanos = keeper.dueNanos(term);
+    }
+
+    @Override
+    public long id() {
+        return ref.id();
+    }
+
+    public LeaseRef ref() {
+        return ref;
+    }
+
+    @Override
+    public Duration ttl() {
+        return Duration.ofNanos(term.ttlNanos());
+    }
+
+    @Override
+    public State state() {
+        lock.lock();
+        try {
+            advance();
+            return term.state();
+        } finally {
+            unlockAndNotify();
+        }
+    }
+
+    @Override
+    public Duration remaining() {
+        lock.lock();
+        try {
+            advance();
+            return Duration.ofNanos(term.remainingNanos(keeper.nanoTime()));
+        } finally {
+            unlockAndNotify();
+        }
+    }
+
+    @Override
+    public void onState(Consumer<State> listener) {
+        listen(new Listener(later, requireNonNull(listener, "listener")));
+    }
+
+    @Override
+    public void onStateAtOnce(Consumer<State> listener) {
+        listen(new Listener(atOnce, requireNonNull(listener, "listener")));
+    }
+
+    private void listen(Listener listener) {
+        lock.lock();
+        try {
+            if (listeners.size() == LISTENERS_MAX) {
+                throw new InvalidArgumentException("listener", "a lease has at most " + LISTENERS_MAX + " listeners");
+            }
+            advance();
+            listeners.add(listener);
+            listener.changed(term.state());
+        } finally {
+            unlockAndNotify();
+        }
+    }
+
+    @Override
+    public void close() {
+        boolean revocable = isRevocable();
+        abandon();
+        if (revocable) {
+            keeper.revoke(ref);
+        }
+    }
+
+    /** Whether revoking it can certainly end no other lease. */
+    boolean isRevocable() {
+        return switch (state()) {
+            case ALIVE, AT_RISK -> true;
+            // The store may have it for a while yet. An id that a program chose may be somebody else's by now.
+            case LOST -> ref.isExact() || ref.id() >= LeaseKeeper.GIVEN_IDS_FROM;
+            case CLOSED -> false;
+        };
+    }
+
+    @Override
+    public void abandon() {
+        lock.lock();
+        try {
+            advance();
+            if (term.close()) {
+                notifyListeners();
+            }
+        } finally {
+            unlockAndNotify();
+        }
+        keeper.forget(this);
+    }
+
+    /** The store has it no more. */
+    void lose() {
+        lock.lock();
+        try {
+            if (!term.isOver()) {
+                term.lose();
+                notifyListeners();
+            }
+        } finally {
+            unlockAndNotify();
+        }
+    }
+
+    private void advance() {
+        if (term.advance(keeper.nanoTime())) {
+            notifyListeners();
+        }
+    }
+
+    private void notifyListeners() {
+        State now = term.state();
+        listeners.forEach(listener -> listener.changed(now));
+    }
+
+    private void unlockAndNotify() {
+        lock.unlock();
+        atOnce.start();
+        later.start();
+    }
+
+    /** Looks at the clock; of the listeners, only those who cannot wait are called before {@link #notifyOthers}. */
+    void look() {
+        lock.lock();
+        try {
+            advance();
+        } finally {
+            lock.unlock();
+        }
+        atOnce.start();
+    }
+
+    void notifyOthers() {
+        later.start();
+    }
+
+    /** When something is to be done about it: it is to be kept alive, or its state changes. */
+    long wakeNanos() {
+        lock.lock();
+        try {
+            long changes = term.changesNanos();
+            return asking || dueNanos - changes > 0 ? changes : dueNanos;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether it should be asked for by then; not while it is being asked for. */
+    boolean isDue(long thenNanos) {
+        lock.lock();
+        try {
+            return !asking && !term.isOver() && thenNanos - dueNanos >= 0;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** As far as is known: whether it was lost or closed. */
+    boolean isOver() {
+        lock.lock();
+        try {
+            return term.isOver();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void asks() {
+        lock.lock();
+        try {
+            asking = true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Its keep-alive, sent then, was answered with this time to live; zero if there is no such lease. */
+    void answered(long sentNanos, Duration ttl) {
+        lock.lock();
+        try {
+            asking = false;
+            advance();
+            // Another time to live: somebody has granted the id anew after ours had ended.
+            if (!ttl.equals(ttl()) && !term.isOver()) {
+                term.lose();
+                notifyListeners();
+                return;
+            }
+            term.extend(sentNanos);
+            dueNanos = keeper.dueNanos(term);
+            advance();
+        } finally {
+            unlockAndNotify();
+        }
+    }
+
+    /** Its keep-alive got no answer: ask again then. */
+    void unanswered(long againNanos) {
+        lock.lock();
+        try {
+            asking = false;
+            dueNanos = againNanos;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    long ttlNanos() {
+        return term.ttlNanos();
+    }
+
+    @Override
+    public String toString() {
+        return "lease " + ref.id() + " (" + state() + ")";
+    }
+}

@@ -1,0 +1,187 @@
+package io.ratiskv.client.internal.queue;
+
+import io.ratiskv.client.AsyncQueues;
+import io.ratiskv.client.Binding;
+import io.ratiskv.client.Message;
+import io.ratiskv.client.QueueChangeResult;
+import io.ratiskv.client.QueueDetails;
+import io.ratiskv.client.QueueInfo;
+import io.ratiskv.client.QueueNotFoundException;
+import io.ratiskv.client.QueueSpec;
+import io.ratiskv.client.QueuedMessage;
+import io.ratiskv.client.Txn;
+import io.ratiskv.client.connection.Call;
+import io.ratiskv.client.connection.CallOptions;
+import io.ratiskv.client.connection.Cluster;
+import io.ratiskv.client.connection.Page;
+import io.ratiskv.client.connection.QueueChange;
+import io.ratiskv.client.connection.QueueChange.Kind;
+import io.ratiskv.client.connection.Topic;
+import io.ratiskv.client.internal.support.AsyncCalls;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The queues of one client, by calls that do not wait. */
+public final class ClientAsyncQueues implements AsyncQueues {
+    private final Cluster cluster;
+    private final CallOptions options;
+
+    public ClientAsyncQueues(Cluster cluster, CallOptions options) {
+        this.cluster = cluster;
+        this.options = options;
+    }
+
+    private <T, R> CompletableFuture<R> later(Call<T> call, Function<T, R> answer) {
+        return AsyncCalls.completeOn(cluster.callbacks(), call, answer);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> define(QueueSpec queue) {
+        return later(cluster.changeQueue(QueueChange.define(queue), options), QueueChangeResult::created);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> declare(QueueSpec queue) {
+        return change(QueueChange.declare(queue), QueueChangeResult::created)
+                .exceptionallyCompose(refused -> ClientQueues.mayNeedNewerFormat(refused)
+                        ? AsyncQueues.super.declare(queue)
+                        : CompletableFuture.failedFuture(refused));
+    }
+
+    @Override
+    public CompletableFuture<Optional<QueueInfo>> find(String queue) {
+        return details(queue).handle((found, failure) -> {
+            if (failure == null) {
+                return Optional.of(found.info());
+            }
+            if (failure instanceof QueueNotFoundException) {
+                return Optional.empty();
+            }
+            throw failure instanceof RuntimeException own ? own : new CompletionException(failure);
+        });
+    }
+
+    @Override
+    public CompletableFuture<QueueDetails> details(String queue) {
+        return later(cluster.queueDetails(QueueBounds.name("queue", queue), options), found -> found);
+    }
+
+    @Override
+    public CompletableFuture<List<QueuedMessage>> peek(String queue, long afterId, int limit) {
+        return later(
+                cluster.peek(QueueBounds.name("queue", queue), afterId, QueueBounds.page(limit), options),
+                found -> found);
+    }
+
+    @Override
+    public CompletableFuture<List<QueueInfo>> list() {
+        return all("", after -> cluster.queues(after, options), QueueInfo::name);
+    }
+
+    @Override
+    public CompletableFuture<Map<String, List<String>>> topics() {
+        return all("", after -> cluster.topics(after, options), Topic::name).thenApply(ClientQueues::byName);
+    }
+
+    /** Page after page. */
+    private <T> CompletableFuture<List<T>> all(
+            String after, Function<String, Call<Page<T>>> pages, Function<T, String> name) {
+        return later(pages.apply(after), page -> page).thenCompose(page -> {
+            List<T> items = page.items();
+            return page.more()
+                    ? all(name.apply(items.get(items.size() - 1)), pages, name)
+                            .thenApply(rest ->
+                                    Stream.concat(items.stream(), rest.stream()).toList())
+                    : CompletableFuture.completedFuture(items);
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> pause(String queue) {
+        return change(QueueChange.of(Kind.PAUSE, queue), done -> null);
+    }
+
+    @Override
+    public CompletableFuture<Void> resume(String queue) {
+        return change(QueueChange.of(Kind.RESUME, queue), done -> null);
+    }
+
+    @Override
+    public CompletableFuture<Long> purge(String queue) {
+        return changeAll(QueueChange.of(Kind.PURGE, queue), 0);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> purge(String queue, long id) {
+        return change(QueueChange.of(Kind.PURGE, queue).message(id), done -> done.messages() > 0);
+    }
+
+    @Override
+    public CompletableFuture<Long> redrive(String deadLetterQueue) {
+        return changeAll(QueueChange.of(Kind.REDRIVE, deadLetterQueue), 0);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> redrive(String deadLetterQueue, long id) {
+        return change(QueueChange.of(Kind.REDRIVE, deadLetterQueue).message(id), done -> done.messages() > 0);
+    }
+
+    @Override
+    public CompletableFuture<Void> delete(String queue) {
+        return change(QueueChange.of(Kind.DELETE, queue), done -> null);
+    }
+
+    @Override
+    public CompletableFuture<Long> deleteWithMessages(String queue) {
+        return changeAll(QueueChange.of(Kind.DELETE_WITH_MESSAGES, queue), 0);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> bind(String topic, String queue) {
+        return change(QueueChange.of(Kind.BIND, QueueBounds.name("topic", topic), queue), QueueChangeResult::created);
+    }
+
+    @Override
+    public CompletableFuture<Void> unbind(String topic, String queue) {
+        return change(QueueChange.of(Kind.UNBIND, QueueBounds.name("topic", topic), queue), done -> null);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> bind(String topic, String queue, String pattern) {
+        return change(ClientQueues.binding(Kind.BIND, topic, queue, pattern), QueueChangeResult::created);
+    }
+
+    @Override
+    public CompletableFuture<Void> unbind(String topic, String queue, String pattern) {
+        return change(ClientQueues.binding(Kind.UNBIND, topic, queue, pattern), done -> null);
+    }
+
+    @Override
+    public CompletableFuture<List<Binding>> bindings() {
+        return all("", after -> cluster.topics(after, options), Topic::name).thenApply(ClientQueues::bindingsOf);
+    }
+
+    private <T> CompletableFuture<T> change(QueueChange change, Function<QueueChangeResult, T> answer) {
+        return later(cluster.changeQueue(change, options), answer);
+    }
+
+    /** A command changes so many messages at most. */
+    private CompletableFuture<Long> changeAll(QueueChange whole, long before) {
+        return change(whole, done -> done).thenCompose(done -> {
+            long all = before + done.messages();
+            return done.nextId() == 0
+                    ? CompletableFuture.completedFuture(all)
+                    : changeAll(whole.from(done.nextId()), all);
+        });
+    }
+
+    @Override
+    public CompletableFuture<Long> send(Message message) {
+        return later(cluster.txn(Txn.of(message), options), sent -> sent.send(0).id());
+    }
+}

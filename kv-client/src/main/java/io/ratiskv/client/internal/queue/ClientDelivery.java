@@ -1,0 +1,173 @@
+package io.ratiskv.client.internal.queue;
+
+import io.ratiskv.client.AsyncDelivery;
+import io.ratiskv.client.Delivery;
+import io.ratiskv.client.DeliveryGoneException;
+import io.ratiskv.client.KvException;
+import io.ratiskv.client.OutcomeUnknownException;
+import io.ratiskv.client.ReceivedMessage;
+import io.ratiskv.client.Settlement;
+import io.ratiskv.client.Transaction;
+import io.ratiskv.client.Txn;
+import io.ratiskv.client.TxnResult;
+import io.ratiskv.client.connection.Call;
+import io.ratiskv.client.connection.CallOptions;
+import io.ratiskv.client.connection.Cluster;
+import io.ratiskv.client.internal.kv.BufferedTransaction;
+import io.ratiskv.client.internal.kv.TransactionRunner;
+import io.ratiskv.client.internal.support.AsyncCalls;
+import io.ratiskv.client.internal.support.BlockingCalls;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A delivery that its receiver settles. */
+final class ClientDelivery implements Delivery {
+    private final Cluster cluster;
+    private final CallOptions options;
+    private final OpenConsumer consumer;
+    private final ReceivedMessage message;
+
+    ClientDelivery(Cluster cluster, CallOptions options, OpenConsumer consumer, ReceivedMessage message) {
+        this.cluster = cluster;
+        this.options = options;
+        this.consumer = consumer;
+        this.message = message;
+    }
+
+    @Override
+    public ReceivedMessage message() {
+        return message;
+    }
+
+    @Override
+    public void done() {
+        settle(Settlement.done(message));
+    }
+
+    @Override
+    public void retry(Duration delay, String reason) {
+        settle(Settlement.retry(message, delay, reason));
+    }
+
+    @Override
+    public void release() {
+        settle(Settlement.release(message));
+    }
+
+    @Override
+    public void later(Duration delay) {
+        Settlement later = consumer.postponing(Settlement.later(message, delay));
+        if (!consumer.park(later)) {
+            settle(later);
+        }
+    }
+
+    @Override
+    public void dead(String reason) {
+        settle(Settlement.dead(message, reason));
+    }
+
+    @Override
+    public void extend(Duration time) {
+        settle(consumer.extending(Settlement.extend(message, time)));
+    }
+
+    private void settle(Settlement settlement) {
+        BlockingCalls.await(settled(settlement, options));
+    }
+
+    private Call<TxnResult> settled(Settlement settlement, CallOptions how) {
+        Call<TxnResult> call = cluster.txn(Txn.of(settlement), how);
+        call.handle((done, failure) -> {
+            noted(failure, settlement.kind() != Settlement.Kind.EXTEND);
+            return true;
+        });
+        return call;
+    }
+
+    /** Updates what the consumer holds after a settlement was answered or has failed. */
+    private void noted(@Nullable Throwable failure, boolean isFinal) {
+        if (failure == null ? isFinal : failure instanceof DeliveryGoneException) {
+            consumer.forget(message.token());
+        } else if (failure instanceof OutcomeUnknownException && isFinal) {
+            consumer.settle(Settlement.release(message));
+        }
+    }
+
+    @Override
+    public void commit(Consumer<Transaction> work) {
+        commit(work, options);
+    }
+
+    private void commit(Consumer<Transaction> work, CallOptions how) {
+        try {
+            new TransactionRunner<>(cluster, how, tx -> {
+                        work.accept(tx);
+                        consumer.acknowledgeIn((BufferedTransaction) tx, List.of(message));
+                        return true;
+                    })
+                    .run();
+            noted(null, true);
+        } catch (KvException failure) {
+            noted(failure, true);
+            throw failure;
+        }
+    }
+
+    @Override
+    public AsyncDelivery async() {
+        return new Async();
+    }
+
+    private final class Async implements AsyncDelivery {
+        @Override
+        public ReceivedMessage message() {
+            return message;
+        }
+
+        @Override
+        public CompletableFuture<Void> done() {
+            return send(Settlement.done(message));
+        }
+
+        @Override
+        public CompletableFuture<Void> retry(Duration delay, String reason) {
+            return send(Settlement.retry(message, delay, reason));
+        }
+
+        @Override
+        public CompletableFuture<Void> release() {
+            return send(Settlement.release(message));
+        }
+
+        @Override
+        public CompletableFuture<Void> later(Duration delay) {
+            Settlement postponement = consumer.postponing(Settlement.later(message, delay));
+            return consumer.park(postponement) ? CompletableFuture.completedFuture(null) : send(postponement);
+        }
+
+        @Override
+        public CompletableFuture<Void> dead(String reason) {
+            return send(Settlement.dead(message, reason));
+        }
+
+        @Override
+        public CompletableFuture<Void> extend(Duration time) {
+            return send(consumer.extending(Settlement.extend(message, time)));
+        }
+
+        private CompletableFuture<Void> send(Settlement settlement) {
+            return AsyncCalls.completeOn(
+                    cluster.callbacks(), settled(settlement, options.waiting(false)), done -> null);
+        }
+
+        @Override
+        public CompletableFuture<Void> commit(Consumer<Transaction> work) {
+            CallOptions traced = options.inCallersTrace();
+            return CompletableFuture.runAsync(() -> ClientDelivery.this.commit(work, traced), cluster.callbacks());
+        }
+    }
+}

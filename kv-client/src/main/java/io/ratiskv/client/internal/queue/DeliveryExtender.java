@@ -1,0 +1,163 @@
+package io.ratiskv.client.internal.queue;
+
+import io.ratiskv.client.Consume;
+import io.ratiskv.client.OutcomeUnknownException;
+import io.ratiskv.client.QueuedMessage;
+import io.ratiskv.client.Settlement;
+import io.ratiskv.client.Txn;
+import io.ratiskv.client.connection.CallOptions;
+import io.ratiskv.client.connection.Cluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the automatic extensions of a consumer's deliveries; {@link HeldMessage} decides when one is due. A failed
+ * extension is repeated at the next check, until the members take the delivery back and the consumer reports that.
+ *
+ * <p>Thread-safe under the consumer's lock, which it shares; never waits.
+ */
+final class DeliveryExtender {
+    /** Leaves most of the client's calls in flight to the application. */
+    private static final int IN_FLIGHT_MAX = 256;
+
+    /** How long a handler time that was looked up stays valid. */
+    private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(30);
+
+    private static final Duration TIME_MIN = Duration.ofMillis(1);
+
+    private record Extension(HeldMessage held, long untilNanos, boolean isActive) {}
+
+    private final Cluster cluster;
+    private final CallOptions options;
+    private final Consume consume;
+    private final Lock lock;
+    private final HeldMessages messages;
+    private int inFlight;
+    private boolean lookingUp;
+    private long nextLookupNanos = System.nanoTime();
+    private @Nullable HeldMessage oldestAtLastCheck;
+
+    DeliveryExtender(Cluster cluster, CallOptions options, Consume consume, Lock lock, HeldMessages messages) {
+        this.cluster = cluster;
+        this.options = options;
+        this.consume = consume;
+        this.lock = lock;
+        this.messages = messages;
+    }
+
+    /** Sends the extensions that are due. */
+    void check(long nowNanos) {
+        List<Extension> due = new ArrayList<>();
+        lock.lock();
+        try {
+            for (HeldMessage held : messages.all()) {
+                long nanos = inFlight < IN_FLIGHT_MAX
+                        ? held.beginExtension(consume.extensionLimit().toNanos(), nowNanos)
+                        : 0;
+                if (nanos > 0) {
+                    inFlight++;
+                    due.add(new Extension(held, nowNanos + nanos, held.state == HeldMessage.State.ACTIVE));
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+        for (Extension extension : due) {
+            if (extension.isActive()) {
+                sendUnlessExtended(extension);
+            } else {
+                send(extension);
+            }
+        }
+    }
+
+    /** The application may have extended the delivery in a transaction of its own, which this one would shorten. */
+    private void sendUnlessExtended(Extension extension) {
+        long askedNanos = System.nanoTime();
+        peek(extension.held()).thenAccept(found -> {
+            Optional<Long> untilNanos = found.flatMap(QueuedMessage::due).map(due -> askedNanos + due.toNanos());
+            if (untilNanos.isPresent() && untilNanos.get() - extension.untilNanos() < 0) {
+                send(extension);
+            } else {
+                ended(extension.held(), untilNanos);
+            }
+        });
+    }
+
+    private void send(Extension extension) {
+        Duration time = Duration.ofNanos(Math.max(TIME_MIN.toNanos(), extension.untilNanos() - System.nanoTime()));
+        cluster.txn(Txn.of(Settlement.extend(extension.held().message, time)), options)
+                .handle((done, failure) -> {
+                    if (failure instanceof OutcomeUnknownException unknown) {
+                        cluster.abandon(unknown.id());
+                    }
+                    ended(extension.held(), failure == null ? Optional.of(extension.untilNanos()) : Optional.empty());
+                    return true;
+                });
+    }
+
+    /** @param untilNanos when the delivery times out; empty if the attempt has failed */
+    private void ended(HeldMessage held, Optional<Long> untilNanos) {
+        lock.lock();
+        try {
+            inFlight--;
+            untilNanos.ifPresentOrElse(held::extended, held::extensionFailed);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The message as the members see it; empty if no consumer holds it, or if they do not answer. */
+    private CompletableFuture<Optional<QueuedMessage>> peek(HeldMessage held) {
+        long id = held.message.id();
+        return cluster.peek(consume.queue(), id - 1, 1, options)
+                .handle((found, failure) -> failure != null
+                        ? Optional.empty()
+                        : found.stream()
+                                .filter(message -> message.id() == id && message.state() == QueuedMessage.State.HELD)
+                                .findFirst());
+    }
+
+    /**
+     * Finds the handler time for older members, which do not send it with their deliveries. It peeks at a message that has
+     * been held since the last check, because reading the queue's settings needs a permission that a consumer may lack.
+     */
+    void lookUpHandlerTime(long nowNanos) {
+        HeldMessage oldest;
+        lock.lock();
+        try {
+            oldest = messages.all().stream()
+                    .filter(HeldMessage::hasOriginalTime)
+                    .findFirst()
+                    .orElse(null);
+            boolean lingers = oldest == oldestAtLastCheck;
+            oldestAtLastCheck = oldest;
+            if (oldest == null || !lingers || lookingUp || nowNanos - nextLookupNanos < 0) {
+                return;
+            }
+            lookingUp = true;
+        } finally {
+            lock.unlock();
+        }
+        peek(oldest).thenAccept(found -> lookedUp(oldest, found));
+    }
+
+    private void lookedUp(HeldMessage held, Optional<QueuedMessage> found) {
+        lock.lock();
+        try {
+            lookingUp = false;
+            if (found.isPresent() && held.hasOriginalTime()) {
+                // An extension in a transaction of the application distorts this until the next lookup.
+                found.get().due().map(found.get().stateTime()::plus).ifPresent(messages::handlerTime);
+                nextLookupNanos = System.nanoTime() + LOOKUP_INTERVAL.toNanos();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.ratiskv.client.internal.queue;
+
+import io.ratiskv.client.KvException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+
+/** Classifies an exception from a handler or from its commit by the exception and its causes. Immutable. */
+final class HandlerFailure {
+    /** Ends the search in a cycle of causes. */
+    private static final int CAUSES_MAX = 32;
+
+    /** Outermost first, without the leading wrappers that carry no information of their own. */
+    private final List<Throwable> chain = new ArrayList<>();
+
+    HandlerFailure(Throwable thrown) {
+        Throwable next = thrown;
+        for (int i = 0; next != null && i < CAUSES_MAX && !chain.contains(next); i++) {
+            if (!chain.isEmpty() || !isWrapper(next) || i == CAUSES_MAX - 1) {
+                chain.add(next);
+            }
+            next = next.getCause();
+        }
+    }
+
+    private static boolean isWrapper(Throwable thrown) {
+        return thrown.getCause() != null
+                && (thrown instanceof CompletionException
+                        || thrown instanceof ExecutionException
+                        || thrown instanceof InvocationTargetException
+                        || thrown instanceof UndeclaredThrowableException);
+    }
+
+    Throwable exception() {
+        return chain.get(0);
+    }
+
+    <T> Optional<T> find(Class<T> type) {
+        return chain.stream().filter(type::isInstance).map(type::cast).findFirst();
+    }
+
+    boolean isAnyOf(List<Class<? extends Throwable>> types) {
+        return types.stream().anyMatch(type -> find(type).isPresent());
+    }
+
+    /** The error of the store that is to blame instead of the message: no leader, no space, or a full target queue. */
+    Optional<KvException> transientError() {
+        return find(KvException.class).filter(OpenConsumer::mayPass);
+    }
+
+    /** The exception and those of its causes that add information. */
+    String reason() {
+        StringBuilder reason = new StringBuilder(describe(exception()));
+        for (Throwable cause : chain.subList(1, chain.size())) {
+            String text = describe(cause);
+            if (reason.indexOf(text) < 0) {
+                reason.append("; caused by ").append(text);
+            }
+        }
+        return reason.toString();
+    }
+
+    private static String describe(Throwable thrown) {
+        try {
+            return thrown.toString();
+        } catch (RuntimeException unprintable) {
+            return thrown.getClass().getName() + ", whose message throws "
+                    + unprintable.getClass().getName();
+        }
+    }
+}

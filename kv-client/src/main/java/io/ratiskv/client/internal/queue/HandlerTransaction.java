@@ -1,0 +1,104 @@
+package io.ratiskv.client.internal.queue;
+
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.KeyValue;
+import io.ratiskv.client.Message;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.Settlement;
+import io.ratiskv.client.Transaction;
+import io.ratiskv.client.internal.kv.BufferedTransaction;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The transaction that a handler receives. It sends extensions at once instead of with the commit, and refuses every use
+ * after the handler has ended. Thread-safe, because asynchronous handlers use it from other threads.
+ */
+final class HandlerTransaction implements Transaction {
+    private final BufferedTransaction buffer;
+    private final Consumer<Settlement> extend;
+    private final ReentrantLock lock = new ReentrantLock();
+    private boolean ended;
+
+    HandlerTransaction(BufferedTransaction buffer, Consumer<Settlement> extend) {
+        this.buffer = buffer;
+        this.extend = extend;
+    }
+
+    /** Waits for a call in progress. Afterwards only the caller accesses the buffer. */
+    void end() {
+        lock.lock();
+        try {
+            ended = true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public Optional<KeyValue> get(Bytes key) {
+        return read(() -> buffer.get(key));
+    }
+
+    @Override
+    public RangeResult range(Range range) {
+        return read(() -> buffer.range(range));
+    }
+
+    @Override
+    public void put(Bytes key, Bytes value) {
+        write(() -> buffer.put(key, value));
+    }
+
+    @Override
+    public void putKeepingLease(Bytes key, Bytes value) {
+        write(() -> buffer.putKeepingLease(key, value));
+    }
+
+    @Override
+    public void delete(Bytes key) {
+        write(() -> buffer.delete(key));
+    }
+
+    @Override
+    public void send(Message message) {
+        write(() -> buffer.send(message));
+    }
+
+    @Override
+    public void settle(Settlement settlement) {
+        write(
+                settlement.kind() == Settlement.Kind.EXTEND
+                        ? () -> extend.accept(settlement)
+                        : () -> buffer.settle(settlement));
+    }
+
+    @Override
+    public OptionalLong snapshotRevision() {
+        return read(buffer::snapshotRevision);
+    }
+
+    private void write(Runnable call) {
+        read(() -> {
+            call.run();
+            return true;
+        });
+    }
+
+    private <T> T read(Supplier<T> call) {
+        lock.lock();
+        try {
+            if (ended) {
+                throw new IllegalStateException("the transaction has ended with its handler; nothing more is committed."
+                        + " Use consumeAsync, and complete the stage after the last use of the transaction");
+            }
+            return call.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,271 @@
+package io.ratiskv.client.internal.queue;
+
+import io.ratiskv.client.Consume;
+import io.ratiskv.client.ReceivedMessage;
+import io.ratiskv.client.connection.Taken;
+import io.ratiskv.client.internal.queue.HeldMessage.State;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The deliveries that a consumer holds, as far as this client knows, bounded by its prefetch. The application takes them
+ * in the order of their tokens, because the members regard the oldest ones as running.
+ *
+ * <p>Not thread-safe.
+ */
+final class HeldMessages {
+    /** The consumer asks for no more while this much, and a whole batch, is waiting. One response has 2 MiB, or one message. */
+    private static final long WAITING_BYTES_MAX = 4 << 20;
+
+    private final int batchSize;
+    private final long batchWaitNanos;
+    private final Map<Long, HeldMessage> byToken = new LinkedHashMap<>();
+    private final NavigableMap<Long, HeldMessage> waiting = new TreeMap<>();
+    private final Postponements postponements = new Postponements();
+    private long waitingBytes;
+    private int active;
+    private int settling;
+    private int returnedEarly;
+    private long lastToken;
+    private long handlerNanos;
+
+    HeldMessages(Consume consume) {
+        this.batchSize = ConsumerSettings.messagesPerCall(consume);
+        this.batchWaitNanos = consume.batchWait().toNanos();
+    }
+
+    /** The greatest token received. Tokens rise, also from one registration to the next. */
+    long lastToken() {
+        return lastToken;
+    }
+
+    List<Long> tokens() {
+        return List.copyOf(byToken.keySet());
+    }
+
+    Collection<HeldMessage> all() {
+        return byToken.values();
+    }
+
+    @Nullable
+    HeldMessage find(long token) {
+        return byToken.get(token);
+    }
+
+    boolean isFull() {
+        return waitingBytes > WAITING_BYTES_MAX && waiting.size() >= batchSize;
+    }
+
+    /** How many the application has taken and not settled. */
+    int active() {
+        return active;
+    }
+
+    int settling() {
+        return settling;
+    }
+
+    /** How many are held in place of a delay at the members. They do not count against the prefetch. */
+    int returnedEarly() {
+        return returnedEarly;
+    }
+
+    /** The queue's handler time; 0 while it is unknown. */
+    long handlerNanos() {
+        return handlerNanos;
+    }
+
+    void handlerTime(Duration time) {
+        if (!time.isZero() && time.toNanos() != handlerNanos) {
+            handlerNanos = time.toNanos();
+            byToken.values().forEach(held -> held.learnHandlerTime(handlerNanos));
+        }
+    }
+
+    /**
+     * Applies a response of the members.
+     *
+     * @param handedOutNanos when the members handed out its messages; an estimate that is too early does no harm
+     * @return the tokens of active messages that are no longer held
+     */
+    List<Long> update(Taken taken, long handedOutNanos, long nowNanos) {
+        handlerTime(taken.handlerTime());
+        List<Long> takenBack = new ArrayList<>();
+        for (long token : taken.gone()) {
+            HeldMessage gone = byToken.get(token);
+            if (gone != null && gone.state == State.ACTIVE) {
+                takenBack.add(token);
+            }
+            forget(token);
+        }
+        for (ReceivedMessage message : taken.messages()) {
+            if (message.token() > lastToken) {
+                lastToken = message.token();
+                add(new HeldMessage(message, handedOutNanos, handlerNanos), nowNanos);
+            }
+        }
+        return takenBack;
+    }
+
+    private void add(HeldMessage held, long nowNanos) {
+        long remaining = postponements.remainingNanos(held.message.id(), nowNanos);
+        // A timeout or a crash fails a whole batch. Retrying each message alone finds the one that caused it.
+        held.batchMax = held.message.failures() > 0 ? 1 : batchSize;
+        held.returnedEarly = remaining > 0;
+        held.state = held.returnedEarly ? State.PARKED : State.WAITING;
+        held.stateNanos = nowNanos + remaining;
+        returnedEarly += held.returnedEarly ? 1 : 0;
+        byToken.put(held.message.token(), held);
+        count(held, 1);
+    }
+
+    /** How many batches can be taken now, counting no further than {@code max}. */
+    int readyBatches(int max, long nowNanos) {
+        int batches = 0;
+        List<HeldMessage> batch = max > 0 ? batchAfter(0, nowNanos) : List.of();
+        while (!batch.isEmpty() && ++batches < max) {
+            batch = batchAfter(batch.get(batch.size() - 1).message.token(), nowNanos);
+        }
+        return batches;
+    }
+
+    /** Takes the next batch, which is one message unless the consumer has a batch size; empty if none is ready. */
+    List<ReceivedMessage> take(long nowNanos) {
+        List<ReceivedMessage> messages = new ArrayList<>();
+        for (HeldMessage held : batchAfter(0, nowNanos)) {
+            move(held, State.ACTIVE);
+            held.start(nowNanos);
+            messages.add(held.message);
+        }
+        return List.copyOf(messages);
+    }
+
+    private List<HeldMessage> batchAfter(long token, long nowNanos) {
+        List<HeldMessage> batch = new ArrayList<>();
+        for (HeldMessage held : waiting.tailMap(token, false).values()) {
+            if (!batch.isEmpty() && held.batchMax != batch.get(0).batchMax) {
+                return batch;
+            }
+            batch.add(held);
+            if (batch.size() == held.batchMax) {
+                return batch;
+            }
+        }
+        // After crashes the members redeliver one message at a time, so waiting would not fill its batch.
+        boolean mayGrow = !batch.isEmpty()
+                && batch.get(0).message.deliveries() <= 1
+                && batch.get(0).batchMax == batchSize
+                && nowNanos - batch.get(0).stateNanos < batchWaitNanos;
+        return mayGrow ? List.of() : batch;
+    }
+
+    /** Returns the active messages of a batch to the buffer, to be taken again in two halves. */
+    void split(List<ReceivedMessage> batch) {
+        for (ReceivedMessage message : batch) {
+            HeldMessage held = byToken.get(message.token());
+            if (held != null && held.state == State.ACTIVE) {
+                held.batchMax = (batch.size() + 1) / 2;
+                move(held, State.WAITING);
+            }
+        }
+    }
+
+    Postponements postponements() {
+        return postponements;
+    }
+
+    /**
+     * Parks an active message if the members are known to ignore delays. Each redelivery by such members would count
+     * towards their limit of 1,000.
+     *
+     * @return whether it is parked
+     */
+    boolean park(long token, Duration delay, long nowNanos) {
+        HeldMessage held = byToken.get(token);
+        if (held == null || held.state != State.ACTIVE || !held.returnedEarly) {
+            return false;
+        }
+        move(held, State.PARKED);
+        held.stateNanos = nowNanos + delay.toNanos();
+        return true;
+    }
+
+    /** Ends the parking of messages that are due, and returns whether there were any. */
+    boolean unpark(long nowNanos) {
+        boolean any = false;
+        for (HeldMessage held : byToken.values()) {
+            if (held.state == State.PARKED && held.stateNanos - nowNanos <= 0) {
+                // Batches have no timer for it, so it must not wait for one to fill.
+                held.batchMax = 1;
+                move(held, State.WAITING);
+                any = true;
+            }
+        }
+        return any;
+    }
+
+    /** Marks a message as being settled by the client. */
+    void settle(long token) {
+        HeldMessage held = byToken.get(token);
+        if (held != null) {
+            move(held, State.SETTLING);
+        }
+    }
+
+    /** Marks all messages that the application has not taken as being settled, and returns them. */
+    List<ReceivedMessage> settleUnstarted() {
+        List<ReceivedMessage> unstarted = new ArrayList<>();
+        for (HeldMessage held : byToken.values()) {
+            if (held.state == State.WAITING || held.state == State.PARKED) {
+                move(held, State.SETTLING);
+                unstarted.add(held.message);
+            }
+        }
+        return unstarted;
+    }
+
+    /** The message is settled, or was taken back. */
+    void forget(long token) {
+        HeldMessage held = byToken.remove(token);
+        if (held != null) {
+            count(held, -1);
+            returnedEarly -= held.returnedEarly ? 1 : 0;
+        }
+    }
+
+    /** Forgets all messages, and returns their tokens. */
+    List<Long> clear() {
+        List<Long> all = tokens();
+        all.forEach(this::forget);
+        return all;
+    }
+
+    private void move(HeldMessage held, State state) {
+        count(held, -1);
+        held.state = state;
+        count(held, 1);
+    }
+
+    private void count(HeldMessage held, int change) {
+        switch (held.state) {
+            case WAITING -> {
+                waitingBytes += (long) change * held.message.body().length();
+                if (change > 0) {
+                    waiting.put(held.message.token(), held);
+                } else {
+                    waiting.remove(held.message.token());
+                }
+            }
+            case ACTIVE -> active += change;
+            case SETTLING -> settling += change;
+            case PARKED -> {}
+        }
+    }
+}

@@ -1,0 +1,696 @@
+package io.ratiskv.client.internal.queue;
+
+import static io.ratiskv.client.internal.support.ClientLog.LOG;
+
+import io.ratiskv.client.ClientClosedException;
+import io.ratiskv.client.Consume;
+import io.ratiskv.client.ConsumerStalledException;
+import io.ratiskv.client.ConsumerState;
+import io.ratiskv.client.KvException;
+import io.ratiskv.client.LeaseNotFoundException;
+import io.ratiskv.client.Outcome;
+import io.ratiskv.client.OutcomeUnknownException;
+import io.ratiskv.client.ReceivedMessage;
+import io.ratiskv.client.ServerFaultException;
+import io.ratiskv.client.SessionFencedException;
+import io.ratiskv.client.Settlement;
+import io.ratiskv.client.Txn;
+import io.ratiskv.client.connection.Call;
+import io.ratiskv.client.connection.CallOptions;
+import io.ratiskv.client.connection.Cluster;
+import io.ratiskv.client.connection.ConsumerRef;
+import io.ratiskv.client.connection.Taken;
+import io.ratiskv.client.internal.kv.BufferedTransaction;
+import io.ratiskv.client.internal.lease.KeptLease;
+import io.ratiskv.client.internal.support.Backoff;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consumer that is registered at the cluster until it is closed. It fetches the messages that it was given, keeps them
+ * from timing out while they wait, and registers again under another id when its lease was lost.
+ *
+ * <p>It suspends its intake when it is stopped, or when the application has not polled for a whole handler time. Since
+ * a prefetch of 0 would release running messages too, it lowers its prefetch to 1 while the application has any, which
+ * admits no further one, and then unregisters.
+ *
+ * <p>Invariant: a delivery is received once, from whichever member, since tokens rise and are requested from the last
+ * one on.
+ *
+ * <p>Thread-safe; never waits. Its owner is notified on any thread, mostly the network's.
+ */
+final class OpenConsumer {
+    /** Works on the messages. Must not wait. */
+    interface Owner {
+        /** There may be a message, or the end. */
+        void ready();
+
+        /** The members have taken back a message that the owner has polled and not settled. */
+        void takenBack(long token);
+
+        /** Why the owner makes no progress. */
+        default Optional<KvException> stall() {
+            return Optional.empty();
+        }
+
+        default int abandonedHandlers() {
+            return 0;
+        }
+    }
+
+    /** Held messages are checked ten times in each handler time, within these bounds. */
+    private static final long CHECK_MIN_NANOS = Duration.ofMillis(20).toNanos();
+
+    private static final long CHECK_MAX_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** A response with this many bytes of bodies may have left out messages that did not fit. */
+    private static final long LARGE_RESPONSE_BYTES = 512 << 10;
+
+    private static final Backoff RETRY_BACKOFF = new Backoff(Duration.ofMillis(10), Duration.ofMillis(1_280));
+
+    private final Cluster cluster;
+    private final CallOptions options;
+    private final ConsumerLease leases;
+    private final Consume consume;
+    private final Owner owner;
+    private final ConsumerRegistration changes;
+    private final CompletableFuture<Boolean> opened = new CompletableFuture<>();
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final HeldMessages held;
+    private final DeliveryExtender extender;
+    /** The prefetch that the members have confirmed; 0 while a registration is in flight. */
+    private int registered;
+
+    private @Nullable KeptLease lease;
+    private long id;
+    /** Answers to what was asked in earlier turns are dropped. */
+    private int turn;
+
+    private @Nullable Call<Taken> asking;
+    private boolean waitsForSpace;
+    private int failures;
+    private @Nullable KvException trouble;
+    private @Nullable KvException end;
+
+    private boolean stopped;
+    /** The application has not polled for a whole handler time. */
+    private boolean idle;
+    /** It has left the members because it is stopped or idle. */
+    private boolean unregistered;
+    /** Since when a message has been ready without a poll; null if none is. */
+    private @Nullable Long readySinceNanos;
+
+    private boolean checking;
+    private boolean membersReportHandlerTime;
+    /** When the members last had no message that this client had not received. */
+    private long caughtUpNanos = System.nanoTime();
+
+    private boolean behind;
+
+    OpenConsumer(Cluster cluster, CallOptions options, ConsumerLease leases, Consume consume, Owner owner) {
+        this.cluster = cluster;
+        this.options = options.waiting(false);
+        this.leases = leases;
+        this.consume = consume;
+        this.owner = owner;
+        this.changes = new ConsumerRegistration(cluster, this.options);
+        this.held = new HeldMessages(consume);
+        this.extender = new DeliveryExtender(cluster, this.options, consume, lock, held);
+    }
+
+    /** Completes when it is registered for the first time, or cannot be. */
+    CompletableFuture<Boolean> open() {
+        leases.join(this);
+        if (end().isPresent()) {
+            leases.leave(this); // Closed before it had joined.
+        }
+        standInLine();
+        return opened;
+    }
+
+    /** The next message; empty if none is ready. */
+    Optional<ReceivedMessage> poll() {
+        return pollBatch().stream().findFirst();
+    }
+
+    /** The next batch, whose handler time begins now; empty if none is ready. Resumes the intake of an idle consumer. */
+    List<ReceivedMessage> pollBatch() {
+        boolean goesOn;
+        boolean resumes;
+        int now;
+        List<ReceivedMessage> next;
+        lock.lock();
+        try {
+            next = stopped ? List.of() : held.take(System.nanoTime());
+            resumes = idle;
+            idle = false;
+            readySinceNanos = null;
+            goesOn = waitsForSpace && !held.isFull();
+            waitsForSpace &= !goesOn;
+            now = turn;
+        } finally {
+            lock.unlock();
+        }
+        if (resumes) {
+            adjustIntake();
+        }
+        if (goesOn) {
+            ask(now);
+        }
+        return next;
+    }
+
+    /** How many polls, up to {@code max}, would return a batch or resume the intake. */
+    int usefulPolls(int max) {
+        return locked(() -> Math.max(idle ? 1 : 0, held.readyBatches(max, System.nanoTime())));
+    }
+
+    /** Takes no more messages, and releases those that were not polled. The polled ones can still be settled. */
+    void stopTaking() {
+        locked(() -> stopped = true);
+        adjustIntake();
+        owner.ready();
+    }
+
+    boolean isStopped() {
+        return locked(() -> stopped || end != null);
+    }
+
+    /** The queue's handler time; 0 while it is unknown. */
+    long handlerNanos() {
+        return locked(held::handlerNanos);
+    }
+
+    /** Why no further message comes; empty as long as there may be one. */
+    Optional<KvException> end() {
+        lock.lock();
+        try {
+            return Optional.ofNullable(end);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    ConsumerState state() {
+        Optional<KvException> atMembers = locked(() -> Optional.ofNullable(trouble));
+        return new ConsumerState(
+                consume.queue(),
+                consume.name(),
+                owner.abandonedHandlers(),
+                atMembers.or(owner::stall).or(this::idleStall));
+    }
+
+    private Optional<KvException> idleStall() {
+        return locked(() -> idle && unregistered && !stopped)
+                ? Optional.of(new ConsumerStalledException(
+                        consume.queue(),
+                        "the application has not taken a message for a whole handler time, so the waiting messages"
+                                + " were released. Check its executor, its handlers or its demand"))
+                : Optional.empty();
+    }
+
+    /** The message is settled, or was taken back. */
+    void forget(long token) {
+        lock.lock();
+        try {
+            noteProgress(token);
+            held.forget(token);
+        } finally {
+            lock.unlock();
+        }
+        adjustIntake();
+    }
+
+    /** An application that finishes a message was only busy, and will poll again. */
+    private void noteProgress(long token) {
+        HeldMessage message = held.find(token);
+        if (message != null && message.state == HeldMessage.State.ACTIVE) {
+            idle = false;
+            readySinceNanos = null;
+        }
+    }
+
+    boolean holds(long token) {
+        return locked(() -> held.find(token) != null);
+    }
+
+    /** Adds the acknowledgement of each message that the transaction does not settle in another way. */
+    void acknowledgeIn(BufferedTransaction tx, List<ReceivedMessage> messages) {
+        Set<Long> settled = tx.settlements().stream()
+                .filter(settlement -> settlement.kind() != Settlement.Kind.EXTEND)
+                .map(Settlement::token)
+                .collect(Collectors.toSet());
+        tx.settlements().forEach(this::postponing);
+        messages.stream()
+                .filter(message -> !settled.contains(message.token()))
+                .forEach(message -> tx.settle(Settlement.done(message)));
+    }
+
+    /** Records an extension that the caller is about to send, and returns the one to send instead. */
+    Settlement extending(Settlement extension) {
+        return locked(() -> {
+            HeldMessage message = held.find(extension.token());
+            if (message == null) {
+                return extension;
+            }
+            long nanos = message.requested(
+                    extension.time().toNanos(), consume.extensionLimit().toNanos(), System.nanoTime());
+            return Settlement.extend(message.message, Duration.ofNanos(nanos));
+        });
+    }
+
+    /** Records the delay, if the settlement is a postponement. Must precede it, because a redelivery may follow at once. */
+    Settlement postponing(Settlement settlement) {
+        return locked(() -> {
+            HeldMessage message = held.find(settlement.token());
+            if (message != null
+                    && settlement.kind() == Settlement.Kind.RELEASE
+                    && !settlement.time().isZero()) {
+                held.postponements().add(message.message.id(), settlement.time(), System.nanoTime());
+            }
+            return settlement;
+        });
+    }
+
+    /** Makes a polled message wait without a failure, at the members or else in this client. */
+    void postpone(ReceivedMessage message, Duration delay) {
+        Settlement later = postponing(Settlement.later(message, delay));
+        if (!park(later)) {
+            settle(later);
+        }
+    }
+
+    /** See {@link HeldMessages#park}. */
+    boolean park(Settlement later) {
+        boolean parked = locked(() -> held.park(later.token(), later.time(), System.nanoTime()));
+        adjustIntake();
+        return parked;
+    }
+
+    /** See {@link Postponements#backoff}. */
+    Duration backoff(ReceivedMessage message) {
+        return locked(() -> held.postponements().backoff(message));
+    }
+
+    /** See {@link HeldMessages#split}. */
+    void split(List<ReceivedMessage> batch) {
+        lock.lock();
+        try {
+            held.split(batch);
+        } finally {
+            lock.unlock();
+        }
+        adjustIntake();
+    }
+
+    /** Settles a message, and retries that for as long as this consumer holds it. */
+    void settle(Settlement settlement) {
+        lock.lock();
+        try {
+            noteProgress(settlement.token());
+            held.settle(settlement.token());
+        } finally {
+            lock.unlock();
+        }
+        settle(settlement, 0);
+    }
+
+    private void settle(Settlement settlement, int tries) {
+        if (!holds(settlement.token())) {
+            return;
+        }
+        cluster.txn(Txn.of(settlement), options).handle((done, failure) -> {
+            if (failure instanceof OutcomeUnknownException unknown) {
+                // Asked again with the same token, which settles once.
+                cluster.abandon(unknown.id());
+            }
+            if (failure instanceof KvException missed && mayPass(missed)) {
+                cluster.after(pauseNanos(tries), () -> settle(settlement, tries + 1));
+            } else {
+                forget(settlement.token());
+            }
+            return true;
+        });
+    }
+
+    /** Brings the registration in line with the messages that the consumer wants. Costs no request if it already is. */
+    private void adjustIntake() {
+        Runnable step;
+        lock.lock();
+        try {
+            boolean suspended = stopped || idle;
+            if (end != null || (suspended && unregistered)) {
+                return;
+            } else if (suspended && held.active() == 0) {
+                // Leaving earlier would turn a failure that is still in flight into a release.
+                step = held.settling() == 0 ? unregister() : () -> {};
+            } else if (unregistered || (registered != 0 && registered != wantedPrefetch())) {
+                unregistered = false;
+                registered = 0;
+                step = this::standInLine;
+            } else if (suspended && registered != 0) {
+                List<ReceivedMessage> unstarted = held.settleUnstarted();
+                step = () -> unstarted.forEach(message -> settle(Settlement.release(message), 0));
+            } else {
+                return;
+            }
+        } finally {
+            lock.unlock();
+        }
+        step.run();
+    }
+
+    private int wantedPrefetch() {
+        return stopped || idle
+                ? 1
+                : Math.min(QueueBounds.PREFETCH_MAX, ConsumerSettings.capacity(consume) + held.returnedEarly());
+    }
+
+    /** Called under the lock, so that no later registration overtakes it. Returns what remains to do without the lock. */
+    private Runnable unregister() {
+        Call<Taken> unwanted = asking;
+        changes.leave(id, consume.queue());
+        unregistered = true;
+        turn++;
+        asking = null;
+        lease = null;
+        id = 0;
+        trouble = null;
+        held.clear();
+        return () -> {
+            if (unwanted != null) {
+                unwanted.giveUp();
+            }
+            idleStall().ifPresent(stall -> warn(stall.toString()));
+        };
+    }
+
+    /** Runs periodically while messages are held. */
+    private void check() {
+        long now = System.nanoTime();
+        boolean notifies;
+        boolean looksUp;
+        lock.lock();
+        try {
+            checking = false;
+            notifies = held.unpark(now);
+            if (held.readyBatches(1, now) == 0) {
+                readySinceNanos = null;
+            } else if (readySinceNanos == null) {
+                readySinceNanos = now;
+            } else if (held.handlerNanos() > 0 && now - readySinceNanos >= held.handlerNanos()) {
+                idle = true;
+            }
+            looksUp = !membersReportHandlerTime;
+            scheduleCheck();
+        } finally {
+            lock.unlock();
+        }
+        adjustIntake();
+        if (looksUp) {
+            extender.lookUpHandlerTime(now);
+        }
+        extender.check(now);
+        if (notifies) {
+            owner.ready();
+        }
+    }
+
+    private void scheduleCheck() {
+        if (!checking && !held.all().isEmpty()) {
+            checking = true;
+            cluster.after(Math.max(CHECK_MIN_NANOS, Math.min(CHECK_MAX_NANOS, held.handlerNanos() / 10)), this::check);
+        }
+    }
+
+    /** Everything that it has is released. Completes when the members know. */
+    CompletableFuture<Boolean> close() {
+        return end(new ClientClosedException("the consumer was closed", Outcome.NOT_APPLIED, null));
+    }
+
+    private CompletableFuture<Boolean> end(KvException reason) {
+        Call<Taken> unwanted;
+        long last;
+        lock.lock();
+        try {
+            if (end != null) {
+                return CompletableFuture.completedFuture(false);
+            }
+            end = reason;
+            turn++;
+            unwanted = asking;
+            last = id;
+            held.clear();
+        } finally {
+            lock.unlock();
+        }
+        opened.completeExceptionally(reason);
+        if (unwanted != null) {
+            unwanted.giveUp();
+        }
+        owner.ready();
+        return changes.leave(last, consume.queue()).handle((left, failure) -> {
+            // Not before: a lease that ends takes its consumers for dead, and what they worked on for failed.
+            leases.leave(this);
+            return true;
+        });
+    }
+
+    /** All that it had is somebody else's soon, if it is not yet. */
+    void leaseLost(KeptLease lost) {
+        List<Long> takenBack;
+        long before;
+        lock.lock();
+        try {
+            if (lease != lost || end != null) {
+                return;
+            }
+            lease = null;
+            before = id;
+            id = 0;
+            takenBack = held.clear();
+        } finally {
+            lock.unlock();
+        }
+        takenBack.forEach(owner::takenBack);
+        // Leases report their end on a thread that must not call the client.
+        cluster.after(0, () -> {
+            changes.leave(before, consume.queue());
+            standInLine();
+        });
+    }
+
+    /** Begins a new turn. Registering a consumer again does no harm, and updates how much it can take. */
+    private void standInLine() {
+        int now;
+        Call<Taken> unwanted;
+        lock.lock();
+        try {
+            if (end != null || unregistered) {
+                return;
+            }
+            now = ++turn;
+            registered = 0;
+            unwanted = asking;
+            asking = null;
+            waitsForSpace = false;
+        } finally {
+            lock.unlock();
+        }
+        if (unwanted != null) {
+            unwanted.giveUp();
+        }
+        leases.get().handle((granted, failure) -> {
+            if (failure == null) {
+                standInLine(now, granted);
+            } else {
+                failed(now, failure, this::standInLine);
+            }
+            return true;
+        });
+    }
+
+    private void standInLine(int now, KeptLease on) {
+        CompletableFuture<Boolean> standing;
+        int prefetch;
+        lock.lock();
+        try {
+            if (turn != now) {
+                return;
+            }
+            if (lease != on) {
+                lease = on;
+                id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+            }
+            prefetch = wantedPrefetch();
+            // Under the lock: whoever closes this consumer meanwhile does so after it.
+            standing = changes.send(new ConsumerRef(
+                    id, consume.queue(), on.id(), prefetch, ConsumerSettings.concurrency(consume), consume.name()));
+        } finally {
+            lock.unlock();
+        }
+        standing.handle((stands, failure) -> {
+            if (failure == null) {
+                locked(() -> registered = turn == now ? prefetch : registered);
+                opened.complete(true);
+                adjustIntake();
+                ask(now);
+            } else if (failure instanceof LeaseNotFoundException) {
+                leases.lost(on);
+                // The lease may have been lost before this consumer was registered: then nobody else reports it here.
+                leaseLost(on);
+            } else {
+                failed(now, failure, this::standInLine);
+            }
+            return true;
+        });
+    }
+
+    private void ask(int now) {
+        Call<Taken> call;
+        lock.lock();
+        try {
+            if (turn != now) {
+                return;
+            }
+            waitsForSpace = held.isFull();
+            if (waitsForSpace) {
+                return;
+            }
+            call = cluster.take(id, held.lastToken(), held.tokens(), options);
+            asking = call;
+        } finally {
+            lock.unlock();
+        }
+        call.handle((taken, failure) -> {
+            if (failure == null) {
+                received(now, taken);
+            } else {
+                failed(now, failure, () -> ask(now));
+            }
+            return true;
+        });
+    }
+
+    private void received(int now, Taken taken) {
+        List<Long> takenBack;
+        lock.lock();
+        try {
+            if (turn != now) {
+                return;
+            }
+            long nowNanos = System.nanoTime();
+            caughtUpNanos = behind ? caughtUpNanos : nowNanos;
+            behind = isLarge(taken);
+            takenBack = held.update(taken, caughtUpNanos, nowNanos);
+            if (!taken.messages().isEmpty()) {
+                membersReportHandlerTime = !taken.handlerTime().isZero();
+            }
+            scheduleCheck();
+            if (!taken.isUnknown()) {
+                failures = 0;
+                trouble = null;
+            }
+        } finally {
+            lock.unlock();
+        }
+        takenBack.forEach(owner::takenBack);
+        adjustIntake();
+        if (!taken.messages().isEmpty()) {
+            owner.ready();
+            if (!consume.batchWait().isZero()) {
+                cluster.after(consume.batchWait().toNanos(), owner::ready);
+            }
+        }
+        if (taken.isUnknown()) {
+            // The member is behind, or the queue was deleted: a consumer that is registered may register again.
+            cluster.after(nextPauseNanos(), this::standInLine);
+        } else {
+            ask(now);
+        }
+    }
+
+    private static boolean isLarge(Taken taken) {
+        long bytes = 0;
+        for (ReceivedMessage message : taken.messages()) {
+            bytes += message.body().length();
+        }
+        return bytes >= LARGE_RESPONSE_BYTES;
+    }
+
+    private void failed(int now, Throwable thrown, Runnable again) {
+        Throwable cause =
+                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        KvException reason = cause instanceof KvException own
+                ? own
+                : new ServerFaultException("the client is at fault: " + cause, Outcome.UNKNOWN, null);
+        if (reason instanceof OutcomeUnknownException unknown) {
+            cluster.abandon(unknown.id());
+        }
+        boolean isNew;
+        lock.lock();
+        try {
+            if (turn != now) {
+                return;
+            }
+            isNew = trouble == null || trouble.getClass() != reason.getClass();
+            trouble = reason;
+            behind = true;
+        } finally {
+            lock.unlock();
+        }
+        // A consumer that cannot even begin fails; afterwards it survives everything but the client's end.
+        if (!opened.isDone() || reason instanceof ClientClosedException || reason instanceof SessionFencedException) {
+            end(reason);
+        } else {
+            if (isNew) {
+                warn("the consumer of queue " + consume.queue() + " gets no messages, and keeps trying: " + reason);
+            }
+            cluster.after(nextPauseNanos(), again);
+        }
+    }
+
+    /** Logs off the network thread, because log handlers may be slow. */
+    private void warn(String text) {
+        cluster.callbacks().execute(() -> LOG.log(Level.WARNING, text));
+    }
+
+    private <T> T locked(Supplier<T> step) {
+        lock.lock();
+        try {
+            return step.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether the same call may succeed later. */
+    static boolean mayPass(KvException failure) {
+        return failure.retryable() || failure.outcome() == Outcome.UNKNOWN;
+    }
+
+    private long nextPauseNanos() {
+        lock.lock();
+        try {
+            return pauseNanos(failures++);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Doubles, up to about a second; half of it is chance. */
+    static long pauseNanos(int tries) {
+        return RETRY_BACKOFF.equalJitterNanos(tries, ThreadLocalRandom.current());
+    }
+}

@@ -1,0 +1,66 @@
+package io.ratiskv.client.internal.watch;
+
+import io.ratiskv.client.ClientClosedException;
+import io.ratiskv.client.KvException;
+import io.ratiskv.client.Outcome;
+import io.ratiskv.client.Watch;
+import io.ratiskv.client.WatchItem;
+import io.ratiskv.client.WatchStream;
+import io.ratiskv.client.connection.CallOptions;
+import io.ratiskv.client.connection.Cluster;
+import io.ratiskv.client.connection.WatchCall;
+import io.ratiskv.client.internal.support.BlockingCalls;
+import io.ratiskv.client.internal.support.BlockingSource;
+import java.util.Optional;
+
+/** A watch whose items are taken by calls that wait. */
+public final class BlockingWatchStream extends BlockingSource<WatchItem> implements WatchStream {
+    private final WatchCall call;
+    private boolean endReported;
+
+    public BlockingWatchStream(Cluster cluster, Watch watch, CallOptions options) {
+        this.call = cluster.watch(watch, options, this::ready);
+    }
+
+    @Override
+    protected Optional<WatchItem> pollNow() {
+        Optional<WatchItem> item = call.poll();
+        if (item.isPresent()) {
+            return item;
+        }
+        Optional<KvException> end = call.end();
+        if (end.isPresent()) {
+            throw reported(end.get());
+        }
+        return Optional.empty();
+    }
+
+    /** The reason once, to one caller: it is reported only once. */
+    private RuntimeException reported(KvException reason) {
+        if (endReported || reason instanceof ClientClosedException) {
+            return new ClientClosedException(
+                    reason instanceof ClientClosedException
+                            ? String.valueOf(reason.getMessage())
+                            : "the watch has ended",
+                    Outcome.NOT_APPLIED,
+                    null);
+        }
+        endReported = true;
+        return BlockingCalls.forCaller(reason);
+    }
+
+    @Override
+    public long revision() {
+        return call.revision();
+    }
+
+    @Override
+    public void requestProgress() {
+        call.requestProgress();
+    }
+
+    @Override
+    public void close() {
+        call.close();
+    }
+}

@@ -1,0 +1,79 @@
+package io.ratiskv.client.internal.watch;
+
+import io.ratiskv.client.KvException;
+import io.ratiskv.client.Watch;
+import io.ratiskv.client.WatchHandle;
+import io.ratiskv.client.WatchItem;
+import io.ratiskv.client.WatchListener;
+import io.ratiskv.client.connection.CallOptions;
+import io.ratiskv.client.connection.Cluster;
+import io.ratiskv.client.connection.WatchCall;
+import io.ratiskv.client.internal.support.SerialTask;
+import java.util.Optional;
+
+/** A watch that calls a listener, on the client's executor. */
+public final class ListeningWatch implements WatchHandle {
+    // Then others that share the executor get their turn.
+    private static final int ITEMS_AT_A_TIME = 32;
+
+    private final WatchListener listener;
+    private final SerialTask delivery;
+    private final WatchCall call;
+    private volatile long revision;
+    private volatile boolean closed;
+    private boolean endReported;
+
+    public ListeningWatch(Cluster cluster, Watch watch, CallOptions options, WatchListener listener) {
+        this.listener = listener;
+        this.delivery = new SerialTask(cluster.callbacks(), this::deliver);
+        this.call = cluster.watch(watch, options, delivery::request);
+        delivery.request();
+    }
+
+    private void deliver() {
+        // Asked for before the watch was there: the constructor asks again.
+        if (call == null || endReported) {
+            return;
+        }
+        for (int i = 0; i < ITEMS_AT_A_TIME; i++) {
+            Optional<WatchItem> item = closed ? Optional.empty() : call.poll();
+            if (item.isEmpty()) {
+                Optional<KvException> end = call.end();
+                if (end.isPresent()) {
+                    end(closed ? Optional.empty() : Optional.of(end.get()));
+                }
+                return;
+            }
+            try {
+                listener.told(item.get());
+            } catch (RuntimeException | Error thrown) {
+                call.close();
+                end(Optional.of(thrown));
+                return;
+            }
+            revision = call.revision();
+        }
+        delivery.request();
+    }
+
+    private void end(Optional<Throwable> reason) {
+        endReported = true;
+        listener.ended(reason);
+    }
+
+    @Override
+    public long revision() {
+        return revision;
+    }
+
+    @Override
+    public void requestProgress() {
+        call.requestProgress();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        call.close();
+    }
+}

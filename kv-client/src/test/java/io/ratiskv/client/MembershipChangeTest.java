@@ -1,0 +1,54 @@
+package io.ratiskv.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ratiskv.client.fake.FakeMember;
+import io.ratiskv.client.fake.FakeMember.Action;
+import io.ratiskv.client.fake.FakeStore;
+import io.ratiskv.protocol.MembershipResponse;
+import io.ratiskv.protocol.Response;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+class MembershipChangeTest {
+    private static final Action DONE = (member, request, out) -> member.answer(
+            out,
+            request,
+            Response.newBuilder()
+                    .setMembership(MembershipResponse.newBuilder().setDone(true).setWhat("member n4 is in the cluster"))
+                    .build());
+
+    /** The change is made, and its answer is lost. */
+    private static final Action DO_AND_LOSE_ANSWER =
+            (member, request, out) -> member.members(request.getMembership().getAdd());
+
+    @Test
+    void a_change_that_cannot_be_sent_fails_instead_of_never_ending() {
+        try (FakeMember member = FakeMember.start(new FakeStore());
+                KvClient db = KvClient.builder().endpoints(member.address()).build()) {
+            MembershipChange nowhere = new MembershipChange(MembershipChange.Kind.ADD, new Member("n4", null, null));
+            assertThat(db.async().admin().change(nowhere, step -> {}))
+                    .failsWithin(Duration.ofSeconds(20))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(NullPointerException.class);
+        }
+    }
+
+    @Test
+    void a_change_whose_first_answer_was_lost_was_made_by_this_call_and_not_before() {
+        try (FakeMember member = FakeMember.start(new FakeStore());
+                KvClient db = KvClient.builder()
+                        .endpoints(member.address())
+                        .deadline(Duration.ofSeconds(20))
+                        .attemptTimeout(Duration.ofMillis(100))
+                        .build()) {
+            AtomicBoolean asked = new AtomicBoolean();
+            member.script(request ->
+                    !request.hasMembership() ? Action.SERVE : asked.getAndSet(true) ? DONE : DO_AND_LOSE_ANSWER);
+            MembershipChange add = MembershipChange.add("n4", "h4:7200", "h4:7100");
+            assertThat(db.admin().change(add)).isTrue();
+            assertThat(db.admin().change(add)).isFalse();
+        }
+    }
+}

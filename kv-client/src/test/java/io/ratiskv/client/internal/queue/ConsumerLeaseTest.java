@@ -1,0 +1,95 @@
+package io.ratiskv.client.internal.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ratiskv.client.Consistency;
+import io.ratiskv.client.Consume;
+import io.ratiskv.client.GrantResult;
+import io.ratiskv.client.LeaseNotFoundException;
+import io.ratiskv.client.QueueChangeResult;
+import io.ratiskv.client.connection.Call;
+import io.ratiskv.client.connection.CallOptions;
+import io.ratiskv.client.connection.Cluster;
+import io.ratiskv.client.connection.ConsumerRef;
+import io.ratiskv.client.internal.lease.ClientLeases;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Test;
+
+/** Consumers whose lease is lost, over a cluster that answers at once. */
+class ConsumerLeaseTest {
+    private final List<Long> leases = new ArrayList<>();
+    private long granted;
+
+    private final Cluster cluster = (Cluster) Proxy.newProxyInstance(
+            Cluster.class.getClassLoader(), new Class<?>[] {Cluster.class}, (proxy, method, arguments) -> {
+                switch (method.getName()) {
+                    case "grantLease" -> {
+                        granted++;
+                        // The first one is over before anybody has it.
+                        Duration ttl = granted == 1 ? Duration.ofNanos(1) : ConsumerLease.TTL;
+                        return answered(new GrantResult(granted, ttl, granted));
+                    }
+                    case "changeConsumer" -> {
+                        ConsumerRef consumer = (ConsumerRef) arguments[0];
+                        leases.add(consumer.lease());
+                        return consumer.lease() == 1 ? refused() : answered(new QueueChangeResult(false, 0, 0));
+                    }
+                    case "after" -> {
+                        if ((long) arguments[0] == 0) {
+                            ((Runnable) arguments[1]).run();
+                        }
+                        return null;
+                    }
+                    case "callbacks" -> {
+                        return (Executor) Runnable::run;
+                    }
+                    default -> {
+                        return new Call<>();
+                    }
+                }
+            });
+
+    private static <T> Call<T> answered(T answer) {
+        Call<T> call = new Call<>();
+        call.complete(answer);
+        return call;
+    }
+
+    private static Call<QueueChangeResult> refused() {
+        Call<QueueChangeResult> call = new Call<>();
+        call.completeExceptionally(new LeaseNotFoundException("there is no lease 1", null));
+        return call;
+    }
+
+    private final CallOptions options =
+            new CallOptions(Duration.ofSeconds(1), Consistency.LINEARIZABLE, 0, false, List.of(), () -> null);
+    private final ConsumerLease shared = new ConsumerLease(new ClientLeases(cluster, options), options);
+
+    private OpenConsumer consumer() {
+        return new OpenConsumer(cluster, options, shared, Consume.from("jobs"), new OpenConsumer.Owner() {
+            @Override
+            public void ready() {}
+
+            @Override
+            public void takenBack(long token) {}
+        });
+    }
+
+    @Test
+    void a_consumer_on_a_lease_that_was_lost_before_it_stood_in_line_gets_another() {
+        assertThat(consumer().open()).isCompletedWithValue(true);
+        assertThat(leases).startsWith(1L).endsWith(2L);
+    }
+
+    @Test
+    void a_consumer_that_was_closed_before_it_opened_is_not_counted() {
+        OpenConsumer consumer = consumer();
+        consumer.close();
+        assertThat(consumer.open()).isCompletedExceptionally();
+        assertThat(shared.consumers()).isEmpty();
+    }
+}
