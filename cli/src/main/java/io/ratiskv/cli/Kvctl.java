@@ -30,34 +30,36 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The command line: makes the commands, runs the one that was named, reports failures to the user. */
+/** Entry point of {@code kvctl}: builds the picocli model, runs the selected command and reports failures. */
 @Command(
         name = "kvctl",
-        description = "Runs, fills and asks ratis-kv clusters.",
+        description = "Runs local ratis-kv clusters, and reads, writes and administers any cluster.",
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  kvctl up                            start a cluster of three on this machine",
+            "  kvctl up                            start a three-member cluster on this machine",
             "  kvctl put greeting hello            write a key",
             "  kvctl get greeting                  read it, from any member",
-            "  kvctl status                        who leads, who lags",
+            "  kvctl status                        show the leader and each member's lag",
             "  kvctl help COMMAND                  options and examples of a command"
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:done, and the answer is yes",
-            "1:the answer is no: no such key, compares failed, members differ or are down, no operation of a benchmark"
-                    + " succeeded",
-            "2:the command line, a file or a value is wrong; nothing was done",
-            "3:the cluster did not answer or refused for now; nothing was done, try again",
-            "4:unknown: the cluster was lost after a write was sent; or a delete in steps failed after some of them",
-            "5:rejected: the store decided against it, or it is too large",
-            "6:a port, file or process of this machine is in the way",
-            "7:lost: a lock, a leadership or a lease was lost while it was needed",
-            "70:a fault of kvctl or of a member"
+            "0:success",
+            "1:negative result: no such key, a comparison failed, members differ or are down, or"
+                    + " every benchmark operation failed",
+            "2:invalid command line, file or value; nothing was done",
+            "3:the cluster is unavailable or temporarily rejected the request; nothing was done, and"
+                    + " it is safe to retry",
+            "4:outcome unknown: the connection was lost after a write was sent, or a delete in steps"
+                    + " failed partway",
+            "5:the store rejected the request, or the request is too large",
+            "6:a problem with a port, file or process on this machine",
+            "7:a lock, leadership or lease was lost while it was needed",
+            "70:internal error in kvctl or a member"
         })
 public final class Kvctl implements Callable<Integer> {
-    /** Columns of the help when it is not written to a terminal. */
+    /** Width of the help when the output is not a terminal. */
     private static final int WIDTH = 100;
 
     private final Console console;
@@ -69,7 +71,7 @@ public final class Kvctl implements Callable<Integer> {
         this.console = console;
     }
 
-    /** The process: ends with the exit code. */
+    /** Runs one command and exits with its exit code. */
     public static void main(String[] arguments) {
         Console console = Console.ofProcess();
         int exitCode;
@@ -85,25 +87,25 @@ public final class Kvctl implements Callable<Integer> {
         System.exit(exitCode);
     }
 
-    /** No command was named: prints the help. */
+    /** Prints the help, because no command was given. */
     @Override
     public Integer call() {
         commandLine(console, ClientFactory.OVER_NETWORK, "").usage(console.err());
         return ExitCode.USAGE;
     }
 
-    /** One run with the given console and clients; returns its exit code. */
+    /** Runs one command with the given console and clients, and returns its exit code. */
     public static int run(Console console, ClientFactory clients, String... arguments) {
         String[] words = Synonyms.translate(arguments);
         CommandLine line = commandLine(console, clients, words);
         int exitCode = line.execute(words);
         console.out().flush();
-        // A reader that went away, such as 'head', has what it wanted.
+        // Write errors are ignored: a reader such as 'head' closes the pipe when it has enough.
         console.err().flush();
         return exitCode;
     }
 
-    /** Every command with its options, for completion and manual pages; not to be run. */
+    /** Returns the model of all commands and options, for completion and manual pages. It must not be executed. */
     public static CommandLine describe() {
         return commandLine(Console.ofProcess(), ClientFactory.OVER_NETWORK);
     }
@@ -115,7 +117,7 @@ public final class Kvctl implements Callable<Integer> {
         Map<String, Supplier<Object>> commands = Commands.of(session, line, Kvctl::run);
         String first = arguments.length == 0 ? "" : arguments[0];
         if (commands.containsKey(first) && !Commands.DESCRIBE_ALL.contains(first)) {
-            // Starts faster: the other commands are not created.
+            // Creating only the selected command makes the start faster.
             line.addSubcommand(first, requireNonNull(commands.get(first)).get());
         } else {
             commands.forEach((name, command) -> line.addSubcommand(name, command.get()));
@@ -123,7 +125,7 @@ public final class Kvctl implements Callable<Integer> {
         line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
         line.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
         line.setCaseInsensitiveEnumValuesAllowed(true);
-        // A value or an argument of what 'lock' runs may begin with an @.
+        // A value, or an argument of the program that 'lock' runs, may start with @.
         line.setExpandAtFiles(false);
         line.registerConverter(Duration.class, typed -> {
             try {
@@ -141,7 +143,7 @@ public final class Kvctl implements Callable<Integer> {
         return line;
     }
 
-    /** The help of a command has its own options, and where those of all commands are. */
+    /** Limits a command's help to its own options, followed by a pointer to the global ones. */
     private static void showOwnOptions(CommandLine line) {
         Map<String, IHelpSectionRenderer> sections = new HashMap<>(line.getHelpSectionMap());
         sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, help -> {
@@ -150,7 +152,8 @@ public final class Kvctl implements Callable<Integer> {
                     .toList();
             String hint = help.commandSpec().parent() == null
                     ? ""
-                    : "Every command also has --endpoints, --output, --timeout and others: 'kvctl help' lists them.\n";
+                    : "Global options such as --endpoints, --output and --timeout also apply; 'kvctl help'"
+                            + " lists them.\n";
             return help.optionListExcludingGroups(own) + help.optionListGroupSections() + hint;
         });
         line.setHelpSectionMap(sections);
@@ -188,27 +191,29 @@ public final class Kvctl implements Callable<Integer> {
             boolean nested = command.getParent() != null && command.getParent().getParent() != null;
             console.note(
                     nested
-                            ? "  -> '" + command.getCommandSpec().qualifiedName() + " --help' shows how it is used"
-                            : "  -> 'kvctl help"
+                            ? "  -> run '" + command.getCommandSpec().qualifiedName() + " --help' for usage"
+                            : "  -> run 'kvctl help"
                                     + (command.getParent() == null ? "" : " " + command.getCommandName())
-                                    + "' shows how it is used");
+                                    + "' for usage");
         }
         return ExitCode.USAGE;
     }
 
-    /** A misplaced argument is quoted in the message, and a JDBC or AMQP URL may contain a password. */
+    /**
+     * Truncates the message at a JDBC or AMQP URL. Messages quote misplaced arguments, and a URL may contain a
+     * password.
+     */
     private static String withoutUrls(String message) {
         return message.replaceAll("(jdbc:|(?i:amqps?)://).*", "$1...'");
     }
 
     private static String unknownCommand(CommandLine above, UnmatchedArgumentException typed) {
         String parent = above.getCommandSpec().qualifiedName();
-        // The most similar one comes first, as it is called.
+        // The most similar command comes first.
         List<String> similar = typed.getSuggestions();
-        return "kvctl: there is no command '" + parent + " "
-                + typed.getUnmatched().get(0) + "'"
+        return "kvctl: unknown command '" + parent + " " + typed.getUnmatched().get(0) + "'"
                 + (similar.isEmpty()
-                        ? "\n  -> '" + parent + " --help' lists those that there are"
+                        ? "\n  -> '" + parent + " --help' lists the commands"
                         : "; did you mean '" + parent + " " + similar.get(0) + "'?");
     }
 }

@@ -35,10 +35,10 @@ import io.ratiskv.transactions.saga.UnknownSagaException;
 import java.io.IOException;
 
 /**
- * The message about a failure for the user, and how the run ends.
+ * Maps a failure to an exit code, an error message and advice.
  *
- * @param message what is wrong
- * @param next what to do about it; empty if the message has it
+ * @param message what failed
+ * @param next what the user can do; empty if the message already says it
  */
 record ProblemReport(int exitCode, String message, String next) {
 
@@ -47,7 +47,7 @@ record ProblemReport(int exitCode, String message, String next) {
             return ofClient(refused);
         }
         if (failure instanceof PartlyDoneException) {
-            return new ProblemReport(ExitCode.UNKNOWN, text(failure), "the same command goes on where it ended");
+            return new ProblemReport(ExitCode.UNKNOWN, text(failure), "run the same command again to finish");
         }
         if (failure instanceof UsageException || failure instanceof CertificateFileException) {
             return new ProblemReport(ExitCode.USAGE, text(failure), "");
@@ -63,14 +63,16 @@ record ProblemReport(int exitCode, String message, String next) {
             return new ProblemReport(code, text(failure), "");
         }
         if (failure instanceof InterruptedException) {
-            return new ProblemReport(ExitCode.NO, "stopped before it was done", "");
+            return new ProblemReport(ExitCode.NO, "interrupted before completion", "");
         }
         if (failure instanceof RestoreException refused) {
             return new ProblemReport(refused.isAboutTheFile() ? ExitCode.USAGE : ExitCode.LOCAL, text(failure), "");
         }
         if (failure instanceof BackupFileException) {
             return new ProblemReport(
-                    ExitCode.USAGE, text(failure), "use another backup; 'kvctl snapshot verify' finds the good ones");
+                    ExitCode.USAGE,
+                    text(failure),
+                    "use another backup; 'kvctl snapshot verify' checks whether one is valid");
         }
         if (failure instanceof IOException) {
             return new ProblemReport(ExitCode.LOCAL, text(failure), "");
@@ -78,21 +80,19 @@ record ProblemReport(int exitCode, String message, String next) {
         return new ProblemReport(
                 ExitCode.FAULT,
                 "kvctl failed: " + failure,
-                "this should not happen; run it again with --verbose and report its output");
+                "this is a bug; run the command again with --verbose and report the output");
     }
 
     private static ProblemReport ofClient(KvException failure) {
         if (failure.outcome() == Outcome.UNKNOWN) {
             return new ProblemReport(
                     ExitCode.UNKNOWN,
-                    "it is not known whether the write happened: " + text(failure),
-                    "read the key to see, before you write it again");
+                    "the outcome of the write is unknown: " + text(failure),
+                    "read the key to check before you retry the write");
         }
         if (failure instanceof StaleReadException) {
             return new ProblemReport(
-                    ExitCode.UNAVAILABLE,
-                    text(failure),
-                    "allow a greater age, or read with --consistency linearizable");
+                    ExitCode.UNAVAILABLE, text(failure), "increase --max-age, or read with --consistency linearizable");
         }
         if (failure instanceof QuotaExceededException || failure instanceof RateLimitedException) {
             return new ProblemReport(
@@ -102,13 +102,14 @@ record ProblemReport(int exitCode, String message, String next) {
             return new ProblemReport(
                     ExitCode.UNAVAILABLE,
                     text(failure),
-                    "'kvctl del' works and gives space back by itself; 'kvctl status' shows who is short of it");
+                    "'kvctl del' still works and frees space automatically; 'kvctl status' shows which member"
+                            + " is low on space");
         }
         if (failure instanceof UnavailableException) {
             return new ProblemReport(
                     ExitCode.UNAVAILABLE,
                     text(failure),
-                    "'kvctl status' shows which members answer, and what to do; --timeout gives it more time");
+                    "'kvctl status' shows which members respond; or try a longer --timeout");
         }
         if (failure instanceof TooLargeException) {
             return new ProblemReport(ExitCode.REJECTED, text(failure), "");
@@ -132,20 +133,21 @@ record ProblemReport(int exitCode, String message, String next) {
             return new ProblemReport(
                     ExitCode.USAGE,
                     text(failure),
-                    "'kvctl cert show --members' shows what members show; --certificates names another directory");
+                    "'kvctl cert show --members' shows the members' certificates; --certificates selects"
+                            + " another directory");
         }
         if (failure instanceof ProtocolMismatchException) {
             return new ProblemReport(
                     ExitCode.REJECTED,
                     text(failure),
-                    "check --endpoints; 'kvctl status -o json' shows which version each member runs, 'kvctl version' that of"
-                            + " kvctl");
+                    "check --endpoints; 'kvctl status -o json' shows each member's version, and 'kvctl"
+                            + " version' shows kvctl's");
         }
         if (failure instanceof ClientClosedException) {
             return new ProblemReport(ExitCode.UNAVAILABLE, text(failure), "");
         }
         int code = failure.retryable() ? ExitCode.UNAVAILABLE : ExitCode.FAULT;
-        return new ProblemReport(code, text(failure), "the members' logs say more");
+        return new ProblemReport(code, text(failure), "see the members' logs for details");
     }
 
     private static String nextAfter(RejectedException rejected) {
@@ -153,25 +155,25 @@ record ProblemReport(int exitCode, String message, String next) {
             return "the oldest revision that can still be read is " + compacted.oldestRevision();
         }
         if (rejected instanceof PermissionDeniedException) {
-            return "--certificates DIRECTORY or --user NAME says who you are; who administers users can let you do more:"
-                    + " 'kvctl role grant'";
+            return "authenticate with --certificates DIRECTORY or --user NAME, or ask an administrator for"
+                    + " the permission ('kvctl role grant')";
         }
         if (rejected instanceof FutureRevisionException) {
-            return "'kvctl status' shows the newest revision";
+            return "'kvctl status' shows the current revision";
         }
         if (rejected instanceof FenceException fenced) {
             return fenced.newestToken() == 0
-                    ? "the range is protected: write with --fence TOKEN, as 'kvctl lock NAME' gives it out"
-                    : "somebody holds the lock since: the newest fence is " + fenced.newestToken();
+                    ? "the range is protected: write with --fence TOKEN, using the token from 'kvctl lock NAME'"
+                    : "the lock has a newer holder: the newest fencing token is " + fenced.newestToken();
         }
         if (rejected instanceof AccessException refused && refused.reason() == AccessException.Reason.NOT_FOUND) {
-            return "'kvctl user show' and 'kvctl role show' list what there is";
+            return "'kvctl user list' and 'kvctl role list' show the existing users and roles";
         }
         if (rejected instanceof QueueNotFoundException) {
-            return "'kvctl queue list' shows those that are there; 'kvctl queue define' makes one";
+            return "'kvctl queue list' shows the existing queues; 'kvctl queue define' creates one";
         }
         if (rejected instanceof LeaseNotFoundException) {
-            return "'kvctl lease list' shows those that live";
+            return "'kvctl lease list' shows the active leases";
         }
         return "";
     }

@@ -13,8 +13,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The command line as it was typed. Java decodes arguments by the locale, and where there is none (cron, systemd, ssh) it
- * puts the same character in place of every byte that is not ASCII, so that different keys become one.
+ * Recovers the original bytes of the command-line arguments. Java decodes arguments according to the locale. Without
+ * one (cron, systemd, ssh), it replaces every non-ASCII byte with the same character, so that different keys would
+ * become equal.
  */
 final class TypedArguments {
     private static final char REPLACED = '\uFFFD';
@@ -22,10 +23,10 @@ final class TypedArguments {
     private TypedArguments() {}
 
     /**
-     * The arguments, read again from the kernel if Java could not decode one.
+     * Returns the arguments, reading them again from the kernel if Java could not decode one.
      *
-     * @param commandLine what the kernel keeps of this process: all arguments, each with a zero byte behind it
-     * @throws UsageException if one is not UTF-8, or cannot be read again
+     * @param commandLine the kernel's copy of this process's arguments, each terminated by a zero byte
+     * @throws UsageException if an argument is not UTF-8 or cannot be read again
      */
     static String[] of(String[] decoded, Path commandLine) {
         if (Arrays.stream(decoded).noneMatch(word -> word.indexOf(REPLACED) >= 0)) {
@@ -33,7 +34,7 @@ final class TypedArguments {
         }
         List<byte[]> words = words(commandLine);
         if (words.size() <= decoded.length) {
-            throw new UsageException("an argument cannot be read under this locale: set LC_ALL=C.UTF-8");
+            throw new UsageException("an argument cannot be decoded in this locale: set LC_ALL=C.UTF-8");
         }
         String[] typed = new String[decoded.length];
         for (int i = 0; i < typed.length; i++) {
@@ -46,8 +47,8 @@ final class TypedArguments {
         try {
             return UTF_8.newDecoder().decode(ByteBuffer.wrap(word)).toString();
         } catch (CharacterCodingException binary) {
-            throw new UsageException("argument " + (index + 1)
-                    + " is not UTF-8 text; binary keys and values are typed with --hex or --base64");
+            throw new UsageException(
+                    "argument " + (index + 1) + " is not UTF-8 text; use --hex or --base64 for binary keys and values");
         }
     }
 

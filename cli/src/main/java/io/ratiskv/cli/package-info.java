@@ -1,9 +1,11 @@
 /**
- * {@code kvctl}, the command line. Read {@link Kvctl} first; each command is a class of {@code command}.
+ * The {@code kvctl} command-line tool. Start with {@link Kvctl}; the commands are in {@code command} and its
+ * subpackages.
  *
- * <p>Invariant: every run ends with an {@link io.ratiskv.cli.session.ExitCode} for its outcome, and an error names its
- * subject and what to do next.
- * <p>Never here: the server's classes; {@code kvctl up} starts members as processes.
+ * <p>Invariant: every run ends with the {@link io.ratiskv.cli.session.ExitCode} for its outcome, and an error message
+ * says what failed and what to do next.
+ *
+ * <p>Not here: the server's classes; {@code kvctl up} starts members as separate processes.
  */
 @NullMarked
 package io.ratiskv.cli;

@@ -41,7 +41,7 @@ final class LeaseKeepAliveTest {
 
         leases().unreachable = true;
         assertThat(run.join()).isEqualTo(ExitCode.LOST);
-        assertThat(err.toString(UTF_8)).contains("lease 5 is lost: nobody answered for 2");
+        assertThat(err.toString(UTF_8)).contains("lease 5 is lost: the cluster did not respond for 2");
     }
 
     @Test

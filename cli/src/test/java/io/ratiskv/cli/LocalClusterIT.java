@@ -75,7 +75,7 @@ final class LocalClusterIT {
                 .untilAsserted(
                         () -> assertThat(kvctl.here("status").expect(1).out()).contains("unreachable"));
         assertThat(kvctl.here("doctor").expect(1).out())
-                .contains("n2", "does not answer", "only 2 of 3 members answer", "start it again");
+                .contains("n2", "does not respond", "only 2 of 3 members respond", "restart it");
         assertThat(kvctl.here("top", "--once").expect(0).out()).containsAnyOf("unreachable", "no answer");
         assertThat(up("3").err()).contains("starting n2");
         try (Stream<Path> files = Files.walk(kvctl.cluster())) {
@@ -87,7 +87,7 @@ final class LocalClusterIT {
         kvctl.here("check", "--wait", "60s").expect(0);
         assertThat(kvctl.run("down").expect(0).out()).contains("n1 stopped", "n2 stopped", "n3 stopped");
         assertThat(kvctl.here("get", "a", "--timeout", "2s").expect(3).err()).contains("kvctl status");
-        assertThat(kvctl.here("status").expect(3).err()).contains("no member runs; 'kvctl up' starts them");
+        assertThat(kvctl.here("status").expect(3).err()).contains("no member is running; start them with 'kvctl up'");
         up("3");
         assertThat(kvctl.here("get", "a").expect(0).out()).isEqualTo("1\n");
         for (String member : List.of("n1", "n2", "n3")) {
@@ -107,7 +107,7 @@ final class LocalClusterIT {
             }
         }
         assertThat(kvctl.here("get", "b").expect(1).err()).contains("no such key: b");
-        assertThat(kvctl.here("get", "a", "--rev", "1000000").expect(5).err()).contains("newest revision");
+        assertThat(kvctl.here("get", "a", "--rev", "1000000").expect(5).err()).contains("current revision");
     }
 
     private void topAndDoctorSeeThree() throws Exception {
@@ -120,7 +120,7 @@ final class LocalClusterIT {
         assertThat(kvctl.here("doctor", "-o", "json").out())
                 .contains("\"members\":3")
                 .doesNotContain("\"severity\":\"critical\"")
-                .doesNotContain("reports no metrics");
+                .doesNotContain("serves no metrics");
     }
 
     @Test
@@ -128,7 +128,7 @@ final class LocalClusterIT {
         try (ServerSocket taken = new ServerSocket(kvctl.basePort() + 1, 1, InetAddress.getLoopbackAddress())) {
             RealKvctl.Run up = kvctl.run("up", "--base-port", Integer.toString(kvctl.basePort()))
                     .expect(6);
-            assertThat(up.err()).contains("port " + taken.getLocalPort() + " (client port of n2) is taken");
+            assertThat(up.err()).contains("port " + taken.getLocalPort() + " (client port of n2) is in use");
             assertThat(kvctl.run("down").expect(0).out()).contains("no member of");
         }
     }
@@ -145,7 +145,7 @@ final class LocalClusterIT {
                         "--set",
                         "no.such.setting=1")
                 .expect(6);
-        assertThat(up.err()).contains("member n1 has ended", "no.such.setting");
+        assertThat(up.err()).contains("member n1 has exited", "no.such.setting");
         up("1");
     }
 

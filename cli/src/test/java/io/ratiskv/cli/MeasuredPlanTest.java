@@ -78,7 +78,7 @@ final class MeasuredPlanTest {
     void without_any_metrics_the_option_is_named_that_helps() throws IOException {
         String nobody = nobody();
         assertThat(plan(nobody + "," + nobody + "," + nobody)).isEqualTo(3);
-        assertThat(err.toString(UTF_8)).contains("no member gives metrics at " + nobody, "--http");
+        assertThat(err.toString(UTF_8)).contains("no member serves metrics at " + nobody, "--http");
         assertThat(out.toString(UTF_8)).isEmpty();
     }
 

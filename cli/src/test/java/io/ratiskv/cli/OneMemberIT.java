@@ -116,7 +116,7 @@ final class OneMemberIT {
         assertThat(kvctl.here(itself.split(" ")).expect(0).out())
                 .contains("\"rounds\":2", "\"failed\":0", "standardError", "versusServerCpuMicrosPerOp");
         assertThat(kvctl.here("bench", "put", "--versus", "nowhere").expect(6).err())
-                .contains("there is no cluster in", "--versus names another place");
+                .contains("there is no cluster in", "specify another directory with --versus");
     }
 
     @Test
@@ -136,7 +136,7 @@ final class OneMemberIT {
         Files.write(
                 file, IntStream.range(1, 4_096).mapToObj(i -> "s" + i + "=2").toList());
         Files.writeString(file, "s0=1\n", StandardOpenOption.APPEND);
-        assertThat(kvctl.here(prune).expect(0).out()).contains("loaded 4095 rows", "1 were in already; removed 1");
+        assertThat(kvctl.here(prune).expect(0).out()).contains("loaded 4095 rows", "1 were already loaded; removed 1");
         String stored = kvctl.here("range", "settings/", "--prefix", "-o", "json")
                 .expect(0)
                 .out();

@@ -36,7 +36,7 @@ final class ProblemReportTest {
         assertThat(ProblemReport.of(closed).exitCode()).isEqualTo(ExitCode.UNKNOWN);
         ProblemReport report = ProblemReport.of(new OutcomeUnknownException("lost", ID, List.of(), null));
         assertThat(report.exitCode()).isEqualTo(ExitCode.UNKNOWN);
-        assertThat(report.message()).startsWith("it is not known whether the write happened");
+        assertThat(report.message()).startsWith("the outcome of the write is unknown");
         assertThat(report.next()).contains("read the key");
     }
 

@@ -67,7 +67,7 @@ class SnapshotIT {
             "snapshot", "restore", file, "--dir", restored.toString(), "--base-port", "" + kvctl.basePort()
         };
         assertThat(kvctl.run(restore).expect(0).out()).contains("members n1, n2, n3");
-        assertThat(kvctl.here(restore).expect(2).err()).contains("a restore makes a new one");
+        assertThat(kvctl.here(restore).expect(2).err()).contains("a restore creates a new one");
         up(restored, "3");
         String endpoints = "127.0.0.1:" + kvctl.basePort() + ",127.0.0.1:" + (kvctl.basePort() + 1);
         assertThat(kvctl.here("get", "kept", "--endpoints", endpoints).expect(0).out())
@@ -103,7 +103,7 @@ class SnapshotIT {
                                 directory.resolve("n").toString())
                         .expect(2)
                         .err())
-                .contains("needs --member and --new-cluster-id");
+                .contains("requires --member and --new-cluster-id");
         String cluster = Files.readAllLines(kvctl.cluster().resolve("cluster.properties")).stream()
                 .filter(line -> line.startsWith("cluster.id="))
                 .map(line -> line.substring("cluster.id=".length()))

@@ -63,8 +63,8 @@ final class StatusTest {
         assertThat(status("n1", LEADER, FakeMembers.LATE, FakeMembers.REFUSED)).isEqualTo(1);
         assertThat(out.toString(UTF_8)).containsPattern("n2 .*no answer").containsPattern("n3 .*unreachable");
         assertThat(notes())
-                .contains("127.0.0.1:7102 has not answered in time: it may be busy")
-                .contains("127.0.0.1:7103 does not answer: cannot connect: Connection refused")
+                .contains("127.0.0.1:7102 did not respond in time: it may be busy")
+                .contains("127.0.0.1:7103 does not respond: cannot connect: Connection refused")
                 .doesNotContain("leader", "kvctl up");
     }
 
@@ -89,39 +89,41 @@ final class StatusTest {
     void a_leader_that_is_late_still_leads() {
         assertThat(status("n1", FakeMembers.LATE, FOLLOWER, FOLLOWER)).isEqualTo(1);
         assertThat(notes())
-                .contains("n1 leads, as far as the others know, and has not answered in time")
+                .contains("n1 is the leader according to the other members, but did not respond in time")
                 .doesNotContain("wait");
     }
 
     @Test
     void without_a_leader_it_says_how_many_are_missing_or_that_an_election_is_due() {
         status("", FakeMembers.REFUSED, FakeMembers.REFUSED, CANDIDATE);
-        assertThat(notes()).contains("1 of 3 members answer").contains("wait until 2 of them reach each other");
+        assertThat(notes())
+                .contains("1 of 3 members respond")
+                .contains("are blocked until 2 members can reach each other");
         status("", FakeMembers.REFUSED, FakeMembers.LATE, CANDIDATE);
         assertThat(notes())
-                .contains("1 of 3 members answer, and know of no leader")
+                .contains("1 of 3 members respond and know of no leader")
                 .doesNotContain("wait");
         status("", FOLLOWER, FOLLOWER, CANDIDATE);
-        assertThat(notes()).contains("wait for an election").doesNotContain("wait until");
+        assertThat(notes()).contains("blocked until one is elected").doesNotContain("are blocked");
         status("n1", FakeMembers.REFUSED, FOLLOWER, FOLLOWER);
-        assertThat(notes()).contains("wait for an election");
+        assertThat(notes()).contains("blocked until one is elected");
     }
 
     @Test
     void up_is_advised_only_for_the_cluster_that_it_made_and_only_if_nobody_runs() throws IOException {
         Object[] gone = {FakeMembers.REFUSED, FakeMembers.REFUSED, FakeMembers.REFUSED};
         assertThat(status("", gone)).isEqualTo(3);
-        assertThat(notes()).contains("no member can be reached from here").doesNotContain("kvctl up");
+        assertThat(notes()).contains("no member is reachable").doesNotContain("kvctl up");
         assertThat(status("", FakeMembers.REFUSED, FakeMembers.LATE, FakeMembers.REFUSED))
                 .isEqualTo(3);
-        assertThat(notes()).contains("does not mean that none runs").doesNotContain("kvctl up");
+        assertThat(notes()).contains("they may still be running").doesNotContain("kvctl up");
 
         Files.createDirectories(directory.resolve(".ratis-kv"));
         Files.writeString(
                 directory.resolve(".ratis-kv/cluster.properties"), "cluster.id=local\nnodes=3\nbase.port=7101\n");
         ClientFactory allGone = access -> new FakeMembers("", gone);
         assertThat(kvctl(allGone, "", "status")).isEqualTo(3);
-        assertThat(notes()).contains("no member runs; 'kvctl up' starts them");
+        assertThat(notes()).contains("no member is running; start them with 'kvctl up'");
         assertThat(kvctl(allGone, "127.0.0.1:9101", "status")).isEqualTo(3);
         assertThat(notes()).doesNotContain("kvctl up");
     }
@@ -151,8 +153,8 @@ final class StatusTest {
         assertThat(out.toString(UTF_8)).containsPattern("n2 +41");
         assertThat(kvctl(clients, THREE, "snapshot", "take")).isEqualTo(1);
         assertThat(members.snapshots).containsExactly("127.0.0.1:7102", "127.0.0.1:7101", "127.0.0.1:7102");
-        assertThat(notes()).contains("n3 at 127.0.0.1:7103 does not answer");
+        assertThat(notes()).contains("n3 at 127.0.0.1:7103 does not respond");
         assertThat(kvctl(clients, THREE, "snapshot", "take", "n9")).isEqualTo(2);
-        assertThat(notes()).contains("no member is called n9; there are n1, n2, n3");
+        assertThat(notes()).contains("unknown member n9; the members are n1, n2, n3");
     }
 }

@@ -83,7 +83,7 @@ final class UpSecureIT {
         assertThat(kvctl.here("doctor", "-o", "json").out())
                 .contains("\"members\":3")
                 .doesNotContain("\"severity\":\"critical\"")
-                .doesNotContain("reports no metrics");
+                .doesNotContain("serves no metrics");
         try (KvClient db = client().certificates(administrator).build()) {
             assertThat(db.get("greeting").orElseThrow().valueText()).isEqualTo("hello");
         }
@@ -111,7 +111,7 @@ final class UpSecureIT {
         assertThat(kvctl.here("--user", "report", "--user-password-file", "/dev/null", "get", "greeting")
                         .expect(2)
                         .err())
-                .contains("must hold one line, the password");
+                .contains("must contain only the password, on one line");
         assertNowhere("canary password");
         assertNowhere(Files.readAllLines(administrator.resolve("tls.key")).get(1));
 

@@ -56,7 +56,7 @@ final class WatchCommandTest {
         assertThat(run.join()).isZero();
         assertThat(out.toString(UTF_8).lines())
                 .containsExactly("3\tRESET\tk1\t2", "3\tDELETE\tgone\t", "4\tPUT\tk1\t3");
-        assertThat(err.toString(UTF_8)).contains("was compacted away (up to revision 3)");
+        assertThat(err.toString(UTF_8)).contains("were compacted (up to revision 3)");
 
         assertThat(kvctl("watch", "--all", "--from-revision", "2", "--no-reset").join())
                 .isEqualTo(5);

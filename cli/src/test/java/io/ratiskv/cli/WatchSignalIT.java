@@ -41,7 +41,7 @@ final class WatchSignalIT {
             assertThat(process.waitFor()).isZero();
             assertThat(out.readLine()).isNull();
         }
-        assertThat(notes()).contains("printed everything up to revision 4; --from-revision 5 goes on");
+        assertThat(notes()).contains("printed everything up to revision 4; continue with --from-revision 5");
     }
 
     @Test
@@ -54,7 +54,7 @@ final class WatchSignalIT {
             assertThat(process.waitFor()).as(this::notes).isEqualTo(1);
             assertThat(out.lines()).containsExactly("done");
         }
-        assertThat(notes()).contains("the command ended with 9 for SNAPSHOT a of revision 2");
+        assertThat(notes()).contains("the command exited with 9 for SNAPSHOT a at revision 2");
     }
 
     private Process watch(String... arguments) throws IOException {

@@ -20,10 +20,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A directory of backups: {@code ratis-kv-CLUSTER-TIME-rREVISION.backup}, each verified before it got that name; the
- * one that is being made; and a lock file. Files with other names are left alone.
- *
- * <p>Thread: one at a time.
+ * Manages a directory of scheduled backups. It contains verified backups named
+ * {@code ratis-kv-CLUSTER-TIME-rREVISION.backup}, the backup in progress, and a lock file. Other files are ignored. Not
+ * thread-safe.
  */
 public final class BackupDirectory {
     private static final Pattern NAME = Pattern.compile("ratis-kv-(.+)-(\\d{8}T\\d{6}Z)-r(\\d+)\\.backup");
@@ -40,10 +39,10 @@ public final class BackupDirectory {
     }
 
     /**
-     * Creates the directory if it is missing, and locks it until the returned object is closed: a second process would
-     * delete or rename a backup that is not verified yet.
+     * Creates the directory if it is missing, and locks it until the returned object is closed. Without the lock, a
+     * second process could delete or rename an unverified backup.
      *
-     * @throws IOException if another process works in it
+     * @throws IOException if another process is using the directory
      */
     public Closeable prepare() throws IOException {
         Files.createDirectories(path);
@@ -59,20 +58,20 @@ public final class BackupDirectory {
         }
         if (lock == null) {
             channel.close();
-            throw new IOException("another schedule works in " + path
-                    + ": wait until it is done, or give this one a directory of its own");
+            throw new IOException("another backup schedule is using " + path
+                    + ": wait until it has finished, or use a different directory");
         }
         return channel;
     }
 
-    /** File of the backup that is being made. Always the same, so that an interrupted one is continued. */
+    /** Returns the file of the backup in progress. The name is fixed so that an interrupted backup can be resumed. */
     public Path draft() {
         return path.resolve(DRAFT);
     }
 
     /**
-     * Directory in which the draft is unpacked to be verified; emptied first, because a process that was killed may
-     * have left files.
+     * Returns the directory in which the draft is unpacked for verification, after deleting any files that a killed
+     * process left there.
      */
     public Path unpacked() throws IOException {
         Path unpacked = path.resolve(UNPACKED);
@@ -86,20 +85,20 @@ public final class BackupDirectory {
         return unpacked;
     }
 
-    /** Gives the draft, which was verified, its name. */
+    /** Renames the verified draft to its final name. */
     public Path accept(Backup backup) throws IOException {
         String cluster = backup.clusterId().replaceAll("[^A-Za-z0-9._-]", "_");
         Path target = path.resolve(
                 "ratis-kv-" + cluster + "-" + TIME.format(backup.takenAt()) + "-r" + backup.revision() + ".backup");
         Files.move(draft(), target, StandardCopyOption.ATOMIC_MOVE);
-        // Before older ones are deleted for it.
+        // Make the rename durable before older backups are deleted.
         try (FileChannel directory = FileChannel.open(path, StandardOpenOption.READ)) {
             directory.force(true);
         }
         return target;
     }
 
-    /** Backups of the same cluster as this one, newest first. */
+    /** Returns the backups of the same cluster as this one, newest first. */
     public List<Path> like(Path backup) throws IOException {
         Matcher wanted = NAME.matcher(backup.getFileName().toString());
         if (!wanted.matches()) {
@@ -117,15 +116,15 @@ public final class BackupDirectory {
     }
 
     /**
-     * Deletes all but the newest of a cluster. Only to be called when {@code good} was verified just now: that one
-     * always stays, whatever clocks show.
+     * Deletes all but the newest backups of a cluster. Call this only right after verifying {@code good}, which is kept
+     * regardless of timestamps.
      *
      * @param keep at least 1
-     * @return what was deleted
+     * @return the deleted files
      */
     public List<Path> prune(Path good, int keep) throws IOException {
         if (keep < 1) {
-            throw new IllegalArgumentException("at least one is kept");
+            throw new IllegalArgumentException("keep must be at least 1");
         }
         List<Path> deleted = new ArrayList<>();
         int kept = 1;

@@ -8,9 +8,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * How scheduled backups go, as a file in Prometheus' text format, for the text file collector of a node exporter.
- *
- * <p>Thread: one.
+ * Writes the status of scheduled backups to a file in the Prometheus text format, for the node exporter's textfile
+ * collector. Not thread-safe.
  */
 public final class BackupFigures {
     private final Path file;
@@ -39,17 +38,17 @@ public final class BackupFigures {
 
     private void write(Instant at, boolean good) throws IOException {
         StringBuilder text = new StringBuilder();
-        gauge(text, "last_attempt_timestamp_seconds", "When a backup was tried last.", at.getEpochSecond());
-        gauge(text, "last_attempt_good", "1 if that became a verified backup.", good ? 1 : 0);
+        gauge(text, "last_attempt_timestamp_seconds", "Time of the last backup attempt.", at.getEpochSecond());
+        gauge(text, "last_attempt_good", "1 if the last attempt produced a verified backup.", good ? 1 : 0);
         gauge(
                 text,
                 "last_success_timestamp_seconds",
-                "When the newest verified backup was made by this process; 0: none was.",
+                "Time of the newest verified backup by this process; 0 if there is none.",
                 lastSuccess.getEpochSecond());
-        gauge(text, "failures", "Backups that failed since this process was started.", failures);
-        gauge(text, "duration_milliseconds", "How long the newest one took, verified.", took.toMillis());
-        gauge(text, "bytes", "Size of the newest one.", bytes);
-        gauge(text, "kept", "Backups of the cluster that are kept.", kept);
+        gauge(text, "failures", "Failed backups since this process started.", failures);
+        gauge(text, "duration_milliseconds", "Duration of the newest backup, including verification.", took.toMillis());
+        gauge(text, "bytes", "Size of the newest backup.", bytes);
+        gauge(text, "kept", "Number of retained backups of the cluster.", kept);
         Path draft = file.resolveSibling(file.getFileName() + ".tmp");
         Files.writeString(draft, text);
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);

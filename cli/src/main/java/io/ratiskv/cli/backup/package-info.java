@@ -1,8 +1,9 @@
 /**
- * Backups that are made again and again into a directory. Read {@link io.ratiskv.cli.backup.BackupDirectory} first.
+ * Keeps scheduled backups in a directory. Start with {@link io.ratiskv.cli.backup.BackupDirectory}.
  *
- * <p>Invariant: a file that has its final name was verified; the newest of them is never deleted.
- * <p>Never here: options and output ({@code command}).
+ * <p>Invariant: a file with a final name has been verified, and the newest such file is never deleted.
+ *
+ * <p>Not here: options and output ({@code command}).
  */
 @NullMarked
 package io.ratiskv.cli.backup;

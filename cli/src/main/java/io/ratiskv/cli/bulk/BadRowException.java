@@ -2,7 +2,7 @@ package io.ratiskv.cli.bulk;
 
 import java.io.IOException;
 
-/** A row that cannot be a key and a value. The message names the line and what is wrong with it. */
+/** Thrown when a row cannot be converted to a key and a value. The message gives the line and the problem. */
 public final class BadRowException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -26,9 +26,9 @@ import org.yaml.snakeyaml.representer.Representer;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
- * Settings of an application as keys: properties, {@code .env}, YAML and nested JSON maps. Nested names are joined, and
- * elements of lists numbered, as Spring does it: {@code servers[0].url}. Values are the text that stands in the file; nothing
- * is expanded. Such files are small: they are read whole.
+ * Reads application settings (properties, {@code .env}, YAML and nested JSON) as rows. As in Spring, nested names are
+ * joined and list elements are numbered: {@code servers[0].url}. Values are taken literally, without expansion. The
+ * whole file is read into memory, since such files are small.
  */
 final class ConfigRows implements RowSource {
     private final Reader in;
@@ -53,7 +53,7 @@ final class ConfigRows implements RowSource {
         ConfigRows source = new ConfigRows(in, prefix, details);
         for (String document : text(in).split("(?m)^[#!]---[ \t]*$")) {
             source.documents.begin();
-            // Keeps the order, and names that come twice.
+            // Preserves the order and repeated names.
             new Properties() {
                 private static final long serialVersionUID = 1;
 
@@ -81,7 +81,7 @@ final class ConfigRows implements RowSource {
         options.setAllowDuplicateKeys(false);
         options.setCodePointLimit(CsvParser.RECORD_CHARS_MAX);
         DumperOptions dumper = new DumperOptions();
-        // No types but null: 'no', 010 and dates stay the text that they are.
+        // Resolve no types except null, so that 'no', 010 and dates remain text.
         Yaml yaml = new Yaml(new SafeConstructor(options), new Representer(dumper), dumper, options, new Resolver() {
             @Override
             protected void addImplicitResolvers() {
@@ -100,7 +100,7 @@ final class ConfigRows implements RowSource {
                     : malformed.getProblemMark().getLine() + 1L;
             throw new BadRowException(line, String.valueOf(malformed.getProblem()));
         } catch (YAMLException unreadable) {
-            // What the reader throws comes wrapped.
+            // SnakeYAML wraps the exceptions of the reader.
             if (unreadable.getCause() instanceof IOException failed) {
                 throw failed;
             }
@@ -115,7 +115,7 @@ final class ConfigRows implements RowSource {
         JsonValue document = json.value();
         json.expectEnd();
         if (!(document instanceof JsonValue.Document)) {
-            throw new BadRowException(1, "settings are an object of names and values: {\"name\": ...}");
+            throw new BadRowException(1, "settings must be an object of names and values: {\"name\": ...}");
         }
         source.documents.begin();
         source.tree("", document);
@@ -129,7 +129,7 @@ final class ConfigRows implements RowSource {
             text.append(part, 0, length);
             if (text.length() > CsvParser.RECORD_CHARS_MAX) {
                 throw new BadRowException(
-                        1, "a file of settings has at most " + CsvParser.RECORD_CHARS_MAX + " characters");
+                        1, "a settings file may have at most " + CsvParser.RECORD_CHARS_MAX + " characters");
             }
         }
         return text.toString();
@@ -199,7 +199,7 @@ final class ConfigRows implements RowSource {
     public List<String> notes() {
         return documents.leftOut().isEmpty()
                 ? List.of()
-                : List.of("left out the settings for these profiles: " + String.join(", ", documents.leftOut())
+                : List.of("skipped the settings for these profiles: " + String.join(", ", documents.leftOut())
                         + "; --profile NAME includes them");
     }
 

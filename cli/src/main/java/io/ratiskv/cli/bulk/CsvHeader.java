@@ -10,33 +10,33 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where the field names of a delimiter-separated file stand, and what parts them. Spreadsheets part by commas,
- * semicolons or tabs, as the country has it, and people put titles above their tables. The names that the user gave
- * decide: the header is the first record that holds them all, under the separator with which it does.
+ * Detects the header and the separator of a delimiter-separated file. Spreadsheets use commas, semicolons or tabs
+ * depending on the locale, and tables often have title lines above them. The header is the first record that contains
+ * all field names given by the user, under any of the candidate separators.
  *
- * @param isSpaced a space stands behind each separator, as people type lists
- * @param records to pass over, titles and the header itself
+ * @param isSpaced whether every separator is followed by a space
+ * @param records the number of records to skip: the titles and the header itself
  */
 record CsvHeader(char separator, boolean isSpaced, List<String> names, int records) {
-    /** Titles above a table are few. */
+    /** Maximum number of lines searched for the header. */
     private static final int LINES_MAX = 20;
 
     private static final int PREVIEW_CHARS = 1 << 16;
     private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
 
     /**
-     * Looks ahead in {@code in}, which then stands where it stood.
+     * Finds the header without consuming any input.
      *
-     * @param given the separator, if the user knows it
-     * @param wanted field names that the header has to hold
-     * @param wantsAll the other fields are wanted, too
+     * @param given the separator, if the user specified it
+     * @param wanted field names that the header must contain
+     * @param wantsAll whether the other fields are needed as well
      */
     static CsvHeader find(BufferedReader in, Optional<Character> given, Set<String> wanted, boolean wantsAll)
             throws IOException {
         String preview = preview(in);
         if (preview.isBlank()) {
             throw new BadRowException(
-                    1, "the file is empty; it has to begin with a line of field names (or --no-header)");
+                    1, "the file is empty; it must start with a line of field names (or use --no-header)");
         }
         List<Character> separators = given.map(List::of).orElse(SEPARATORS);
         CsvHeader best = null;
@@ -51,8 +51,8 @@ record CsvHeader(char separator, boolean isSpaced, List<String> names, int recor
                     preview.lines().filter(line -> !line.isBlank()).findFirst().orElse("");
             throw new BadRowException(
                     1,
-                    "none of the first " + LINES_MAX + " lines names the fields " + String.join(", ", wanted)
-                            + " (case counts), with commas, semicolons, tabs or | as separator. The first one reads: "
+                    "none of the first " + LINES_MAX + " lines has the fields " + String.join(", ", wanted)
+                            + " (case-sensitive), separated by commas, semicolons, tabs or |. The first line is: "
                             + (first.length() > 80 ? first.substring(0, 80) + "…" : first)
                             + " (--separator, --no-header)");
         }
@@ -60,7 +60,7 @@ record CsvHeader(char separator, boolean isSpaced, List<String> names, int recor
         return best;
     }
 
-    /** What comes next; {@code in} then stands where it stood. */
+    /** Returns the next characters without consuming them. */
     static String preview(BufferedReader in) throws IOException {
         in.mark(PREVIEW_CHARS);
         char[] buffer = new char[PREVIEW_CHARS];
@@ -80,7 +80,7 @@ record CsvHeader(char separator, boolean isSpaced, List<String> names, int recor
             try {
                 fields = parser.record();
             } catch (BadRowException cutOff) {
-                // The preview ends in it, or it is no table under this separator.
+                // The preview ends within this record, or this is the wrong separator.
                 return null;
             }
             if (fields.isEmpty()) {
@@ -94,7 +94,7 @@ record CsvHeader(char separator, boolean isSpaced, List<String> names, int recor
         return null;
     }
 
-    /** With the spaces that typesetting leaves, which no break. */
+    /** Strips white space, including non-breaking spaces. */
     static String trimmed(String name) {
         return name.replace('\u00a0', ' ').strip();
     }
@@ -109,8 +109,8 @@ record CsvHeader(char separator, boolean isSpaced, List<String> names, int recor
         if (!twice.isEmpty()) {
             throw new BadRowException(
                     records,
-                    "several columns are called '" + twice.get(0) + "': rename all but one"
-                            + (wanted.contains(twice.get(0)) ? ", it is part of the key or the value" : ""));
+                    "several columns are named '" + twice.get(0) + "': rename all but one"
+                            + (wanted.contains(twice.get(0)) ? ", because it is part of the key or the value" : ""));
         }
     }
 }

@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts delimiter-separated text into records (RFC 4180): a field in quotes may hold separators, line ends and doubled
- * quotes. Lines end as on any system. Spaces behind separators belong to the fields, unless the file always has them there.
+ * Parses delimiter-separated text into records (RFC 4180). A quoted field may contain separators, line breaks and
+ * doubled quotes. LF, CR and CRLF all end a line. A space after a separator belongs to the field, unless the file
+ * always has one there.
  */
 final class CsvParser {
-    /** No record that could be stored is longer. */
+    /** A longer record could not be stored. */
     static final int RECORD_CHARS_MAX = 16 * 1024 * 1024;
 
     private static final int END = -1;
@@ -23,24 +24,28 @@ final class CsvParser {
     private long recordChars;
     private boolean spaced;
 
-    /** @param skipsSpaces a space behind a separator is part of it */
+    /**
+     * Creates a parser.
+     *
+     * @param skipsSpaces whether spaces after a separator are ignored
+     */
     CsvParser(Reader in, char separator, boolean skipsSpaces) {
         this.in = new PushbackReader(in, 1);
         this.separator = separator;
         this.skipsSpaces = skipsSpaces;
     }
 
-    /** Whether every separator of the last record had a space behind it. */
+    /** Returns whether every separator in the last record was followed by a space. */
     boolean isSpaced() {
         return spaced;
     }
 
-    /** Line that the next record begins on. */
+    /** Returns the line on which the next record starts. */
     long line() {
         return line;
     }
 
-    /** The fields of the next record; none at the end of the file. */
+    /** Returns the fields of the next record, or an empty list at the end of the file. */
     List<String> record() throws IOException {
         List<String> fields = new ArrayList<>();
         recordChars = 0;
@@ -71,7 +76,8 @@ final class CsvParser {
             }
         }
         if (c != '\n' && c != END) {
-            throw new BadRowException(line, "after a closing quote comes '" + (char) c + "', not '" + separator + "'");
+            throw new BadRowException(
+                    line, "a closing quote is followed by '" + (char) c + "' instead of '" + separator + "'");
         }
         line++;
         return fields;
@@ -103,7 +109,7 @@ final class CsvParser {
             if (recordChars >= RECORD_CHARS_MAX) {
                 throw new BadRowException(
                         start,
-                        "a quoted field that begins here is not closed within " + RECORD_CHARS_MAX + " characters");
+                        "a quoted field that starts here is not closed within " + RECORD_CHARS_MAX + " characters");
             }
             append((char) c, field);
         }

@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Rows of a delimiter-separated file; {@link CsvHeader} finds the names of its fields. Each row becomes an object of texts.
- * Rows without any text, and columns without a name and without a text, are what spreadsheets leave around a table: they
- * are passed over. One column with texts may have no name, as row numbers of pandas and R have none: its field is called "".
+ * Reads the rows of a delimiter-separated file, with field names from {@link CsvHeader}. Each row becomes an object of
+ * strings. Blank rows and unnamed empty columns, which spreadsheets leave around a table, are skipped. One non-empty
+ * column may be unnamed, like the row numbers of pandas and R; its field name is "".
  */
 final class CsvRows implements RowSource {
     private final BufferedReader in;
     private final CsvParser parser;
     private final KeyMapping mapping;
     private final List<String> names;
-    /** Fields that make the key and the value; empty: the whole row is wanted. */
+    /** The fields that form the key and the value; empty if the whole row is needed. */
     private final Set<String> wanted;
 
     private CsvRows(BufferedReader in, CsvParser parser, List<String> names, KeyMapping mapping) {
@@ -30,7 +30,11 @@ final class CsvRows implements RowSource {
         this.wanted = mapping.valueField().isPresent() ? mapping.fields() : Set.of();
     }
 
-    /** @param separator if the user knows it */
+    /**
+     * Opens a file with a header.
+     *
+     * @param separator the separator, if the user specified it
+     */
     static RowSource withHeader(BufferedReader in, Optional<Character> separator, KeyMapping mapping)
             throws IOException {
         CsvHeader header = CsvHeader.find(
@@ -43,7 +47,7 @@ final class CsvRows implements RowSource {
         return rows;
     }
 
-    /** The fields are called 1, 2, 3 and so on. */
+    /** Opens a file without a header. The fields are named 1, 2, 3 and so on. */
     static RowSource withoutHeader(BufferedReader in, char separator, KeyMapping mapping) {
         return new CsvRows(in, new CsvParser(in, separator, false), List.of(), mapping);
     }
@@ -69,12 +73,12 @@ final class CsvRows implements RowSource {
             if (isBeyondHeader || row.put(name, new JsonValue.Text(fields.get(i))) != null) {
                 throw new BadRowException(
                         start,
-                        "field " + (i + 1) + " has no name: the header names "
+                        "field " + (i + 1) + " has no name: the header has "
                                 + names.stream().filter(each -> !each.isEmpty()).count() + " fields");
             }
         }
         if (fields.size() < names.size()) {
-            throw new BadRowException(start, "has " + fields.size() + " fields, but the header names " + names.size());
+            throw new BadRowException(start, "has " + fields.size() + " fields, but the header has " + names.size());
         }
         return mapping.map(new JsonValue.Document(row), Optional.empty(), start);
     }

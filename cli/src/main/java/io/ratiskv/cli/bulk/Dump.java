@@ -13,15 +13,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The dump format: JSON lines, one for each key ({@code {"key":…,"value":…}}, with {@code keyBase64} and
- * {@code valueBase64} for what is no text), then one that counts them, so that a dump that was cut off is noticed.
+ * Reads and writes the dump format. A dump has one JSON line per key ({@code {"key":…,"value":…}}, with
+ * {@code keyBase64} and {@code valueBase64} for binary data). A final line holds the key count, so that a truncated
+ * dump is detected.
  */
 public final class Dump {
     private static final String TRAILER = "dump";
 
     private Dump() {}
 
-    /** The line of a key. */
+    /** Returns the line for one key. */
     public static String line(KeyValue entry) {
         return new Row()
                 .bytes("key", entry.key(), Encoding.TEXT)
@@ -30,12 +31,12 @@ public final class Dump {
                 .compact();
     }
 
-    /** The last line. */
+    /** Returns the final line. */
     public static String trailer(long keys, long revision) {
         return "{\"" + TRAILER + "\":{\"keys\":" + keys + ",\"revision\":" + revision + "}}";
     }
 
-    /** Reads a dump back; fails at its end if keys are missing. */
+    /** Reads a dump. Fails at the end if keys are missing. */
     static RowSource rows(Reader in) {
         return new Rows(in);
     }
@@ -60,7 +61,7 @@ public final class Dump {
             long line = json.line();
             JsonValue value = json.next()
                     .orElseThrow(() -> new BadRowException(
-                            line, "the dump is cut short: its last line, which counts the keys, is missing"));
+                            line, "the dump is truncated: its last line, which holds the key count, is missing"));
             if (!(value instanceof JsonValue.Document row)) {
                 throw new BadRowException(line, "not a line of a dump");
             }
@@ -88,7 +89,8 @@ public final class Dump {
             if (!whole) {
                 throw new BadRowException(
                         line,
-                        "the dump is not whole: it holds " + keys + " keys, but its end states " + trailer.compact());
+                        "the dump is incomplete: it has " + keys + " keys, but its last line states "
+                                + trailer.compact());
             }
         }
 

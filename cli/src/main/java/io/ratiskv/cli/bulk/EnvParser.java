@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads a {@code .env} file as Docker Compose and the dotenv libraries do: {@code export} is passed over, {@code #} begins
- * a comment, a value in quotes may go over several lines, and in double quotes {@code \n}, {@code \r}, {@code \t} and a
- * backslash before {@code " \ $} are escapes. Variables in values are not replaced.
+ * Parses a {@code .env} file like Docker Compose and the dotenv libraries. {@code export} is ignored, {@code #} starts
+ * a comment, and a quoted value may span lines. In double quotes, {@code \n}, {@code \r}, {@code \t} and a backslash
+ * before {@code " \ $} are escapes. Variables in values are not expanded.
  */
 final class EnvParser {
     private final String text;
@@ -62,7 +62,7 @@ final class EnvParser {
         at = Math.min(text.length(), at + 1);
         if (!isClosed || !text.substring(at, endOfLine()).matches("\\s*(\\s#.*)?")) {
             throw new BadRowException(
-                    begun, "a value that begins with a quote has to end with it; behind it may stand a # comment only");
+                    begun, "a quoted value must end with its closing quote, optionally followed by a # comment");
         }
         return value.toString();
     }

@@ -12,12 +12,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows of other stores' exports, which hold a key and a value in base64. Keys that belong to a lease or a session are
- * left out: without it they would stay for ever, and a lock would never be released.
+ * Maps the entries of another store's export, which hold a key and a value in base64. Keys that belong to a lease or
+ * session are skipped: without it they would never expire, and a lock would never be released.
  *
- * @param tool whose export it is
- * @param prefix in front of every key
- * @param keyIsText the key is not in base64
+ * @param tool the command that creates such an export
+ * @param prefix added to every key
+ * @param keyIsText whether keys are plain text rather than base64
  */
 record ExportMapping(String tool, String prefix, boolean keyIsText) implements RowMapper {
     static RowSource consul(BufferedReader in, String prefix) throws IOException {
@@ -32,14 +32,15 @@ record ExportMapping(String tool, String prefix, boolean keyIsText) implements R
         try {
             return JsonRows.document(in, at, mapping);
         } catch (BadRowException | JsonReader.MalformedJsonException other) {
-            throw new BadRowException(1, "this is not what '" + mapping.tool + "' writes, or it found no key");
+            throw new BadRowException(
+                    1, "this is not the output of '" + mapping.tool + "', or that command found no keys");
         }
     }
 
     @Override
     public Optional<SourceRow> map(JsonValue row, Optional<String> name, long line) throws BadRowException {
         if (!(row instanceof JsonValue.Document entry) || !(field(entry, "key") instanceof JsonValue.Text key)) {
-            throw new BadRowException(line, "this is not what '" + tool + "' writes: an entry without a 'key'");
+            throw new BadRowException(line, "this is not the output of '" + tool + "': an entry has no 'key'");
         }
         if (isHeld(field(entry, "lease")) || isHeld(field(entry, "session"))) {
             return Optional.empty();
@@ -49,13 +50,13 @@ record ExportMapping(String tool, String prefix, boolean keyIsText) implements R
         return Optional.of(new SourceRow(concat(Bytes.of(prefix), bytes), decoded(value, line), line));
     }
 
-    /** Consul's HTTP interface writes the names with a capital. */
+    /** Also accepts capitalized field names, which Consul's HTTP API uses. */
     private static @Nullable JsonValue field(JsonValue.Document entry, String name) {
         JsonValue value = entry.fields().get(name);
         return value != null ? value : entry.fields().get(Character.toUpperCase(name.charAt(0)) + name.substring(1));
     }
 
-    /** A lease's number, or its digits as text: so etcd's gateway writes what a JavaScript number cannot hold. */
+    /** Accepts a lease ID as a number or a string; etcd's gateway uses strings for numbers too large for JavaScript. */
     private static boolean isHeld(@Nullable JsonValue owner) {
         return (owner instanceof JsonValue.Numeral number && !number.digits().equals("0"))
                 || (owner instanceof JsonValue.Text text && !text.text().matches("0?"));

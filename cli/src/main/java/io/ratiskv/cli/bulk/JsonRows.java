@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Rows of a JSON file: one object after the other, an array of objects, or an object of objects; the last two perhaps
- * deeper in the file, at a path of names. One row is in memory at a time.
+ * Reads the rows of a JSON file: a sequence of objects, an array of objects, or an object of objects. The last two may
+ * be nested at a path of field names. Only one row is held in memory at a time.
  */
 final class JsonRows implements RowSource {
     private enum Shape {
@@ -23,7 +23,7 @@ final class JsonRows implements RowSource {
     private final JsonReader json;
     private final RowMapper mapping;
     private final Shape shape;
-    /** Objects around the rows. */
+    /** Number of objects that enclose the rows. */
     private final int depth;
 
     private boolean first = true;
@@ -38,16 +38,16 @@ final class JsonRows implements RowSource {
         this.depth = depth;
     }
 
-    /** Objects one after the other; an array of them is as good. */
+    /** Reads a sequence of objects. An array of objects is also accepted. */
     static RowSource lines(Reader in, RowMapper mapping) throws IOException {
         JsonReader json = new JsonReader(in);
         return new JsonRows(in, json, mapping, json.take('[') ? Shape.ARRAY : Shape.LINES, 0);
     }
 
     /**
-     * An array or an object of rows; at the top, objects one after the other are as good.
+     * Reads an array or an object of rows. At the top level, a sequence of objects is also accepted.
      *
-     * @param at names to go down by, parted by slashes; empty: the rows are at the top
+     * @param at slash-separated field names that lead to the rows; empty if the rows are at the top level
      */
     static RowSource document(BufferedReader in, String at, RowMapper mapping) throws IOException {
         if (at.isEmpty() && isSeveral(in)) {
@@ -89,7 +89,7 @@ final class JsonRows implements RowSource {
     public List<String> notes() {
         return leftOut == 0
                 ? List.of()
-                : List.of("left out what depends on a lease or session of the other store; keys: " + leftOut);
+                : List.of("skipped keys that belong to a lease or session of the other store: " + leftOut);
     }
 
     @Override
@@ -113,7 +113,7 @@ final class JsonRows implements RowSource {
         return false;
     }
 
-    /** Whether another object follows the first one: many tools write lines of JSON into files called .json. */
+    /** Returns whether a second object follows the first. Many tools write JSON lines to files named {@code .json}. */
     private static boolean isSeveral(BufferedReader in) throws IOException {
         JsonReader json = new JsonReader(new StringReader(CsvHeader.preview(in)));
         try {
@@ -124,7 +124,7 @@ final class JsonRows implements RowSource {
         }
     }
 
-    /** Goes into the field of the object that comes next, over those before it. */
+    /** Advances to the value of the given field of the next object, skipping the fields before it. */
     private static void enter(JsonReader json, String wanted) throws IOException {
         json.expect('{');
         if (json.peek() == '"') {
@@ -140,7 +140,7 @@ final class JsonRows implements RowSource {
         throw new BadRowException(json.line(), "there is no '" + wanted + "' in the JSON object (--at)");
     }
 
-    /** Reads on to the end of the file, so that no second array is passed over and nothing is cut off. */
+    /** Reads to the end of the file, so that a second array or a truncated file is detected. */
     private void leave() throws IOException {
         for (int i = 0; i < depth; i++) {
             while (json.take(',')) {

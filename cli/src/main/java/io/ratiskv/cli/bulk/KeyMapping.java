@@ -8,16 +8,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How a row of named fields becomes a key and a value.
+ * Maps a row of named fields to a key and a value.
  *
- * @param prefix in front of every key
- * @param keyFields fields whose texts, joined, make the rest of the key; never empty
- * @param separator between them
- * @param valueField field that is the value; empty: the whole row, as JSON
+ * @param prefix added to every key
+ * @param keyFields the fields that are joined to form the rest of the key; never empty
+ * @param separator placed between the key fields
+ * @param valueField the field to use as the value; if empty, the whole row is stored as JSON
  */
 public record KeyMapping(String prefix, List<String> keyFields, String separator, Optional<String> valueField)
         implements RowMapper {
-    /** Field name of a row in an object of rows: the name under which it stands there. */
+    /** Pseudo-field for the name of a row within an object of rows. */
     public static final String NAME_OF_ROW = "@name";
 
     /** The fields that each row must have. */
@@ -72,11 +72,14 @@ public record KeyMapping(String prefix, List<String> keyFields, String separator
             throw noField(row, field, line);
         }
         String text = part instanceof JsonValue.Text string
-                // Spaces around it are left behind by spreadsheets, and nobody finds such a key again.
+                // Spreadsheets leave spaces around values, which would make the key hard to find.
                 ? CsvHeader.trimmed(string.text())
                 : part instanceof JsonValue.Numeral number ? number.digits() : "";
         if (text.isEmpty()) {
-            throw new BadRowException(line, "field '" + field + "' is to be part of the key but is " + shortened(part));
+            throw new BadRowException(
+                    line,
+                    "field '" + field + "' must be a non-empty string or a number to be part of the key, but is "
+                            + shortened(part));
         }
         return text;
     }

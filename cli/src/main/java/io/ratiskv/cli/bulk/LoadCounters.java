@@ -2,7 +2,7 @@ package io.ratiskv.cli.bulk;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** How far a load has come. Thread: written by the load's, read by any. */
+/** Counts the progress of a load. Thread-safe. */
 public final class LoadCounters {
     private final LongAdder written = new LongAdder();
     private final LongAdder skipped = new LongAdder();
@@ -18,7 +18,7 @@ public final class LoadCounters {
         return skipped.sum();
     }
 
-    /** Transactions that had to be sent again. */
+    /** Transactions that were retried. */
     public long retries() {
         return retries.sum();
     }

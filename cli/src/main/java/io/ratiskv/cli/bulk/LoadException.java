@@ -1,6 +1,8 @@
 package io.ratiskv.cli.bulk;
 
-/** The load cannot go on, for a reason that is not the cluster's; nothing that was loaded is harmed. */
+/**
+ * Thrown when a load cannot continue for a reason other than a cluster failure. Rows already loaded are not affected.
+ */
 public final class LoadException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

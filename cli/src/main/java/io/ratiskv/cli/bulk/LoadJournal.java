@@ -20,17 +20,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How far a load has come, kept in the cluster next to the data: {@code _kvctl/load/ID} has what is loaded,
- * {@code _kvctl/load/ID/lane/N} how many rows of a lane are in. A lane's mark moves in the same transaction as its
- * rows, and only from where it was: so no row is written twice, whoever repeats what.
+ * Records the progress of a load in the cluster. {@code _kvctl/load/ID} identifies the source, and
+ * {@code _kvctl/load/ID/lane/N} holds the mark of a lane: the number of its rows that are written. A mark is advanced
+ * by compare-and-set in the same transaction as the rows, so no row is written twice, however often a batch or load is
+ * retried.
  *
  * <p>A user without access to these keys loads without a journal. A repeated batch or load then writes its rows again.
  */
 final class LoadJournal {
-    /** Keys of kvctl's own; {@code dump} leaves them out. */
+    /** Prefix of kvctl's own keys, which {@code dump} skips. */
     static final String OWN_PREFIX = "_kvctl/";
 
-    /** State of the load when it begins or goes on. */
+    /** State of a load when it starts or resumes. */
     record Start(int lanes) {}
 
     private final KvClient db;
@@ -47,10 +48,10 @@ final class LoadJournal {
     }
 
     /**
-     * Begins the load, or finds where it was left. A mark without a header is of a run that went on while another one
-     * of the same load ended: it proves nothing about what is in.
+     * Starts the load or finds where to resume it. Marks without a header are discarded: they come from a run that
+     * continued after a concurrent run of the same load had finished, and prove nothing.
      *
-     * @throws LoadException if the id belongs to another source
+     * @throws LoadException if the ID belongs to another source
      */
     Start begin() {
         Txn begin = Txn.when(Compare.absent(header))
@@ -66,10 +67,10 @@ final class LoadJournal {
         if (result.succeeded()) {
             return new Start(plan.lanes());
         }
-        KeyValue found = result.get(0).orElseThrow(() -> unreadable("it vanished while it was read"));
+        KeyValue found = result.get(0).orElseThrow(() -> unreadable("it was deleted while being read"));
         Map<String, JsonValue> fields = fields(found.value());
         if (number(fields, "rows").isPresent()) {
-            // Released builds remembered that a load was done.
+            // Earlier releases kept the header of a finished load.
             db.txn(Txn.when(Compare.value(KeyRange.key(header)).is(Compare.Relation.EQUAL, found.value()))
                     .then(Delete.key(header)));
             return begin();
@@ -82,7 +83,7 @@ final class LoadJournal {
         return isKept;
     }
 
-    /** Rows of the lane that are in. */
+    /** Returns the number of rows of the lane that are written. */
     long applied(int lane) {
         if (!isKept) {
             return 0;
@@ -90,7 +91,7 @@ final class LoadJournal {
         return db.get(laneKey(lane)).map(mark -> count(mark.value())).orElse(0L);
     }
 
-    /** The transaction that writes {@code rows} of a lane, if {@code before} rows of it are in. */
+    /** Returns a transaction that writes {@code rows} only if the lane's mark is {@code before}. */
     Txn batch(int lane, long before, long after, Map<Bytes, Bytes> rows) {
         Bytes mark = laneKey(lane);
         Txn txn = Txn.when(before == 0 ? Compare.absent(mark) : stands(mark, before))
@@ -102,12 +103,12 @@ final class LoadJournal {
         return isKept ? txn.then(puts) : Txn.of(puts);
     }
 
-    /** Where the lane stood when {@link #batch} found that it had moved. */
+    /** Returns the actual mark from the result of a {@link #batch} whose comparison failed. */
     static long found(TxnResult refused) {
         return refused.get(0).map(mark -> count(mark.value())).orElse(0L);
     }
 
-    /** The load is done. */
+    /** Deletes the journal of a finished load. */
     void end() {
         if (!isKept) {
             return;
@@ -122,7 +123,7 @@ final class LoadJournal {
         }
     }
 
-    /** Forgets the load; the rows stay. */
+    /** Deletes the journal and keeps the rows. */
     void forget() {
         db.txn(Txn.of(Delete.key(header), Delete.prefix(lanes())));
     }
@@ -156,8 +157,9 @@ final class LoadJournal {
 
     private Start read(Map<String, JsonValue> fields, Bytes value) {
         if (!new JsonValue.Text(plan.source()).equals(fields.get("source"))) {
-            throw new LoadException("load '" + plan.id() + "' was begun with another file or other options;"
-                    + " choose another --load-id, or forget it with --forget");
+            throw new LoadException("load '" + plan.id()
+                    + "' was started with a different file or options; choose another --load-id, or discard its"
+                    + " progress with --forget");
         }
         long lanes = number(fields, "lanes").orElseThrow(() -> unreadable(value.toString()));
         return new Start((int) lanes);
@@ -173,11 +175,12 @@ final class LoadJournal {
         try {
             return Long.parseLong(mark.utf8());
         } catch (NumberFormatException overwritten) {
-            throw new LoadException("a mark of the load was overwritten by somebody: " + mark);
+            throw new LoadException("a progress key of the load was overwritten by another client: " + mark);
         }
     }
 
     private LoadException unreadable(String what) {
-        return new LoadException("the mark of load '" + plan.id() + "' at key " + header + " is unreadable: " + what);
+        return new LoadException(
+                "the progress of load '" + plan.id() + "' at key " + header + " is unreadable: " + what);
     }
 }

@@ -16,17 +16,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One lane of a load: batches are filled by the reader and written, one after the other, by the lane's thread. At
- * most {@value #BATCHES_WAITING} wait.
+ * One lane of a load. The reader fills batches, and the lane's thread writes them in order. At most
+ * {@value #BATCHES_WAITING} batches are queued.
  *
- * <p>Thread: {@link #take} and {@link #finish} the reader's; the rest the lane's own.
+ * <p>Threads: {@link #take} and {@link #finish} are called by the reader; writing happens on the lane's own thread.
  */
 final class LoadLane {
     private static final int BATCHES_WAITING = 2;
     private static final long BACK_OFF_MIN_MILLIS = 50;
     private static final long BACK_OFF_MAX_MILLIS = 1_000;
 
-    /** Rows of the lane up to {@code after}; keys that come twice hold the later value. */
+    /** The rows of the lane up to row {@code after}. A repeated key has its last value. */
     private record Batch(long after, long firstLine, long lastLine, Map<Bytes, Bytes> rows) {
         static final Batch LAST = new Batch(-1, 0, 0, Map.of());
 
@@ -63,13 +63,13 @@ final class LoadLane {
         thread.setDaemon(true);
     }
 
-    /** Asks where the lane stands, then begins to write. */
+    /** Reads the lane's mark and starts the writer thread. */
     void start() {
         applied = journal.applied(number);
         thread.start();
     }
 
-    /** Takes the lane's next row; waits while enough batches wait. */
+    /** Adds the lane's next row. Blocks while the queue of batches is full. */
     void take(SourceRow row) throws InterruptedException {
         seen++;
         if (seen <= applied) {
@@ -86,7 +86,7 @@ final class LoadLane {
         fillingBytes += bytes;
     }
 
-    /** Writes what is left and waits for it. */
+    /** Writes the remaining rows and waits until they are committed. */
     void finish() throws InterruptedException {
         if (!filling.isEmpty()) {
             close(seen);
@@ -96,7 +96,7 @@ final class LoadLane {
         rethrow();
     }
 
-    /** Ends the lane, whatever it is at. Its transaction under way happens or not; the mark shows which. */
+    /** Stops the lane immediately. A transaction in flight may or may not commit; the mark shows which. */
     void stop() {
         stopped.countDown();
         thread.interrupt();
@@ -130,7 +130,7 @@ final class LoadLane {
                 before = batch.after;
             }
         } catch (InterruptedException stopped) {
-            // The load ends here; whoever stopped the lane knows why.
+            // The loader stopped this lane and reports the reason.
         } catch (RuntimeException refused) {
             failure = refused;
         } finally {
@@ -138,7 +138,7 @@ final class LoadLane {
         }
     }
 
-    /** Sends the batch until it is known to be in. The mark makes sending it again harmless. */
+    /** Retries the batch until it is known to be committed. The mark makes it idempotent. */
     private void write(Batch batch, long before) throws InterruptedException {
         Txn txn = journal.batch(number, before, batch.after, batch.rows);
         long begun = System.nanoTime();
@@ -148,7 +148,7 @@ final class LoadLane {
                 settle(batch, before, db.txn(txn));
                 return;
             } catch (InvalidRequestException tooLarge) {
-                throw new LoadException("lines " + batch.firstLine + " to " + batch.lastLine + " are refused: "
+                throw new LoadException("lines " + batch.firstLine + " to " + batch.lastLine + " were rejected: "
                         + tooLarge.getMessage());
             } catch (KvException notNow) {
                 boolean unknown = notNow instanceof OutcomeUnknownException;
@@ -172,7 +172,7 @@ final class LoadLane {
         if (result.succeeded() || LoadJournal.found(result) == batch.after) {
             return;
         }
-        throw new LoadException("load '" + plan.id() + "' is running elsewhere too: lane " + number + " stands at row "
-                + LoadJournal.found(result) + " instead of " + before + "; wait until it is done");
+        throw new LoadException("load '" + plan.id() + "' is also running in another process: lane " + number
+                + " is at row " + LoadJournal.found(result) + " instead of " + before + "; wait until it has finished");
     }
 }

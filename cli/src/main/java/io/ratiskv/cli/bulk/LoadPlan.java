@@ -3,17 +3,17 @@ package io.ratiskv.cli.bulk;
 import java.time.Duration;
 
 /**
- * How a load is done.
+ * Parameters of a load.
  *
- * @param id name of the load, under which the cluster keeps how far it came
- * @param source what is loaded: a fingerprint of the file and of how its rows become keys
- * @param lanes transactions under way at a time; a load that goes on keeps the number it began with
- * @param batchRows most keys in one transaction
- * @param batchBytes most bytes of keys and values in one transaction, unless a single row is larger
- * @param patience how long to go on trying while the cluster does not answer
+ * @param id the name under which the cluster records its progress
+ * @param source a fingerprint of the file and of the mapping from rows to keys
+ * @param lanes number of concurrent transactions; a resumed load keeps its original number
+ * @param batchRows maximum number of keys per transaction
+ * @param batchBytes maximum bytes of keys and values per transaction, unless a single row is larger
+ * @param patience how long to keep retrying while the cluster is unavailable
  */
 public record LoadPlan(String id, String source, int lanes, int batchRows, int batchBytes, Duration patience) {
-    /** Members allow 128 operations in a transaction by default; one of them is the load's own mark. */
+    /** Members allow 128 operations per transaction by default, and one of them updates the lane's mark. */
     public static final int BATCH_ROWS = 127;
 
     /** A third of the largest request, so that a batch shares a Raft entry with others. */

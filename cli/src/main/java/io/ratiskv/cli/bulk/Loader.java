@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.zip.CRC32;
 
 /**
- * Writes the rows of a file. Rows go to lanes by their keys, so that rows of one key stay in order; each lane writes
- * one transaction after the other, the lanes side by side. {@link LoadJournal} makes every row count once: a load
- * that was cut off goes on where it was when it is run again with the same file.
+ * Writes the rows of a file to the cluster. Rows are assigned to lanes by key, so the rows of one key stay in order.
+ * Each lane writes one transaction at a time, and the lanes run concurrently. With the {@link LoadJournal}, each row is
+ * written exactly once: an interrupted load resumes when it is run again with the same file.
  *
- * <p>Thread: the caller's reads the rows; each lane has one of its own until {@link #run} returns.
+ * <p>Threads: the caller reads the rows; each lane has its own thread until {@link #run} returns.
  */
 public final class Loader {
     private final KvClient db;
@@ -23,12 +23,12 @@ public final class Loader {
     private final LoadJournal journal;
 
     /**
-     * What came of a load.
+     * The result of a load.
      *
-     * @param rows rows of the file
-     * @param before how many of them an earlier run had written
-     * @param duplicates rows whose key an earlier row had; the last one of a key stays
-     * @param notes what the user should know of the file, in sentences
+     * @param rows number of rows in the file
+     * @param before number of rows that an earlier run had written
+     * @param duplicates number of rows that repeat an earlier key; the last row of a key wins
+     * @param notes remarks about the file for the user
      */
     public record Report(long rows, long before, long duplicates, List<String> notes, Duration time) {}
 
@@ -43,10 +43,11 @@ public final class Loader {
     }
 
     /**
-     * Loads, or goes on with a load that was cut off. One that is done runs again as if it were new.
+     * Runs the load, or resumes it if it was interrupted. A finished load runs again from the start.
      *
-     * @throws LoadException if the load is not the one that was begun under its id, or runs elsewhere too
-     * @throws io.ratiskv.client.KvException if the cluster refuses, or does not answer for the plan's patience
+     * @throws LoadException if the ID belongs to a different load, or the load is also running elsewhere
+     * @throws io.ratiskv.client.KvException if the cluster rejects a write or stays unavailable for the plan's retry
+     *     timeout
      */
     public Report run(RowSource rows) throws IOException, InterruptedException {
         long begun = System.nanoTime();
@@ -78,17 +79,17 @@ public final class Loader {
     }
 
     /**
-     * Reads all rows and writes none, so that a file with a mistake is refused as a whole.
+     * Validates all rows without writing any, so that a file with an error is rejected as a whole.
      *
-     * @throws BadRowException if a row is not as it should be
+     * @throws BadRowException if a row is invalid
      */
     public static void check(RowSource rows) throws IOException {
         while (rows.next().isPresent()) {
-            // Reading is the check.
+            // Reading a row validates it.
         }
     }
 
-    /** Forgets that the load was begun; what it wrote stays. */
+    /** Discards the recorded progress and keeps the rows. */
     public void forget() {
         journal.forget();
     }
@@ -104,7 +105,7 @@ public final class Loader {
         return count;
     }
 
-    /** Part of what the marks mean: never to be changed. */
+    /** Stored marks depend on this function, so it must never change. */
     static int laneOf(Bytes key, int lanes) {
         CRC32 crc = new CRC32();
         crc.update(key.asBuffer());

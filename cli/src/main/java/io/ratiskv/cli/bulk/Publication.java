@@ -108,7 +108,7 @@ public final class Publication {
         }));
     }
 
-    /** Whether smaller commits avoid this refusal. They do not if a single row exceeds a limit. */
+    /** Returns whether smaller commits would avoid this rejection. They would not if a single row exceeds a limit. */
     public boolean fitsRowByRow(TooLargeException refusal) {
         return refusal.field().equals("commit.writes")
                 || refusal.field().equals("commit.reads")
@@ -118,7 +118,7 @@ public final class Publication {
                                         (long) row.key().length() + row.value().length() < refusal.limit()));
     }
 
-    /** The rows once more, for a {@link Loader}. */
+    /** Returns the rows again, for a {@link Loader}. */
     public RowSource rows() {
         var remaining = rows.iterator();
         return new RowSource() {

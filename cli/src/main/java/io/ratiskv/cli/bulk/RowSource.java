@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Rows in the order of their file; the same file gives the same rows. Thread: its owner's. */
+/** Supplies the rows of a file in order. The same file always yields the same rows. Not thread-safe. */
 public interface RowSource extends Closeable {
     /**
      * The next row, or empty at the end.
@@ -20,7 +20,7 @@ public interface RowSource extends Closeable {
         return Set.of();
     }
 
-    /** What of the file became no rows, and why: for the user, after the last row. */
+    /** Returns notes for the user about what was skipped and why. Call it after the last row. */
     default List<String> notes() {
         return List.of();
     }

@@ -5,8 +5,8 @@ import io.ratiskv.client.Bytes;
 import java.util.Optional;
 
 /**
- * Counts the keys that come more than once in a file: only the last row of a key stays, and who made the file may not have
- * meant that. Remembers hashes of 64 bits of the first two million keys.
+ * Counts repeated keys in a file. Only the last row of a key is kept, which the user may not intend. Stores 64-bit
+ * hashes of the first two million keys.
  */
 final class SeenKeys {
     private static final int KEYS_MAX = 2_000_000;
@@ -41,12 +41,12 @@ final class SeenKeys {
         return duplicates;
     }
 
-    /** For the user, if a key was repeated. */
+    /** Returns a note for the user if a key was repeated. */
     Optional<String> note() {
         return duplicates == 0
                 ? Optional.empty()
                 : Optional.of("repeated keys: " + duplicates + ", the first is " + example
-                        + "; the last row of a key counts");
+                        + "; the last row of each key wins");
     }
 
     private void grow() {
@@ -63,7 +63,7 @@ final class SeenKeys {
         }
     }
 
-    /** FNV-1a, its bits mixed once more; never 0, which marks a free place. */
+    /** FNV-1a with an extra mixing step. Never returns 0, which marks an empty slot. */
     private static long hash(Bytes key) {
         long hash = 0xcbf29ce484222325L;
         for (byte each : key.toArray()) {

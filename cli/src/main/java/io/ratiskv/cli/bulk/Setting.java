@@ -3,9 +3,9 @@ package io.ratiskv.cli.bulk;
 import java.util.regex.Pattern;
 
 /**
- * A setting of an application.
+ * One application setting.
  *
- * @param line where it stands in its file, from 1
+ * @param line its line in the file, starting at 1
  */
 record Setting(String name, String value, long line) {
     private static final Pattern FROM_FIRST_INDEX = Pattern.compile("\\[\\d+].*", Pattern.DOTALL);

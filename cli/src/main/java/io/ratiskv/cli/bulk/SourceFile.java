@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The file that is loaded, or a stream that can be read once. */
+/** The input of a load: a file, or a stream that can be read only once. */
 public final class SourceFile {
-    /** Of the SHA-256: enough to distinguish any two files that somebody loads. */
+    /** Digits of the SHA-256 hash to use; enough to distinguish the files that are loaded into a cluster. */
     private static final int FINGERPRINT_DIGITS = 16;
 
     private final Path path;
@@ -34,7 +34,11 @@ public final class SourceFile {
         this.size = size;
     }
 
-    /** @param stream read this instead of the file */
+    /**
+     * Opens the input.
+     *
+     * @param stream if present, is read instead of the file
+     */
     public static SourceFile open(Path path, Optional<InputStream> stream) throws IOException {
         if (stream.isPresent()) {
             return new SourceFile(path, stream, 0);
@@ -49,13 +53,13 @@ public final class SourceFile {
         return stream.isEmpty();
     }
 
-    /** Same content, same digits; {@code how} it is read counts as content. A stream has only its how. */
+    /** Returns a hash of the content and of {@code how} it is read. For a stream, only {@code how} is hashed. */
     public String fingerprint(String how) throws IOException {
         MessageDigest digest;
         try {
             digest = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
+            throw new IllegalStateException("every Java runtime must support SHA-256", impossible);
         }
         digest.update(how.getBytes(UTF_8));
         if (isFile()) {
@@ -69,14 +73,14 @@ public final class SourceFile {
         return HexFormat.of().formatHex(digest.digest()).substring(0, FINGERPRINT_DIGITS);
     }
 
-    /** The text; see {@link TextInput}. */
+    /** Opens the content as text; see {@link TextInput}. */
     public Reader reader(Optional<Charset> encoding) throws IOException {
         read.set(0);
         InputStream in = stream.isPresent() ? stream.get() : Files.newInputStream(path);
         return TextInput.open(new Counting(in), encoding);
     }
 
-    /** How much of the file has been read, if it is known how long it is. Any thread. */
+    /** Returns the percentage of the file that has been read, if its size is known. Thread-safe. */
     public OptionalInt percentRead() {
         return size == 0 ? OptionalInt.empty() : OptionalInt.of((int) (100 * read.get() / size));
     }

@@ -7,50 +7,50 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a file of rows looks like. */
+/** The formats that {@code kvctl load} reads. */
 public enum SourceFormat {
-    /** One JSON object after the other. */
+    /** A sequence of JSON objects. */
     JSONL,
     /** An array of objects, or an object of objects. */
     JSON,
-    /** Fields parted by commas, semicolons or tabs. */
+    /** Fields separated by commas, semicolons or tabs. */
     CSV,
-    /** What {@code kvctl dump} writes. */
+    /** The output of {@code kvctl dump}. */
     DUMP,
     /** A nested JSON object of settings. */
     MAP,
     PROPERTIES,
     ENV,
     YAML,
-    /** What {@code consul kv export} writes. */
+    /** The output of {@code consul kv export}. */
     CONSUL,
-    /** What {@code etcdctl get --prefix -w json} writes. */
+    /** The output of {@code etcdctl get --prefix -w json}. */
     ETCD;
 
     /**
-     * What a file's own look does not show.
+     * Format options that cannot be inferred from the file.
      *
-     * @param at path of names to the rows, for {@link #JSON}
-     * @param separator between the fields of {@link #CSV}, if the user knows it
-     * @param header the first line of {@link #CSV} names the fields
-     * @param nesting between the names of nested settings
-     * @param profiles of a Spring application, whose settings count
+     * @param at path of field names to the rows, for {@link #JSON}
+     * @param separator field separator of {@link #CSV}, if the user specified it
+     * @param header whether a {@link #CSV} file has a header
+     * @param nesting separator between the names of nested settings
+     * @param profiles the active Spring profiles
      */
     public record Details(
             String at, Optional<Character> separator, boolean header, String nesting, Set<String> profiles) {
         public static final Details USUAL = new Details("", Optional.empty(), true, ".", Set.of());
 
-        /** Whether only the path was given, if anything. */
+        /** Returns whether all options except the path have their defaults. */
         public boolean isUsual() {
             return equals(new Details(at, USUAL.separator, USUAL.header, USUAL.nesting, USUAL.profiles));
         }
     }
 
-    /** By the end of the file's name. */
+    /** Infers the format from the file name extension. */
     public static Optional<SourceFormat> ofName(String fileName) {
         String name = fileName.toLowerCase(Locale.ROOT);
         if (name.matches("(.*[/\\\\])?\\.env(\\..*)?")) {
-            // As .env.local and .env.example.
+            // Such as .env.local and .env.example.
             return Optional.of(ENV);
         }
         String ending = name.substring(name.lastIndexOf('.') + 1);
@@ -67,7 +67,7 @@ public enum SourceFormat {
                 });
     }
 
-    /** Whether the user named the fields that make key and value. */
+    /** Returns whether the user must name the fields that form the key and value. */
     public boolean hasFields() {
         return this == JSONL || this == JSON || this == CSV;
     }

@@ -3,8 +3,8 @@ package io.ratiskv.cli.bulk;
 import io.ratiskv.client.Bytes;
 
 /**
- * A key and the value that it shall have.
+ * A key and the value to write to it.
  *
- * @param line where it stands in the file, from 1
+ * @param line its line in the file, starting at 1
  */
 public record SourceRow(Bytes key, Bytes value, long line) {}

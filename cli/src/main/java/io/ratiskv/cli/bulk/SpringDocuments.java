@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Documents of one file of settings. Where there are several, those that name a profile count only if it is active, as in
- * Spring Boot: else a value of the last profile would stand in place of the usual one.
+ * Merges the documents of one settings file. As in Spring Boot, if there are several, a document that names a profile
+ * applies only if that profile is active. Otherwise the last profile's values would override the defaults.
  */
 final class SpringDocuments {
     private static final String CONDITION = "spring\\.(config\\.activate\\.on-profile|profiles)(\\[\\d+])?";
@@ -20,8 +20,10 @@ final class SpringDocuments {
     private final Set<String> leftOut = new LinkedHashSet<>();
 
     /**
-     * @param separator between the parts of a setting's name
-     * @param active profiles; where there are none, the one called default is
+     * Creates an empty set of documents.
+     *
+     * @param separator separates the parts of a setting's name
+     * @param active the active profiles; if empty, the profile {@code default} is active
      */
     SpringDocuments(String separator, Set<String> active) {
         this.separator = separator;
@@ -32,7 +34,7 @@ final class SpringDocuments {
         documents.add(new ArrayList<>());
     }
 
-    /** Adds a setting to the document that was begun last. */
+    /** Adds a setting to the current document. */
     void add(String name, String value, long line) {
         documents.get(documents.size() - 1).add(new Setting(name, value, line));
     }
@@ -66,7 +68,7 @@ final class SpringDocuments {
         earlier.removeIf(setting -> (setting.isInList() ? roots : lists).contains(setting.root()));
     }
 
-    /** Profiles whose documents do not count. */
+    /** Returns the profiles whose documents were skipped. */
     Set<String> leftOut() {
         return leftOut;
     }

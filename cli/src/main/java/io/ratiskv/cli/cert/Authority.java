@@ -36,9 +36,11 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Signs certificates: those of members, or those of users. All keys are of the curve P-256. */
+/**
+ * A certificate authority (CA) that signs the certificates of either members or users. All keys use the P-256 curve.
+ */
 final class Authority {
-    /** A certificate holds from so long before it is made, for clocks that are behind. */
+    /** Certificates are backdated by this much, to allow for clocks that are behind. */
     static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
     static final String SIGNATURE = "SHA256withECDSA";
@@ -57,7 +59,7 @@ final class Authority {
         this.own = own;
     }
 
-    /** A new one. Its name has a random part: it distinguishes two of them in one bundle. */
+    /** Creates a CA. Its name has a random suffix, which distinguishes two CAs in one bundle. */
     static Authority create(String name, Instant now, Duration validity) {
         byte[] random = new byte[4];
         RANDOM.nextBytes(random);
@@ -69,7 +71,7 @@ final class Authority {
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
             return new Authority(new KeyedCertificate(signed(draft, pair.getPrivate()), pair.getPrivate()));
         } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-            throw new IllegalStateException("cannot make the authority " + name, e);
+            throw new IllegalStateException("cannot create the CA " + name, e);
         }
     }
 
@@ -78,10 +80,10 @@ final class Authority {
     }
 
     /**
-     * A member's certificate, for both ends of a connection.
+     * Issues a member certificate, which is valid for both server and client authentication.
      *
-     * @param hosts names and addresses by which others reach it
-     * @throws IllegalArgumentException if one of them is neither
+     * @param hosts the member's host names and IP addresses
+     * @throws IllegalArgumentException if a host is neither
      */
     KeyedCertificate member(String name, List<String> hosts, Instant now, Duration validity) {
         GeneralName[] names = hosts.stream().map(Authority::host).toArray(GeneralName[]::new);
@@ -90,12 +92,12 @@ final class Authority {
         return issue(name, new GeneralNames(names), bothEnds, now, validity);
     }
 
-    /** A user's certificate; no server can use it. */
+    /** Issues a user certificate, which is valid for client authentication only. */
     KeyedCertificate user(String name, Instant now, Duration validity) {
         return issue(name, null, new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth), now, validity);
     }
 
-    /** It ends with the authority's own at the latest. */
+    /** Issues a certificate that expires no later than the CA's own. */
     private KeyedCertificate issue(
             String name, @Nullable GeneralNames hosts, ExtendedKeyUsage usage, Instant now, Duration validity) {
         Instant wanted = now.plus(validity);
@@ -117,7 +119,7 @@ final class Authority {
             }
             return new KeyedCertificate(signed(draft, own.key()), pair.getPrivate());
         } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-            throw new IllegalStateException("cannot make the certificate of " + name, e);
+            throw new IllegalStateException("cannot issue the certificate of " + name, e);
         }
     }
 
@@ -149,7 +151,7 @@ final class Authority {
             generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java knows no keys of the curve P-256", e);
+            throw new IllegalStateException("this Java runtime does not support P-256 keys", e);
         }
     }
 

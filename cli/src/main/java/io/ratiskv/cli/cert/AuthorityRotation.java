@@ -15,19 +15,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Replaces one of the authorities of a {@link CertificateStore} while members and clients go on. Everybody must have the
- * files of a step before the next one is made: else some would meet certificates that they do not trust yet.
- *
- * <p>Thread: the command's.
+ * Replaces one CA of a {@link CertificateStore} without downtime. All members and clients must have the files of one
+ * step before the next step is taken, or some would encounter certificates that they do not trust yet. Not thread-safe.
  */
 public final class AuthorityRotation {
-    /** What the files are like after a step. */
+    /** The state of the files after a step. */
     public enum Step {
-        /** Everybody trusts both authorities; the old one has signed all certificates. */
+        /** Both CAs are trusted, and the old one has signed all certificates. */
         BOTH_TRUSTED,
-        /** The new one has signed all certificates. */
+        /** The new CA has signed all certificates. */
         NEW_CERTIFICATES,
-        /** The old one is trusted no more. */
+        /** The old CA is no longer trusted. */
         OLD_REMOVED
     }
 
@@ -38,7 +36,11 @@ public final class AuthorityRotation {
     private final Path key;
     private final Path nextKey;
 
-    /** @param signs members or users */
+    /**
+     * Prepares a rotation.
+     *
+     * @param signs selects the member CA or the user CA
+     */
     public AuthorityRotation(CertificateStore store, Clock clock, Kind signs) {
         this.store = store;
         this.clock = clock;
@@ -50,10 +52,10 @@ public final class AuthorityRotation {
     }
 
     /**
-     * Makes the next step, in all directories of the store; one that was interrupted is made again. After the last one comes
-     * the first one again, for yet another authority.
+     * Performs the next step in all directories of the store, or repeats an interrupted step. After the last step, the
+     * next call starts a new rotation.
      *
-     * @param validity of a new authority
+     * @param validity validity period of a new CA
      */
     public Step advance(Duration validity) throws IOException {
         store.requireAuthority(key);
@@ -65,7 +67,7 @@ public final class AuthorityRotation {
                 for (Path directory : store.directories(signs)) {
                     store.reissue(directory, signs, next.get());
                 }
-                // The step is made once this has happened.
+                // This rename completes the step.
                 Files.move(nextKey, key, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
                 return Step.NEW_CERTIFICATES;
             }
@@ -73,7 +75,7 @@ public final class AuthorityRotation {
         Authority present = CertificateStore.authority(
                         trusted, PemFiles.read(key).key())
                 .orElseThrow(() -> new CertificateFileException(
-                        key + " is the key of no authority in " + bundle + ": restore both from one copy"));
+                        key + " does not match any CA in " + bundle + ": restore both files from the same copy"));
         if (trusted.size() > 1) {
             trust(List.of(present.own().certificate()));
             return Step.OLD_REMOVED;
@@ -84,10 +86,10 @@ public final class AuthorityRotation {
         return Step.BOTH_TRUSTED;
     }
 
-    /** The store's own bundle comes last: by that the step is made. */
+    /** Writes the CA bundle to all directories. The store's own bundle is written last, which completes the step. */
     private void trust(List<X509Certificate> authorities) throws IOException {
         String text = authorities.stream().map(PemWriter::text).collect(Collectors.joining());
-        // Users need not know who signs users.
+        // Users do not need the user CA.
         Stream<Path> everybody = signs == Kind.MEMBER
                 ? Stream.concat(store.directories(Kind.MEMBER).stream(), store.directories(Kind.USER).stream())
                 : store.directories(Kind.MEMBER).stream();

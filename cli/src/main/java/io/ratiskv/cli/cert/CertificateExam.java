@@ -27,13 +27,11 @@ import java.util.Optional;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Reads certificates and reports what is wrong with them. A member's or a user's directory is read by the code that members
- * and clients use, so that the results agree.
- *
- * <p>Thread: any.
+ * Reads certificates and reports their problems. A member or user directory is read with the same code that members and
+ * clients use, so that the results agree. Thread-safe.
  */
 public final class CertificateExam {
-    /** As the alert has it. */
+    /** Matches the threshold of the alert. */
     static final Duration SOON = Duration.ofDays(14);
 
     private static final String SERVER_USE = "1.3.6.1.5.5.7.3.1";
@@ -47,8 +45,10 @@ public final class CertificateExam {
     }
 
     /**
-     * @param userNames as the members' {@code security.user-name}
-     * @param owner whether certificates are those of members or of users; empty: inferred from the files
+     * Creates a checker.
+     *
+     * @param userNames the members' {@code security.user-name}
+     * @param owner whether the certificates belong to members or users; if empty, this is inferred from the files
      */
     public CertificateExam(Clock clock, UserNames userNames, Optional<Kind> owner) {
         this.now = clock.instant();
@@ -56,7 +56,7 @@ public final class CertificateExam {
         this.owner = owner;
     }
 
-    /** One result for a member's or a user's chain, and one for each authority and revocation list in the file. */
+    /** Returns one result for a member or user chain, and one for each CA and revocation list in the file. */
     public List<FoundCertificate> examine(Path file) {
         try {
             PemFiles content = PemFiles.read(file);
@@ -101,10 +101,10 @@ public final class CertificateExam {
                 Chains.path(List.of(certificate), all),
                 Chains.isAuthority(certificate)
                         ? List.of()
-                        : List.of("is not an authority: members and clients refuse this file"));
+                        : List.of("is not a CA certificate: members and clients reject this file"));
     }
 
-    /** Reports why a member, or a client, would refuse the directory. */
+    /** Reports why a member or client would reject the directory. */
     private FoundCertificate inDirectory(Path directory, List<X509Certificate> chain) {
         List<X509Certificate> trusted = authoritiesIn(directory);
         Kind kind = owner.orElseGet(() -> isMember(directory, chain.get(0), trusted) ? Kind.MEMBER : Kind.USER);
@@ -121,7 +121,7 @@ public final class CertificateExam {
         } catch (BadCertificatesException refused) {
             problems.add(String.valueOf(refused.getMessage()));
         } catch (IOException e) {
-            problems.add("cannot read the rights of " + CertificateStore.KEY + ": " + e.getMessage());
+            problems.add("cannot read the permissions of " + CertificateStore.KEY + ": " + e.getMessage());
         }
         return found(kind, Chains.path(chain, trusted), problems);
     }
@@ -135,7 +135,10 @@ public final class CertificateExam {
         }
     }
 
-    /** Some authorities let users' certificates serve too, and repeat the user name as a DNS name. */
+    /**
+     * Infers whether a certificate is a member's. Some CAs allow server use in user certificates too, and repeat the
+     * user name as a DNS name.
+     */
     private static boolean isMember(Path directory, X509Certificate certificate, List<X509Certificate> trusted) {
         String commonName = CertificateNames.commonName(certificate).orElse("");
         return allowsServer(certificate)
@@ -145,17 +148,17 @@ public final class CertificateExam {
     }
 
     /**
-     * What a member shows to a client that connects.
+     * Checks the certificate that a member presents to clients.
      *
-     * @param endpoint its address for clients
-     * @param trusted whose authorities it is checked against; empty: it is only described
+     * @param endpoint the member's client address
+     * @param trusted location of the CAs to verify against; if empty, the certificate is only described
      */
     public FoundCertificate examine(String endpoint, Duration patience, Optional<Path> trusted) throws IOException {
         X509Certificate[] shown;
         try {
             shown = ShownCertificate.of(endpoint, patience);
         } catch (IOException e) {
-            return unreadable("shows none: " + e.getMessage());
+            return unreadable("presents no certificate: " + e.getMessage());
         }
         List<String> problems = new ArrayList<>();
         List<X509Certificate> authorities = List.of();
@@ -195,13 +198,16 @@ public final class CertificateExam {
                         : List.of());
     }
 
-    /** @param path the certificate, followed by its issuers */
+    /**
+     * Builds the result for a certificate.
+     *
+     * @param path the certificate, followed by its issuers
+     */
     private FoundCertificate found(Kind kind, List<X509Certificate> path, List<String> refusals) {
         X509Certificate certificate = path.get(0);
         X509Certificate first = Chains.firstToExpire(path);
         Instant end = Chains.end(first);
-        String which =
-                first.equals(certificate) ? "" : "its authority " + shortName(first.getSubjectX500Principal()) + " ";
+        String which = first.equals(certificate) ? "" : "its CA " + shortName(first.getSubjectX500Principal()) + " ";
         List<String> problems = new ArrayList<>(refusals);
         if (problems.isEmpty() && now.isAfter(end)) {
             problems.add(which + "has expired");
@@ -211,7 +217,8 @@ public final class CertificateExam {
         Optional<String> name =
                 kind == Kind.USER ? userNames.of(certificate) : CertificateNames.commonName(certificate);
         if (kind == Kind.USER && name.isEmpty()) {
-            problems.add(userNames.whyNone(certificate) + " (if the members have another setting, give --user-name)");
+            problems.add(userNames.whyNone(certificate)
+                    + " (if the members use a different setting, specify it with --user-name)");
         }
         return new FoundCertificate(
                 kind,

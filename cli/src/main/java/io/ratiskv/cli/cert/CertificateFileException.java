@@ -1,6 +1,8 @@
 package io.ratiskv.cli.cert;
 
-/** Certificates cannot be made as asked; nothing was written. The message is for the user. */
+/**
+ * Thrown when certificates cannot be created as requested. Nothing was written, and the message is meant for the user.
+ */
 public final class CertificateFileException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

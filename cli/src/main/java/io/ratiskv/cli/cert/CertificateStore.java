@@ -20,31 +20,28 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A directory with two authorities and what they have signed:
- *
+ * Manages a directory with two CAs and the certificates they have issued. Not thread-safe.
  * <pre>
- * ca.crt, ca.key                    the members' authority
- * clients-ca.crt, clients-ca.key    the users' authority
- * members/NAME/                     security.certificates of that member, as it is
- * users/NAME/                       what kvctl --certificates and the Java client's certificates(…) take
+ * ca.crt, ca.key                   the member CA
+ * clients-ca.crt, clients-ca.key   the user CA
+ * members/NAME/                    the security.certificates directory of a member
+ * users/NAME/                      the directory for kvctl --certificates and the Java client's certificates(…)
  * </pre>
- *
- * <p>Thread: the command's.
  */
 public final class CertificateStore {
-    /** The certificate of a member or a user, and the authorities after it, if any. */
+    /** The certificate of a member or user, followed by any CA certificates. */
     public static final String CERTIFICATE = "tls.crt";
 
     public static final String KEY = "tls.key";
-    /** Who signs members. */
+    /** The CA that signs member certificates. */
     public static final String MEMBERS_AUTHORITY = "ca.crt";
-    /** Who signs users. */
+    /** The CA that signs user certificates. */
     public static final String USERS_AUTHORITY = "clients-ca.crt";
 
     private static final String MEMBERS = "members";
     private static final String USERS = "users";
 
-    /** By these a member is reached from its own host, too. */
+    /** Added to every member certificate, so that the member can be reached from its own host. */
     private static final List<String> OWN_HOST = List.of("localhost", "127.0.0.1", "::1");
 
     private final Path path;
@@ -56,9 +53,10 @@ public final class CertificateStore {
     }
 
     /**
-     * The certificate that a file is about: that of a member or user wherever it stands in its chain, else the only one.
+     * Reads the member or user certificate from a file, at any position in its chain, or else the file's only
+     * certificate.
      *
-     * @throws CertificateFileException if the file has several that could be meant
+     * @throws CertificateFileException if there are several candidates
      */
     public static X509Certificate read(Path file) throws IOException {
         List<X509Certificate> all = PemFiles.read(file).certificates();
@@ -67,12 +65,12 @@ public final class CertificateStore {
         List<X509Certificate> candidates = leaves.isEmpty() ? all : leaves;
         if (candidates.size() > 1) {
             throw new CertificateFileException(file + " has " + candidates.size()
-                    + " certificates that could be meant; put the one to use into a file of its own");
+                    + " candidate certificates; put the one you mean into a separate file");
         }
         return candidates.get(0);
     }
 
-    /** The files with revocation lists that a member's or a user's directory has. */
+    /** Returns the revocation list files in a member or user directory. */
     public static List<Path> revocationListsIn(Path directory) throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
             return all.filter(PemFiles::isRevocationList).sorted().toList();
@@ -83,29 +81,29 @@ public final class CertificateStore {
         return path;
     }
 
-    /** A member's directory, whether it is there or not. */
+    /** Returns the directory of a member, which need not exist. */
     public Path ofMember(String name) {
         return path.resolve(MEMBERS).resolve(name);
     }
 
-    /** A user's directory, whether it is there or not. */
+    /** Returns the directory of a user, which need not exist. */
     public Path ofUser(String name) {
         return path.resolve(USERS).resolve(name);
     }
 
     /**
-     * Makes both authorities.
+     * Creates both CAs.
      *
-     * @param replace whether they may take the place of others: what those have signed is worth nothing then
-     * @throws CertificateFileException if there are some
+     * @param replace whether to replace existing CAs, which invalidates all certificates they have issued
+     * @throws CertificateFileException if a CA exists and may not be replaced
      */
     public void init(Duration validity, boolean replace) throws IOException {
         for (String authority : List.of(MEMBERS_AUTHORITY, USERS_AUTHORITY)) {
             Path key = keyOf(path.resolve(authority));
             if (!replace && Files.exists(key)) {
                 throw new CertificateFileException(
-                        key + " is there already; --force replaces both authorities, and then no"
-                                + " certificate that they have signed is accepted any more");
+                        key + " already exists; --force replaces both CAs, which invalidates every certificate they"
+                                + " have issued");
             }
         }
         write(MEMBERS_AUTHORITY, newAuthority(Kind.MEMBER, clock.instant(), validity));
@@ -117,21 +115,21 @@ public final class CertificateStore {
     }
 
     /**
-     * Makes a member's directory.
+     * Issues a member certificate and writes its directory.
      *
-     * @param hosts by which clients and other members reach it
-     * @throws CertificateFileException if there is one, and it may not be replaced
+     * @param hosts the names and addresses at which clients and other members reach the member
+     * @throws CertificateFileException if the directory has a key that may not be replaced
      */
     public Path issueMember(String name, List<String> hosts, Duration validity, boolean replace) throws IOException {
         return write(ofMember(name), replace, member(name, hosts, validity));
     }
 
-    /** As {@link #issueMember}, for a user. */
+    /** Like {@link #issueMember}, for a user. */
     public Path issueUser(String name, Duration validity, boolean replace) throws IOException {
         return write(ofUser(name), replace, user(name, validity));
     }
 
-    /** The files of a member's directory, by name; nothing is written. */
+    /** Returns the contents of a member directory by file name, without writing them. */
     public Map<String, String> member(String name, List<String> hosts, Duration validity) throws IOException {
         return member(authority(MEMBERS_AUTHORITY), name, hosts, validity);
     }
@@ -151,12 +149,12 @@ public final class CertificateStore {
         return files;
     }
 
-    /** The files of a user's directory, by name; nothing is written. */
+    /** Returns the contents of a user directory by file name, without writing them. */
     public Map<String, String> user(String name, Duration validity) throws IOException {
         return files(authority(USERS_AUTHORITY).user(name, clock.instant(), validity));
     }
 
-    /** Everything that there is, the authorities first; empty if there is nothing. */
+    /** Returns all certificate files, starting with the CAs. */
     public List<Path> certificates() throws IOException {
         List<Path> found = new ArrayList<>(certificatesIn(path));
         for (Kind kind : List.of(Kind.MEMBER, Kind.USER)) {
@@ -165,7 +163,7 @@ public final class CertificateStore {
         return found;
     }
 
-    /** Those of all members, or of all users, by name. */
+    /** Returns the directories of all members or all users, sorted by name. */
     List<Path> directories(Kind of) throws IOException {
         Path parent = path.resolve(of == Kind.MEMBER ? MEMBERS : USERS);
         if (!Files.isDirectory(parent)) {
@@ -178,10 +176,7 @@ public final class CertificateStore {
         }
     }
 
-    /**
-     * Has the authority sign a new key for the same name and hosts; the certificate holds for as long as the present one
-     * did.
-     */
+    /** Issues a new key and certificate with the same name, hosts and validity period as the current one. */
     void reissue(Path directory, Kind of, Authority authority) throws IOException {
         X509Certificate present =
                 PemFiles.read(directory.resolve(CERTIFICATE)).certificates().get(0);
@@ -197,7 +192,7 @@ public final class CertificateStore {
                         : files(authority.user(name, clock.instant(), validity)));
     }
 
-    /** The files with certificates that a member's or a user's directory has. */
+    /** Returns the certificate files in a member or user directory. */
     public static List<Path> certificatesIn(Path directory) {
         return Stream.of(CERTIFICATE, MEMBERS_AUTHORITY, USERS_AUTHORITY)
                 .map(directory::resolve)
@@ -213,10 +208,13 @@ public final class CertificateStore {
         return files;
     }
 
-    /** A member that reads them meanwhile finds a key that does not fit, and goes on with what it has. */
+    /**
+     * Writes the files one by one. A member that reloads in between finds a mismatched key and keeps its current
+     * certificate.
+     */
     private static Path write(Path directory, boolean replace, Map<String, String> files) throws IOException {
         if (!replace && Files.exists(directory.resolve(KEY))) {
-            throw new CertificateFileException(directory + " has a key already; --force replaces it");
+            throw new CertificateFileException(directory + " already has a key; use --force to replace it");
         }
         for (Map.Entry<String, String> file : files.entrySet()) {
             PemWriter.write(directory.resolve(file.getKey()), file.getValue());
@@ -226,8 +224,8 @@ public final class CertificateStore {
 
     void requireAuthority(Path key) {
         if (!Files.exists(key)) {
-            throw new CertificateFileException("there is no authority in " + path
-                    + ": 'kvctl cert init' makes both, --directory" + " names another place");
+            throw new CertificateFileException("there is no CA in " + path
+                    + "; create the CAs with 'kvctl cert init', or specify another --directory");
         }
     }
 
@@ -237,11 +235,11 @@ public final class CertificateStore {
         return authority(
                         PemFiles.read(path.resolve(file)).certificates(),
                         PemFiles.read(key).key())
-                .orElseThrow(() -> new CertificateFileException(
-                        key + " is the key of no authority in " + path.resolve(file) + ": restore both from one copy"));
+                .orElseThrow(() -> new CertificateFileException(key + " does not match any CA in " + path.resolve(file)
+                        + ": restore both files from the same copy"));
     }
 
-    /** Of several that are trusted the one whose key this is. */
+    /** Finds the trusted CA that this key belongs to. */
     static Optional<Authority> authority(List<X509Certificate> trusted, PrivateKey key) {
         return trusted.stream()
                 .map(one -> new KeyedCertificate(one, key))
@@ -256,7 +254,7 @@ public final class CertificateStore {
         PemWriter.write(path.resolve(file), PemWriter.text(authority.own().certificate()));
     }
 
-    /** Where an authority's key is. */
+    /** Returns the key file that belongs to a CA certificate. */
     static Path keyOf(Path certificate) {
         return certificate.resolveSibling(
                 String.valueOf(certificate.getFileName()).replace(".crt", ".key"));

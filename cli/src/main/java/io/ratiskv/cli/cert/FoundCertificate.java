@@ -5,14 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A certificate, and what is wrong with it.
+ * Describes a certificate and its problems.
  *
- * @param name the common name; empty if it cannot be read
- * @param signer name of the authority
- * @param hosts by which a member is reached
- * @param end when the first certificate of its chain expires, or a revocation list becomes stale;
- *     null if it cannot be read
- * @param problems sentences without a full stop; empty if it can be used
+ * @param name the common name; empty if the certificate is unreadable
+ * @param signer name of the issuing CA
+ * @param hosts the host names and addresses of a member
+ * @param end when the first certificate of the chain expires, or the revocation list becomes stale; null if unreadable
+ * @param problems sentences without a final period; empty if the certificate is usable
  */
 public record FoundCertificate(
         Kind kind,
@@ -21,7 +20,7 @@ public record FoundCertificate(
         List<String> hosts,
         @Nullable Instant end,
         List<String> problems) {
-    /** Whose it is. */
+    /** The kind of certificate. */
     public enum Kind {
         AUTHORITY,
         MEMBER,

@@ -9,7 +9,7 @@ import java.security.cert.X509Certificate;
 record KeyedCertificate(X509Certificate certificate, PrivateKey key) {
     private static final byte[] SAMPLE = {1, 2, 3, 4};
 
-    /** Whether the key is this certificate's, and not another one's. */
+    /** Returns whether the key matches the certificate. */
     boolean fits() {
         try {
             Signature signature = Signature.getInstance(Authority.SIGNATURE);
@@ -24,7 +24,7 @@ record KeyedCertificate(X509Certificate certificate, PrivateKey key) {
         }
     }
 
-    /** Without the key, which no log may show. */
+    /** Omits the key, which must never be logged. */
     @Override
     public String toString() {
         return String.valueOf(certificate.getSubjectX500Principal());

@@ -7,22 +7,24 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** A directory of certificates as a Secret, which mounted as a volume is such a directory again. */
+/**
+ * Formats a certificate directory as a Kubernetes Secret. Mounted as a volume, the Secret yields the same directory.
+ */
 public final class KubernetesSecret {
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,240}[a-z0-9])?");
 
     private KubernetesSecret() {}
 
     /**
-     * The manifest of the Secret {@code OWNER-tls}.
+     * Returns the manifest of the Secret {@code OWNER-tls}.
      *
-     * @param files by name
-     * @throws CertificateFileException if Kubernetes has no such names
+     * @param files the contents by file name
+     * @throws CertificateFileException if the name is not valid in Kubernetes
      */
     public static String manifest(String owner, Map<String, String> files) {
         if (!NAME.matcher(owner).matches()) {
             throw new CertificateFileException(
-                    "'" + owner + "' cannot name a Secret: lower-case letters, digits, '-' and '.' can");
+                    "'" + owner + "' is not a valid Secret name: use lower-case letters, digits, '-' and '.'");
         }
         StringBuilder yaml = new StringBuilder("""
                 apiVersion: v1

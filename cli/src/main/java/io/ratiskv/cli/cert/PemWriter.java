@@ -24,11 +24,11 @@ final class PemWriter {
         try {
             return block("CERTIFICATE", certificate.getEncoded());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a certificate cannot be written", e);
+            throw new IllegalStateException("cannot encode a certificate", e);
         }
     }
 
-    /** In PKCS#8. */
+    /** Encodes the key in PKCS#8. */
     static String text(PrivateKey key) {
         return block("PRIVATE KEY", key.getEncoded());
     }
@@ -37,7 +37,7 @@ final class PemWriter {
         return "-----BEGIN " + type + "-----\n" + LINES.encodeToString(content) + "\n-----END " + type + "-----\n";
     }
 
-    /** Replaces what is there at once. */
+    /** Creates or atomically replaces the file. */
     static void write(Path file, String text) throws IOException {
         Path directory = requireNonNull(file.toAbsolutePath().getParent());
         Files.createDirectories(directory, attributes(directory, "rwx------"));

@@ -13,17 +13,20 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Asks a member which certificate it shows. Nothing else is said to it, so whoever it is may answer. */
+/**
+ * Fetches the certificate that a member presents. Any certificate is accepted, which is safe because no data is sent
+ * after the handshake.
+ */
 final class ShownCertificate {
     private static final X509TrustManager ANYBODY = new X509TrustManager() {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) {
-            throw new IllegalStateException("nobody connects to this");
+            throw new IllegalStateException("this trust manager is for clients only");
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType) {
-            // Judged afterwards, so that also one that is wrong can be described.
+            // The caller verifies the chain afterwards, so that an invalid certificate can be described too.
         }
 
         @Override
@@ -39,10 +42,10 @@ final class ShownCertificate {
     }
 
     /**
-     * The member's own certificate first.
+     * Returns the chain, starting with the member's own certificate.
      *
      * @param endpoint {@code host:port}
-     * @throws IOException if nobody answers there in time, or without TLS
+     * @throws IOException if the endpoint does not respond in time or does not use TLS
      */
     static X509Certificate[] of(String endpoint, Duration patience) throws IOException {
         int colon = endpoint.lastIndexOf(':');
@@ -60,7 +63,7 @@ final class ShownCertificate {
                 return Arrays.copyOf(shown, shown.length, X509Certificate[].class);
             }
         } catch (GeneralSecurityException e) {
-            throw new IOException("this Java has no TLS", e);
+            throw new IOException("this Java runtime does not support TLS", e);
         }
     }
 }

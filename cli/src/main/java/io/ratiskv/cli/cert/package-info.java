@@ -1,11 +1,11 @@
 /**
- * Certificates for members and users, made and examined on this machine. Read {@link
- * io.ratiskv.cli.cert.CertificateStore} first.
+ * Issues and checks the certificates of members and users. Start with {@link io.ratiskv.cli.cert.CertificateStore}.
  *
- * <p>Invariant: members and users are signed by different authorities, so that no user can pass for a member; a private
- * key is written for its owner alone, and never over another one unless that was asked for.
- * <p>Never here: connections, and what a cluster allows whom. The only package that knows BouncyCastle, for Java has no
- * public way to sign certificates.
+ * <p>Invariant: members and users have different CAs, so that a user cannot impersonate a member. A key file is
+ * readable only by its owner and is overwritten only on request.
+ *
+ * <p>Not here: client connections and authorization. This is the only package that uses Bouncy Castle, because Java has
+ * no public API for signing certificates.
  */
 @NullMarked
 package io.ratiskv.cli.cert;

@@ -9,11 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** A backup as rows and sentences. */
+/** Formats the description of a backup as a row or as a line of text. */
 final class BackupRows {
     private BackupRows() {}
 
-    /** The file that the user means. */
+    /** Resolves the path of a backup file, which must exist. */
     static Path existing(Session session, Path file) {
         Path path = session.resolve(file);
         if (!Files.isRegularFile(path)) {
@@ -33,7 +33,7 @@ final class BackupRows {
                 .number("bytes", backup.bytes(), Units.bytes(backup.bytes()));
     }
 
-    /** Its whole manifest. */
+    /** Returns a row with the complete manifest. */
     static Row full(Path file, Backup backup) {
         return row(file, backup)
                 .number("compactRevision", backup.compactRevision())

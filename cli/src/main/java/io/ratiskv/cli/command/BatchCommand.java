@@ -30,18 +30,19 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "batch",
         description = {
-            "Runs the commands of a file, one a line, over one connection: thousands in the time that a few calls of"
-                    + " kvctl take.",
-            "Stops at the first line that fails, and ends with its exit code. An answer that is no, such as a missing key"
-                    + " (exit code 1), is not a failure.",
-            "With -o json each command prints one line of JSON: its line, its exit code, and the answer or the error."
+            "Runs the commands in a file, one per line, over a single connection. This is far faster"
+                    + " than starting kvctl for each command.",
+            "Stops at the first line that fails and exits with its exit code. A negative result (exit"
+                    + " code 1), such as a missing key, is not a failure.",
+            "With -o json, prints one line of JSON per command, with the line number, the exit code,"
+                    + " and the result or error."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl batch commands.txt",
             "  generate | kvctl batch -o json --keep-going",
             "",
-            "A file of commands, quoted as in a shell; variables and * are not replaced:",
+            "Arguments are quoted as in a shell, but variables and * are not expanded:",
             "  put stock/7 3",
             "  get 'two words'"
         })
@@ -53,7 +54,7 @@ final class BatchCommand implements Callable<Integer> {
             index = "0",
             arity = "0..1",
             paramLabel = "FILE",
-            description = "The commands. Default: standard input.")
+            description = "File with the commands. Default: standard input.")
     private @Nullable Path file;
 
     @Mixin
@@ -61,7 +62,7 @@ final class BatchCommand implements Callable<Integer> {
 
     @Option(
             names = "--keep-going",
-            description = "Go on after a line that fails, and end with the exit code of the first one.")
+            description = "Continue after a line fails, and exit with the exit code of the first failure.")
     private boolean keepGoing;
 
     BatchCommand(Session session, CommandRunner runner) {
@@ -107,7 +108,7 @@ final class BatchCommand implements Callable<Integer> {
         Console console = session.console();
         int code = commands.run(line, console.out(), console.err());
         if (code != ExitCode.OK && code != ExitCode.NO) {
-            console.note("  -> that was line " + number + ": " + line);
+            console.note("  -> failed at line " + number + ": " + line);
         }
         return code;
     }
@@ -125,8 +126,8 @@ final class BatchCommand implements Callable<Integer> {
         if (out.tooLarge) {
             answer.put(
                     "error",
-                    new JsonValue.Text(
-                            "the answer is larger than " + Answer.BYTES_MAX + " bytes: --limit, or a call of its own"));
+                    new JsonValue.Text("the output exceeds " + Answer.BYTES_MAX
+                            + " bytes; use --limit, or run the command outside the batch"));
         } else if (out.size() > 0) {
             answer.put("answer", document(out.toString(UTF_8)));
         }
@@ -145,7 +146,7 @@ final class BatchCommand implements Callable<Integer> {
         }
     }
 
-    /** What a command printed, as far as it fits. */
+    /** Captures the output of a command, up to a size limit. */
     private static final class Answer extends ByteArrayOutputStream {
         static final int BYTES_MAX = 32 << 20;
 

@@ -38,14 +38,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "bench",
         description = {
-            "Measures a cluster: throughput, latency, and what an operation costs the members. It writes keys under its"
-                    + " prefix, and leaves them there.",
+            "Measures the throughput and latency of a cluster, and the resources that members use per"
+                    + " operation. Writes keys under --prefix and does not delete them.",
             "",
-            "A workload is put, get, local-get, mixed, range, cas, txn, watch, lease or queue. @N: a closed loop, in which N"
-                    + " operations are outstanding at any time. :N/s: an open loop, in which N are due each second,"
-                    + " whatever the cluster does. Without either: @64. Several run one after the other.",
+            "A workload is put, get, local-get, mixed, range, cas, txn, watch, lease or queue. The"
+                    + " suffix @N selects a closed loop with N operations in flight. The suffix :N/s selects an"
+                    + " open loop that starts N operations per second, regardless of how fast the cluster"
+                    + " responds. The default is @64. Multiple workloads run in sequence.",
             "",
-            "docs/benchmarking.md says what the columns mean."
+            "See docs/benchmarking.md for the meaning of the columns."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -57,14 +58,15 @@ import picocli.CommandLine.Parameters;
             "  kvctl bench put --endpoints 10.0.0.5:7101 --value-size 4096"
         })
 final class BenchCommand implements Callable<Integer> {
-    /** A member takes so many open requests of one connection; a client queues the others. */
+    /** A member accepts this many requests in flight per connection; the client queues any more. */
     private static final int LANES_PER_CONNECTION = 1_000;
 
     private static final int CONNECTIONS = 3;
     private static final int CONNECTIONS_MAX = 10_000;
 
     /**
-     * In addition to those of its lanes: loading, counting, and calls that are reported as ended before they have left.
+     * Calls in flight beyond those of the lanes: loading, counting, and completed calls that the client has not yet
+     * released.
      */
     private static final int IN_FLIGHT_SPARE = 512;
 
@@ -81,37 +83,43 @@ final class BenchCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions where = new ClusterOptions();
 
-    @Parameters(arity = "1..*", paramLabel = "WORKLOAD", description = "Such as put@64,get@1000 or put:5000/s.")
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "WORKLOAD",
+            description = "Workloads to run, such as put@64,get@1000 or put:5000/s.")
     private List<String> typed = List.of();
 
     @Option(
             names = "--connections",
             paramLabel = "N",
-            description = "Clients, each with a connection of its own to each member. Default: 3, or one for 1000"
-                    + " operations outstanding.")
+            description = "Number of clients, each with its own connection to every member. Default: 3, or one per"
+                    + " 1000 operations in flight if that is more.")
     private @Nullable Integer connections;
 
-    @Option(names = "--no-load", description = "Do not write the keys before, even if they are missing.")
+    @Option(names = "--no-load", description = "Do not load the keys first, even if they are missing.")
     private boolean noLoad;
 
     @Option(
             names = "--pids",
             split = ",",
             paramLabel = "PID",
-            description = "Processes of the members, if they run on this machine and 'kvctl up' did not start them.")
+            description = "Process IDs of the members, if they run on this machine but were not started by 'kvctl up'.")
     private List<Long> pids = List.of();
 
-    @Option(names = "--html", paramLabel = "FILE", description = "Write a page with plots, too.")
+    @Option(names = "--html", paramLabel = "FILE", description = "Also write an HTML report with plots to this file.")
     private @Nullable Path html;
 
     @Option(
             names = "--versus",
             paramLabel = "DIRECTORY",
-            description = "Compare throughput with a second cluster that 'kvctl up --dir' has made there: both are"
-                    + " measured in turns.")
+            description = "Compare throughput with a second cluster, created in this directory by 'kvctl up --dir'."
+                    + " The two clusters are measured alternately.")
     private @Nullable Path versus;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "Turns that each has with --versus. Default: 10.")
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "Number of measurements per cluster with --versus. Default: 10.")
     private @Nullable Integer rounds;
 
     BenchCommand(Session session) {
@@ -136,7 +144,7 @@ final class BenchCommand implements Callable<Integer> {
     private int measure(List<Workload> workloads, Settings settings, BenchProgress progress)
             throws IOException, InterruptedException {
         if (rounds != null) {
-            throw new UsageException("--rounds needs --versus");
+            throw new UsageException("--rounds requires --versus");
         }
         List<Result> results = new ArrayList<>();
         try (RatisKvTarget target = target(workloads, settings, session::connectBusy)) {
@@ -159,10 +167,11 @@ final class BenchCommand implements Callable<Integer> {
             throw new UsageException("--rounds must be 1 to " + ROUNDS_MAX + ", is " + count);
         }
         if (workloads.stream().anyMatch(workload -> workload.offer() instanceof Workload.Open)) {
-            throw new UsageException("--versus compares throughput, which needs closed loops such as put@64");
+            throw new UsageException(
+                    "--versus compares throughput, so it requires closed-loop workloads such as put@64");
         }
         if (html != null) {
-            throw new UsageException("--html has no plots for --versus");
+            throw new UsageException("--html cannot be combined with --versus");
         }
         ClusterProcesses cluster = ClusterOptions.clusterIn(session.clusterDirectory(directory), "--versus");
         Settings itsSettings = options.settings(pids(cluster));
@@ -216,7 +225,11 @@ final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    /** @param connect makes a client that may have so many calls open */
+    /**
+     * Creates the clients for one cluster.
+     *
+     * @param connect creates a client with the given limit on calls in flight
+     */
     private RatisKvTarget target(List<Workload> workloads, Settings settings, IntFunction<KvClient> connect) {
         int lanes = workloads.stream()
                 .mapToInt(workload -> BenchRun.lanes(workload, settings.mix()))
@@ -227,7 +240,7 @@ final class BenchCommand implements Callable<Integer> {
         if (count < 1 || count > CONNECTIONS_MAX) {
             throw new UsageException("--connections must be 1 to " + CONNECTIONS_MAX + ", is " + count);
         }
-        // A call leaves after its future's callback has issued the next, so twice as many.
+        // A call is released only after its callback has issued the next one, so each lane needs two.
         int inFlightMax = Math.min(IN_FLIGHT_MAX, 2 * (lanes / count + 1) + IN_FLIGHT_SPARE);
         List<KvClient> clients = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -236,7 +249,7 @@ final class BenchCommand implements Callable<Integer> {
         return new RatisKvTarget(clients, settings.data());
     }
 
-    /** Those that were named; else those of the local cluster, if it is the one that is measured. */
+    /** Returns the process IDs given by --pids, or those of the local cluster if it is the one being measured. */
     private List<Long> pids() {
         if (!pids.isEmpty()) {
             return pids;
@@ -269,8 +282,8 @@ final class BenchCommand implements Callable<Integer> {
         results.forEach(result -> ResultRows.notes(result).forEach(session.console()::note));
         if (settings.serverPids().isEmpty()) {
             session.console()
-                    .note("the members' processes are not known here: what an operation costs them is left out"
-                            + " (--pids)");
+                    .note("the members' resource usage is not reported because their process IDs are unknown;"
+                            + " specify them with --pids");
         }
         if (html != null) {
             Files.writeString(session.resolve(html), HtmlReport.of(results, settings));

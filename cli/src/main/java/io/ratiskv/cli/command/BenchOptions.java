@@ -8,7 +8,7 @@ import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What is written and read in a benchmark, how, and for how long: each part of {@link Settings} has its options. */
+/** Options that define the data, operation mix and duration of a benchmark, grouped like {@link Settings}. */
 final class BenchOptions {
     @Mixin
     private OfData data = new OfData();
@@ -19,10 +19,14 @@ final class BenchOptions {
     @Mixin
     private OfMix mix = new OfMix();
 
-    @Option(names = "--seed", paramLabel = "N", description = "Of keys and values. Default: 1.")
+    @Option(names = "--seed", paramLabel = "N", description = "Random seed for keys and values. Default: 1.")
     private long seed = 1;
 
-    /** @param serverPids processes of the members on this machine */
+    /**
+     * Converts the options to settings.
+     *
+     * @param serverPids process IDs of the members on this machine
+     */
     Settings settings(List<Long> serverPids) {
         try {
             return new Settings(data.data(seed), window.window(), mix.mix(), serverPids, seed);
@@ -31,9 +35,9 @@ final class BenchOptions {
         }
     }
 
-    /** What is written and read. */
+    /** Options for the data set. */
     static final class OfData {
-        @Option(names = "--keys", paramLabel = "N", description = "How many keys there are. Default: 100000.")
+        @Option(names = "--keys", paramLabel = "N", description = "Number of keys. Default: 100000.")
         private int keys = 100_000;
 
         @Option(
@@ -51,7 +55,7 @@ final class BenchOptions {
         @Option(
                 names = "--prefix",
                 paramLabel = "TEXT",
-                description = "Of all keys; nothing else should begin so. Default: ${DEFAULT-VALUE}")
+                description = "Prefix of all keys; no other data should use it. Default: ${DEFAULT-VALUE}")
         private String prefix = Data.PREFIX;
 
         Data data(long seed) {
@@ -59,17 +63,20 @@ final class BenchOptions {
         }
     }
 
-    /** For how long. */
+    /** Options for the duration. */
     static final class OfWindow {
         private static final double SECONDS_MAX = 86_400;
 
-        @Option(names = "--seconds", paramLabel = "N", description = "Length of the window. Default: 10.")
+        @Option(
+                names = "--seconds",
+                paramLabel = "N",
+                description = "Duration of the measurement in seconds. Default: 10.")
         private double seconds = 10;
 
         @Option(
                 names = "--warmup",
                 paramLabel = "N",
-                description = "Seconds before the window; they count for nothing. Default: 5.")
+                description = "Duration of the warm-up in seconds, which is not measured. Default: 5.")
         private double warmup = 5;
 
         Settings.Window window() {
@@ -84,41 +91,43 @@ final class BenchOptions {
         }
     }
 
-    /** What operations are like. */
+    /** Options for the operation mix. */
     static final class OfMix {
         @Option(
                 names = "--distribution",
                 paramLabel = "NAME",
-                description = "Which keys are asked for: uniform, zipf or sequential. Default: uniform.")
+                description = "Key distribution: uniform, zipf or sequential. Default: uniform.")
         private Settings.Distribution distribution = Settings.Distribution.UNIFORM;
 
         @Option(
                 names = "--reads",
                 paramLabel = "PERCENT",
-                description = "Share of reads in 'mixed'. Default: ${DEFAULT-VALUE}.")
+                description = "Percentage of reads in the 'mixed' workload. Default: ${DEFAULT-VALUE}.")
         private int reads = Settings.Mix.DEFAULT.readPercent();
 
         @Option(
                 names = "--txn-keys",
                 paramLabel = "N",
-                description = "Keys that one 'txn' writes. Default: ${DEFAULT-VALUE}.")
+                description = "Keys written per operation in the 'txn' workload. Default: ${DEFAULT-VALUE}.")
         private int txnKeys = Settings.Mix.DEFAULT.txnKeys();
 
         @Option(
                 names = "--range-keys",
                 paramLabel = "N",
-                description = "Keys that one 'range' reads. Default: ${DEFAULT-VALUE}.")
+                description = "Keys read per operation in the 'range' workload. Default: ${DEFAULT-VALUE}.")
         private int rangeKeys = Settings.Mix.DEFAULT.rangeKeys();
 
-        @Option(names = "--watchers", paramLabel = "N", description = "Of 'watch'. Default: ${DEFAULT-VALUE}.")
+        @Option(
+                names = "--watchers",
+                paramLabel = "N",
+                description = "Number of watchers in the 'watch' workload. Default: ${DEFAULT-VALUE}.")
         private int watchers = Settings.Mix.DEFAULT.watchers();
 
         @Option(
                 names = "--outstanding-max",
                 paramLabel = "N",
-                description =
-                        "Most operations outstanding in an open loop; the others that are due wait, and their time"
-                                + " runs. Default: ${DEFAULT-VALUE}.")
+                description = "Maximum number of operations in flight in an open loop. Further operations wait, and the"
+                        + " wait counts toward their latency. Default: ${DEFAULT-VALUE}.")
         private int outstandingMax = Settings.Mix.DEFAULT.outstandingMax();
 
         Settings.Mix mix() {

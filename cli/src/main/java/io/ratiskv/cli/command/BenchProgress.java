@@ -60,7 +60,7 @@ final class BenchProgress implements Progress {
             case LOADING -> "loading";
             case WARMING_UP -> "warming up";
             case MEASURING -> "measuring";
-            case DRAINING -> "waiting for what is outstanding";
+            case DRAINING -> "waiting for operations in flight";
         };
     }
 }

@@ -31,24 +31,24 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "bridge",
-        description = "Carries messages between queues here and at RabbitMQ; docs/rabbitmq.md says what is promised.",
+        description = "Forwards messages between ratis-kv and RabbitMQ. See docs/rabbitmq.md for the guarantees.",
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  kvctl bridge check --out orders --in answers     whether both ends are there",
-            "  kvctl bridge run --out orders --in answers       until Ctrl-C"
+            "  kvctl bridge check --out orders --in answers     check that both ends of each route exist",
+            "  kvctl bridge run --out orders --in answers       forward messages until Ctrl-C"
         })
 final class BridgeCommand extends CommandGroup {
     private BridgeCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new BridgeCommand())
                 .addSubcommand(new Run(session))
                 .addSubcommand(new Check(session));
     }
 
-    /** Where RabbitMQ is, and what goes which way. */
+    /** Options for the broker's address and the routes. */
     static final class Routes {
         private static final String URI = "KVCTL_AMQP_URI";
         private static final String LOCAL = "amqp://guest:guest@127.0.0.1:5672";
@@ -56,33 +56,35 @@ final class BridgeCommand extends CommandGroup {
         @Option(
                 names = "--amqp",
                 paramLabel = "URI",
-                description = "amqp://USER:PASSWORD@HOST:PORT/VHOST, or amqps://. Default: $" + URI
-                        + ", which other users of this machine cannot see, else " + LOCAL + ".")
+                description = "URI of the broker: amqp://USER:PASSWORD@HOST:PORT/VHOST, or amqps://. Default: $" + URI
+                        + ", which keeps the password out of the process list, or else " + LOCAL + ".")
         private @Nullable String amqp;
 
         @Option(
                 names = "--out",
                 paramLabel = "QUEUE[=TO]",
-                description =
-                        "From a queue here to the one of the same name at RabbitMQ, to queue TO, to EXCHANGE/KEY, or"
-                                + " to EXCHANGE/ with each message's routing key. May be repeated.")
+                description = "Forward messages from a ratis-kv queue to RabbitMQ. TO is a queue (default: the same"
+                        + " name), EXCHANGE/KEY, or EXCHANGE/ to use each message's routing key. May be repeated.")
         private List<String> out = List.of();
 
         @Option(
                 names = "--in",
                 paramLabel = "QUEUE[=TO]",
-                description =
-                        "From a queue at RabbitMQ to the one of the same name here, or to queue TO. May be repeated.")
+                description = "Forward messages from a RabbitMQ queue to the ratis-kv queue TO (default: the same"
+                        + " name). May be repeated.")
         private List<String> in = List.of();
 
         @Option(
                 names = "--reject",
-                description =
-                        "Messages that cannot be taken here go to the dead-letter exchange of their queue, and are lost if it"
-                                + " has none. Default: they stay in their queue, and the route reports them.")
+                description = "Reject messages that ratis-kv cannot accept. They go to the dead-letter exchange of"
+                        + " their RabbitMQ queue, and are lost if it has none. By default they stay in the queue"
+                        + " and the route reports them.")
         private boolean reject;
 
-        @Option(names = "--prefetch", paramLabel = "N", description = "Messages on their way at a time. Default: 100.")
+        @Option(
+                names = "--prefetch",
+                paramLabel = "N",
+                description = "Maximum number of messages in flight. Default: 100.")
         private int prefetch = Route.PREFETCH;
 
         List<Route> routes() {
@@ -97,7 +99,7 @@ final class BridgeCommand extends CommandGroup {
                 routes.add(reject ? route.rejecting() : route);
             }
             if (routes.isEmpty()) {
-                throw new UsageException("say what goes which way: --out QUEUE, --in QUEUE");
+                throw new UsageException("specify at least one route with --out QUEUE or --in QUEUE");
             }
             return routes;
         }
@@ -113,7 +115,7 @@ final class BridgeCommand extends CommandGroup {
 
         private static String[] ends(String option, String typed) {
             if (typed.matches("(?is)(.*=)?amqps?://.*")) {
-                throw new UsageException(option + " names a queue; the broker's URI belongs to --amqp");
+                throw new UsageException(option + " takes a queue name; specify the broker's URI with --amqp");
             }
             int equals = typed.indexOf('=');
             String from = equals < 0 ? typed : typed.substring(0, equals);
@@ -138,9 +140,9 @@ final class BridgeCommand extends CommandGroup {
     @Command(
             name = "run",
             description = {
-                "Carries messages until Ctrl-C or SIGTERM. Shows each change of what hinders a route; a route that is hindered keeps"
-                        + " trying.",
-                "Ends with 1 if every route was stopped by a problem that an operator must solve."
+                "Forwards messages until Ctrl-C or SIGTERM. Prints the routes whenever the state or"
+                        + " problem of one changes. A blocked route keeps retrying.",
+                "Exits with 1 if every route has stopped because of a problem that an operator must solve."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -159,7 +161,8 @@ final class BridgeCommand extends CommandGroup {
         @Option(
                 names = "--metrics",
                 paramLabel = "[HOST:]PORT",
-                description = "Serve /metrics for Prometheus, without authentication. Default host: this machine only.")
+                description =
+                        "Serve /metrics for Prometheus, without authentication. Default host: the loopback address.")
         private @Nullable String metrics;
 
         Run(Session session) {
@@ -172,7 +175,7 @@ final class BridgeCommand extends CommandGroup {
             ConnectionFactory broker = routes.broker(session);
             InetSocketAddress metricsAddress = metrics == null ? null : BridgeMetricsPort.address(metrics);
             CountDownLatch ended = new CountDownLatch(1);
-            // The interruption is closed last: the process must not end before the bridge has settled its messages.
+            // The shutdown signal is closed last: the process must not exit before the bridge has settled its messages.
             try (Interruption interruption = new Interruption(ended::countDown);
                     KvClient db = session.connect();
                     RabbitBridge bridge = RabbitBridge.start(db, broker, wanted);
@@ -213,8 +216,8 @@ final class BridgeCommand extends CommandGroup {
 
     @Command(
             name = "check",
-            description =
-                    "Whether both ends of each route are there; carries nothing, declares nothing. Ends with 1 if not.",
+            description = "Checks that both ends of each route exist, without forwarding or declaring anything."
+                    + " Exits with 1 if one is missing.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl bridge check --out orders --in answers"})
     static final class Check implements Callable<Integer> {

@@ -24,7 +24,11 @@ final class BridgeMetricsPort implements AutoCloseable {
     private final WebConnections connections;
     private final WebPort port;
 
-    /** @throws UsageException if the address cannot be used */
+    /**
+     * Starts serving.
+     *
+     * @throws UsageException if the address cannot be used
+     */
     BridgeMetricsPort(InetSocketAddress address, Supplier<List<RouteStatus>> status) {
         connections = new WebConnections(request -> CompletableFuture.completedFuture(
                 request.path().equals("/metrics")
@@ -43,13 +47,13 @@ final class BridgeMetricsPort implements AutoCloseable {
         String digits = typed.substring(colon + 1);
         int port = digits.matches("[0-9]{1,5}") ? Integer.parseInt(digits) : 0;
         if (colon == 0 || port < 1 || port > PORT_MAX) {
-            throw new UsageException("--metrics is not PORT or HOST:PORT, with a port of 1 to " + PORT_MAX);
+            throw new UsageException("--metrics must be PORT or HOST:PORT, with a port of 1 to " + PORT_MAX);
         }
         InetSocketAddress address = colon < 0
                 ? new InetSocketAddress(InetAddress.getLoopbackAddress(), port)
                 : new InetSocketAddress(typed.substring(0, colon), port);
         if (address.isUnresolved()) {
-            throw new UsageException("--metrics: the host is not known");
+            throw new UsageException("--metrics: the host name cannot be resolved");
         }
         return address;
     }

@@ -17,11 +17,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "cas",
-        description = "Compare and set: writes a key if it is as expected. Ends with 1 if it is not.",
+        description = "Compare-and-set: writes a key only if it is in the expected state. Exits with 1 otherwise.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl cas leader n1 --absent        only if the key does not exist",
-            "  kvctl cas stock/7 2 --expect 3      only if it holds 3",
+            "  kvctl cas stock/7 2 --expect 3      only if its value is 3",
             "  kvctl cas stock/7 2 --at 41         only if it was last written at revision 41"
         })
 final class CasCommand implements Callable<Integer> {
@@ -39,16 +39,16 @@ final class CasCommand implements Callable<Integer> {
     @Mixin
     private FenceOptions fences = new FenceOptions();
 
-    @Option(names = "--expect", paramLabel = "VALUE", description = "The key must hold this value.")
+    @Option(names = "--expect", paramLabel = "VALUE", description = "Write only if the key has this value.")
     private @Nullable String expected;
 
     @Option(
             names = "--at",
             paramLabel = "REVISION",
-            description = "The key must have been last written at this revision.")
+            description = "Write only if the key was last modified at this revision.")
     private @Nullable Long revision;
 
-    @Option(names = "--absent", description = "The key must not exist.")
+    @Option(names = "--absent", description = "Write only if the key does not exist.")
     private boolean absent;
 
     CasCommand(Session session) {
@@ -59,7 +59,7 @@ final class CasCommand implements Callable<Integer> {
     public Integer call() {
         int given = (expected != null ? 1 : 0) + (revision != null ? 1 : 0) + (absent ? 1 : 0);
         if (given != 1) {
-            throw new UsageException("say what is expected, once: --expect VALUE, --at REVISION or --absent");
+            throw new UsageException("specify exactly one of --expect VALUE, --at REVISION and --absent");
         }
         Bytes of = encoding.key(key);
         Bytes to = encoding.decode("VALUE", value);

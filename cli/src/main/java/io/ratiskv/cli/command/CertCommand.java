@@ -17,9 +17,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "cert",
         description = {
-            "Certificates: makes the authorities of a cluster, and what its members and users show to each other.",
-            "Only 'show --members' and 'revoke' ask a cluster. Whoever can read the authorities' keys (ca.key, clients-ca.key) can be"
-                    + " any member and any user: keep them on a machine that runs neither."
+            "Manages the certificate authorities (CAs) of a cluster and the certificates of its"
+                    + " members and users.",
+            "Only 'show --members' and 'revoke' contact a cluster. The CA keys (ca.key,"
+                    + " clients-ca.key) allow impersonating any member or user, so keep them on a machine that"
+                    + " runs neither members nor clients."
         },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
@@ -33,7 +35,7 @@ import picocli.CommandLine.Option;
 final class CertCommand extends CommandGroup {
     private CertCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new CertCommand())
                 .addSubcommand(new Init(session))
@@ -43,12 +45,12 @@ final class CertCommand extends CommandGroup {
                 .addSubcommand(new CertRevokeCommand(session));
     }
 
-    /** Where the authorities are, and what they have signed. */
+    /** The option for the directory that holds the CAs and the certificates they have issued. */
     static final class Store {
         @Option(
                 names = "--directory",
                 paramLabel = "DIRECTORY",
-                description = "Where the authorities and what they have signed are. Default: ./certificates.")
+                description = "Directory of the CAs and the certificates they have issued. Default: ./certificates.")
         private Path directory = Path.of("certificates");
 
         CertificateStore in(Session session) {
@@ -56,7 +58,7 @@ final class CertCommand extends CommandGroup {
         }
     }
 
-    /** For how long a certificate holds. */
+    /** Validates {@code --days} and returns it as a validity period. */
     static Duration validity(int days) {
         if (days < 1 || days > 36_500) {
             throw new UsageException("--days must be 1 to 36500, is " + days);
@@ -66,9 +68,8 @@ final class CertCommand extends CommandGroup {
 
     @Command(
             name = "init",
-            description =
-                    "Makes two authorities: one signs members, the other one users, so that no user can pass for a"
-                            + " member.",
+            description = "Creates two CAs, one for members and one for users, so that a user cannot impersonate a"
+                    + " member.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl cert init", "  kvctl cert init --directory /safe/orders --days 1825"})
     static final class Init implements Callable<Integer> {
@@ -77,12 +78,15 @@ final class CertCommand extends CommandGroup {
         @Mixin
         private Store store = new Store();
 
-        @Option(names = "--days", paramLabel = "N", description = "How long they hold. Default: ${DEFAULT-VALUE}.")
+        @Option(
+                names = "--days",
+                paramLabel = "N",
+                description = "Validity period of the CAs in days. Default: ${DEFAULT-VALUE}.")
         private int days = 3_650;
 
         @Option(
                 names = "--force",
-                description = "Replace those that are there. What they have signed is accepted no more.")
+                description = "Replace existing CAs. The certificates they have issued are no longer accepted.")
         private boolean force;
 
         Init(Session session) {
@@ -95,10 +99,10 @@ final class CertCommand extends CommandGroup {
             certificates.init(validity(days), force);
             session.console()
                     .out()
-                    .println("made the authorities of members and users in " + session.typed(certificates.path()));
+                    .println("created the member CA and the user CA in " + session.typed(certificates.path()));
             session.console()
-                    .note("next: 'kvctl cert issue member NAME --host HOST' for each member; keep ca.key and"
-                            + " clients-ca.key away from all of them");
+                    .note("next: run 'kvctl cert issue member NAME --host HOST' for each member; do not copy ca.key"
+                            + " or clients-ca.key to the members");
             return ExitCode.OK;
         }
     }

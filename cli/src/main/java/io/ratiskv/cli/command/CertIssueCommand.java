@@ -18,14 +18,15 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "issue",
-        description = "Makes a key and a certificate for a member or a user, in a directory that has all it needs.",
+        description = "Issues a key and a certificate for a member or user, in a directory with all files that"
+                + " it needs.",
         synopsisSubcommandLabel = "COMMAND")
 final class CertIssueCommand extends CommandGroup {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
 
     private CertIssueCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new CertIssueCommand())
                 .addSubcommand(new OfMember(session))
@@ -34,35 +35,36 @@ final class CertIssueCommand extends CommandGroup {
 
     private static String checked(String name) {
         if (!NAME.matcher(name).matches()) {
-            throw new UsageException("'" + name
-                    + "' is not a name: up to 64 letters, digits, '.', '_', '-' and '@', the first one a letter"
-                    + " or a digit");
+            throw new UsageException(
+                    "'" + name + "' is not a valid name: use up to 64 letters, digits, '.', '_', '-' and '@', starting"
+                            + " with a letter or digit");
         }
         return name;
     }
 
-    /** Of whichever is made. */
+    /** Options common to member and user certificates. */
     static final class Making {
         @Mixin
         private CertCommand.Store store = new CertCommand.Store();
 
-        @Option(names = "--days", paramLabel = "N", description = "How long it holds. Default: ${DEFAULT-VALUE}.")
+        @Option(names = "--days", paramLabel = "N", description = "Validity period in days. Default: ${DEFAULT-VALUE}.")
         private int days = 365;
 
-        @Option(names = "--force", description = "Replace the key and the certificate that are there.")
+        @Option(names = "--force", description = "Replace an existing key and certificate.")
         private boolean force;
 
         @Option(
                 names = "--kubernetes",
-                description = "Write no files, but the manifest of a Secret, NAME-tls, to standard output.")
+                description = "Print the manifest of a Kubernetes Secret named NAME-tls instead of writing files.")
         private boolean kubernetes;
     }
 
     @Command(
             name = "member",
             description = {
-                "For a member: 'security.certificates' is the directory that this makes, copied to the member's host.",
-                "The files may be replaced while the member runs; it reads them again by itself."
+                "Issues a member certificate. Copy the resulting directory to the member's host and set"
+                        + " 'security.certificates' to it.",
+                "The files can be replaced while the member runs; it reloads them automatically."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -80,8 +82,9 @@ final class CertIssueCommand extends CommandGroup {
                 required = true,
                 split = ",",
                 paramLabel = "HOST",
-                description = "Names and addresses by which clients and other members reach it, without ports;"
-                        + " *.example.org stands for one label. Its own host's loopback is added.")
+                description = "Host names and addresses, without ports, at which clients and other members reach the"
+                        + " member. The * in *.example.org matches one label. Loopback addresses are always"
+                        + " included.")
         private List<String> hosts = List.of();
 
         @Mixin
@@ -102,7 +105,7 @@ final class CertIssueCommand extends CommandGroup {
                 return ExitCode.OK;
             }
             Path made = session.typed(store.issueMember(checked(name), hosts, validity, making.force));
-            session.console().out().println("made " + made);
+            session.console().out().println("created " + made);
             session.console()
                     .note("next: copy it to the member's host, and start the member with"
                             + " security.certificates=DIRECTORY");
@@ -112,13 +115,13 @@ final class CertIssueCommand extends CommandGroup {
 
     @Command(
             name = "user",
-            description = "For a user: kvctl and the Java client take the directory that this makes.",
+            description = "Issues a user certificate. Pass the resulting directory to kvctl or the Java client.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl cert issue user ann", "  kvctl --certificates certificates/users/ann get greeting"})
     static final class OfUser implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "NAME", description = "The user's name, as the cluster knows it.")
+        @Parameters(index = "0", paramLabel = "NAME", description = "The user's name in the cluster.")
         private String name = "";
 
         @Mixin
@@ -137,7 +140,7 @@ final class CertIssueCommand extends CommandGroup {
                 return ExitCode.OK;
             }
             Path made = session.typed(store.issueUser(checked(name), validity, making.force));
-            session.console().out().println("made " + made);
+            session.console().out().println("created " + made);
             session.console()
                     .note("next: kvctl --certificates " + made + " ..., or KvClient.builder().certificates(Path.of(\""
                             + made + "\"))");

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "revoke",
         description = {
-            "Has the cluster refuse a certificate before its time is over, and close its connections.",
-            "To shut out a user with all certificates and the password: 'kvctl user disable'."
+            "Revokes a certificate before it expires. The cluster closes its connections and rejects" + " new ones.",
+            "To block all certificates and the password of a user, run 'kvctl user disable'."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  kvctl cert revoke certificates/users/ann/tls.crt", "  kvctl cert revoke lost.crt --undo"})
@@ -30,10 +30,10 @@ final class CertRevokeCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "FILE",
-            description = "The certificate of a user, a member or an authority; its key is not needed.")
+            description = "Certificate of a user, member or CA. Its private key is not needed.")
     private Path file = Path.of("");
 
-    @Option(names = "--undo", description = "Accept it again.")
+    @Option(names = "--undo", description = "Reinstate a revoked certificate.")
     private boolean undo;
 
     CertRevokeCommand(Session session) {
@@ -56,7 +56,7 @@ final class CertRevokeCommand implements Callable<Integer> {
             }
         }
         session.output(Format.SIMPLE)
-                .one(new Row().text("subject", subject), (undo ? "accepted again: " : "revoked ") + subject);
+                .one(new Row().text("subject", subject), (undo ? "reinstated " : "revoked ") + subject);
         return ExitCode.OK;
     }
 }

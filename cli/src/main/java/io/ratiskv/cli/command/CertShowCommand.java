@@ -29,14 +29,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "show",
         description = {
-            "Whose certificates there are, when they end, and what is wrong with them. Ends with 1 if something is.",
-            "Keys are checked, too, but never shown."
+            "Lists certificates with their owners, expiration dates and problems. Exits with 1 if"
+                    + " there is a problem.",
+            "Private keys are checked but never printed."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl cert show",
             "  kvctl cert show /etc/ratis-kv/tls        a member's directory, on its host",
-            "  kvctl cert show --members                what the members of the cluster show to clients"
+            "  kvctl cert show --members                the certificates that members present to clients"
         })
 final class CertShowCommand implements Callable<Integer> {
     private final Session session;
@@ -44,19 +45,19 @@ final class CertShowCommand implements Callable<Integer> {
     @Parameters(
             index = "0..*",
             paramLabel = "PATH",
-            description = "Certificates, or directories with them. Default: all in --directory.")
+            description = "Certificate files or directories. Default: all certificates in --directory.")
     private List<Path> paths = List.of();
 
     @Mixin
     private CertCommand.Store store = new CertCommand.Store();
 
-    @Option(names = "--members", description = "Ask the members of the cluster for theirs.")
+    @Option(names = "--members", description = "Fetch the certificates from the running members.")
     private boolean members;
 
     @Option(
             names = "--user-name",
             paramLabel = "SOURCES",
-            description = "The members' security.user-name. Default: ${DEFAULT-VALUE}.")
+            description = "Value of the members' security.user-name setting. Default: ${DEFAULT-VALUE}.")
     private String userName = UserNames.COMMON_NAME.toString();
 
     @Option(
@@ -110,7 +111,7 @@ final class CertShowCommand implements Callable<Integer> {
         };
     }
 
-    /** Of all members, as far as one that answers knows them. */
+    /** Returns the endpoints of all members, as reported by the members that respond. */
     private List<String> endpoints() {
         try (KvClient db = session.connect()) {
             return MemberView.ask(db, session.endpoints()).stream()
@@ -125,7 +126,7 @@ final class CertShowCommand implements Callable<Integer> {
             List<Path> found = all.certificates();
             if (found.isEmpty()) {
                 throw new UsageException("there are no certificates in " + all.path()
-                        + ": 'kvctl cert init' makes authorities, --directory names another place");
+                        + "; create the CAs with 'kvctl cert init', or specify another --directory");
             }
             return found;
         }

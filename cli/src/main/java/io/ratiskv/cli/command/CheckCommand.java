@@ -22,20 +22,19 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "check",
-        description =
-                "Compares the members' states: the hash over the effects of all commands must be equal at one index"
-                        + " of the log. Ends with 1 if it is not.",
+        description = "Checks that the members have identical state, by comparing their state hashes at the"
+                + " same log index. Exits with 1 if they differ.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  kvctl check                         all members that answer",
-            "  kvctl check --wait 1m               under steady writes, to catch them at one index"
+            "  kvctl check                         all members that respond",
+            "  kvctl check --wait 1m               allow more time to find a common index under load"
         })
 final class CheckCommand implements Callable<Integer> {
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration PATIENCE_MIN = Duration.ofSeconds(2);
     private static final Duration PATIENCE_MAX = Duration.ofHours(1);
 
-    /** Samples kept of each member: members that write on are caught at an index that another one has passed. */
+    /** Samples kept per member. Under load, one member may be sampled at an index that another has already passed. */
     private static final int SAMPLES_MAX = 1_000;
 
     private final Session session;
@@ -43,7 +42,7 @@ final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            description = "How long to look for a common index, and to wait for a member that is slow. Default: 10s.")
+            description = "How long to search for a common index and to wait for a slow member. Default: 10s.")
     private Duration wait = Duration.ofSeconds(10);
 
     CheckCommand(Session session) {
@@ -58,19 +57,19 @@ final class CheckCommand implements Callable<Integer> {
             members.stream()
                     .filter(member -> member.status().isEmpty())
                     .forEach(member ->
-                            session.console().note(member.endpoint() + " does not answer and is not checked"));
+                            session.console().note(member.endpoint() + " does not respond and is not checked"));
             List<MemberView> present = members.stream()
                     .filter(member -> member.status().isPresent())
                     .toList();
             if (present.size() < 2) {
-                session.console().note("fewer than two members answer: there is nothing to compare");
+                session.console().note("fewer than two members respond, so there is nothing to compare");
                 return ExitCode.UNAVAILABLE;
             }
             return compare(db, members, present);
         }
     }
 
-    /** With a single member: a client takes no deadline beyond an hour. */
+    /** Returns the timeout of one request. The client accepts at most one hour. */
     private Duration patience() {
         Duration least = wait.compareTo(PATIENCE_MIN) < 0 ? PATIENCE_MIN : wait;
         return least.compareTo(PATIENCE_MAX) > 0 ? PATIENCE_MAX : least;
@@ -87,8 +86,8 @@ final class CheckCommand implements Callable<Integer> {
             }
             if (System.nanoTime() > deadline) {
                 session.console()
-                        .note("within " + wait.toSeconds() + " s the members were never seen at one index;"
-                                + " try again with less load, or with a longer --wait");
+                        .note("found no common log index within " + wait.toSeconds()
+                                + " s; try again under less load or with a longer --wait");
                 return ExitCode.UNAVAILABLE;
             }
             Thread.sleep(PAUSE.toMillis());
@@ -115,7 +114,7 @@ final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    /** The newest index at which every member was seen. */
+    /** Returns the highest index at which every member was sampled. */
     private static Optional<Long> commonIndex(List<MemberView> present, Map<String, Map<Long, StateHash>> samples) {
         List<Map<Long, StateHash>> all =
                 present.stream().map(member -> samples.get(member.id())).toList();
@@ -141,7 +140,7 @@ final class CheckCommand implements Callable<Integer> {
         if (!equal) {
             session.console()
                     .note("THE MEMBERS DIFFER at index " + index
-                            + ": keep their directories, stop writing, and report it");
+                            + ": stop writing, keep their data directories, and report this as a bug");
             return ExitCode.NO;
         }
         session.console()

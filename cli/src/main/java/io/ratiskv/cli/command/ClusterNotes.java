@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Notes below the table of members: who did not answer, what members complain of, and whether writes wait. Claims no
- * more than was seen: a member that did not answer in time may be as well as the others.
+ * Builds the notes below the member table: unresponsive members, alarms, and whether writes are blocked. The notes
+ * state only what was observed, since a member that timed out may be healthy.
  */
 final class ClusterNotes {
     private final List<MemberView> views;
@@ -22,9 +22,9 @@ final class ClusterNotes {
     }
 
     /**
-     * As sentences, in order; empty if all is well.
+     * Returns the notes in display order, or an empty list if the cluster is healthy.
      *
-     * @param local whether it is the cluster that {@code kvctl up} made on this machine
+     * @param local whether this is the cluster that {@code kvctl up} created on this machine
      */
     static List<String> of(List<MemberView> views, boolean local) {
         return new ClusterNotes(views, local).all();
@@ -35,10 +35,9 @@ final class ClusterNotes {
         for (MemberView view : views) {
             if (view.isLate()) {
                 notes.add(view.endpoint()
-                        + " has not answered in time: it may be busy, stopped or cut off; --timeout gives it"
-                        + " more");
+                        + " did not respond in time: it may be busy, stopped or partitioned; try a longer --timeout");
             } else if (view.status().isEmpty()) {
-                notes.add(view.endpoint() + " does not answer: " + view.problem());
+                notes.add(view.endpoint() + " does not respond: " + view.problem());
             }
         }
         views.forEach(view -> view.status()
@@ -53,11 +52,11 @@ final class ClusterNotes {
 
     private String nobody() {
         if (views.stream().anyMatch(MemberView::isLate)) {
-            return "no member has answered; that does not mean that none runs";
+            return "no member responded in time, but they may still be running";
         }
         return local
-                ? "no member runs; 'kvctl up' starts them"
-                : "no member can be reached from here; do they run, and are these their clients' addresses?";
+                ? "no member is running; start them with 'kvctl up'"
+                : "no member is reachable; check that they are running and that these are their client" + " addresses";
     }
 
     private String noLeader() {
@@ -69,7 +68,7 @@ final class ClusterNotes {
                 .filter(view -> view.status().isEmpty() && view.id().equals(newest.leaderId()))
                 .findFirst();
         if (silentLeader.isPresent() && silentLeader.get().isLate()) {
-            return newest.leaderId() + " leads, as far as the others know, and has not answered in time";
+            return newest.leaderId() + " is the leader according to the other members, but did not respond in time";
         }
         List<String> voters = newest.members().stream().map(Member::id).toList();
         long answer = views.stream()
@@ -78,13 +77,14 @@ final class ClusterNotes {
         int majority = voters.size() / 2 + 1;
         if (answer < majority && views.stream().anyMatch(MemberView::isLate)) {
             return answer + " of " + voters.size()
-                    + " members answer, and know of no leader; whether the others have one is not" + " known";
+                    + " members respond and know of no leader; the other members may have one";
         }
         return answer < majority
                 ? "no leader is known, and " + answer + " of " + voters.size()
-                        + " members answer: writes and linearizable" + " reads wait until " + majority
-                        + " of them reach each other"
-                : "no leader is known: writes and linearizable reads wait for an election; if it takes more than"
-                        + " seconds, look whether the members reach each other's Raft addresses";
+                        + " members respond: writes and linearizable reads are blocked until " + majority
+                        + " members can reach each other"
+                : "no leader is known: writes and linearizable reads are blocked until one is elected; if"
+                        + " that takes more than a few seconds, check that the members can reach each other's Raft"
+                        + " addresses";
     }
 }

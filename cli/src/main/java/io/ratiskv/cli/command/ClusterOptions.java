@@ -10,15 +10,15 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which local cluster. */
+/** The option that selects a local cluster. */
 final class ClusterOptions {
     @Option(
             names = "--dir",
             paramLabel = "DIRECTORY",
-            description = "Directory of the cluster. Else $KVCTL_DIR, else .ratis-kv in the working directory.")
+            description = "Directory of the local cluster. Default: $KVCTL_DIR, or .ratis-kv in the working directory.")
     private @Nullable Path directory;
 
-    /** Refuses what no cluster can be made with. */
+    /** Rejects an invalid number of members or base port. */
     static void check(int nodes, int basePort) {
         try {
             new ClusterLayout("new", nodes, basePort, false);
@@ -31,16 +31,20 @@ final class ClusterOptions {
         return session.clusterDirectory(directory);
     }
 
-    /** The cluster that was made there. */
+    /** Returns the cluster in the selected directory, which must exist. */
     ClusterProcesses cluster(Session session) {
         return clusterIn(directory(session), "--dir");
     }
 
-    /** @param option names the place */
+    /**
+     * Returns the cluster in a directory.
+     *
+     * @param option the option to mention if there is no cluster
+     */
     static ClusterProcesses clusterIn(ClusterDirectory place, String option) {
         return place.read()
                 .map(layout -> new ClusterProcesses(place, layout))
                 .orElseThrow(() -> new LocalClusterException("there is no cluster in " + place.path()
-                        + "; 'kvctl up' makes one, " + option + " names another place"));
+                        + "; create one with 'kvctl up', or specify another directory with " + option));
     }
 }

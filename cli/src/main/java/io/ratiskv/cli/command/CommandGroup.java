@@ -10,19 +10,19 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A command that is nothing but the commands below it, of which one lists what there is. */
+/** Base class of a command that only groups subcommands. */
 abstract class CommandGroup implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    /** No command below it was named. */
+    /** Reports that the subcommand is missing. */
     @Override
     public final Integer call() {
-        throw new UsageException("what of it? One of "
-                + String.join(", ", spec.subcommands().keySet()) + "; 'kvctl help " + spec.name() + "' shows more");
+        throw new UsageException("missing subcommand; expected one of "
+                + String.join(", ", spec.subcommands().keySet()) + "; see 'kvctl help " + spec.name() + "'");
     }
 
-    /** Shows all there is; people get a note if there is nothing. */
+    /** Prints a list. If it is empty, prints the note {@code nothing} unless the format is JSON. */
     static void list(Session session, String name, List<Row> rows, String nothing) {
         Output output = session.output(Format.TABLE);
         output.all(name, rows, new Row());

@@ -8,18 +8,21 @@ import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
-/** The commands, in the order of the help. They are created when asked for: to describe all of them takes a while. */
+/**
+ * Lists the top-level commands in the order of the help. Commands are created lazily, because building the picocli
+ * model of all of them would slow down every start.
+ */
 public final class Commands {
-    /** Commands that need the descriptions of all others. */
+    /** Commands that need the model of all other commands. */
     public static final Set<String> DESCRIBE_ALL = Set.of("help", "completion", "shell");
 
     private Commands() {}
 
     /**
-     * All of them.
+     * Returns a factory for each command, by name.
      *
-     * @param line the command line that they are for: completion and help describe it
-     * @param runner runs the commands that come as lines
+     * @param line the root command line, which completion and help describe
+     * @param runner runs the lines of {@code batch} and {@code shell}
      */
     public static Map<String, Supplier<Object>> of(Session session, CommandLine line, CommandRunner runner) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();

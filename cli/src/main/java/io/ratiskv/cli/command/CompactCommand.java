@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "compact",
-        description = "Forgets the history before a revision. Keys keep their newest values.",
+        description = "Discards the history before a revision. Current values are not affected.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl compact 1000                  revisions before 1000 can no longer be read",
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 final class CompactCommand implements Callable<Integer> {
     private final Session session;
 
-    @Parameters(index = "0", paramLabel = "REVISION", description = "Oldest revision that shall stay readable.")
+    @Parameters(index = "0", paramLabel = "REVISION", description = "Oldest revision that remains readable.")
     private long revision;
 
     CompactCommand(Session session) {

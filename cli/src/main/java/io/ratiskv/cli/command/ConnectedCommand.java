@@ -5,7 +5,7 @@ import io.ratiskv.client.KvClient;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 
-/** A command that speaks to the cluster that was named. */
+/** Base class of a command that uses one client for the selected cluster. */
 abstract class ConnectedCommand implements Callable<Integer> {
     final Session session;
 
@@ -14,7 +14,9 @@ abstract class ConnectedCommand implements Callable<Integer> {
     }
 
     /**
-     * @param db is closed afterwards
+     * Runs the command.
+     *
+     * @param db the client, which the caller closes
      * @return the exit code
      */
     abstract int run(KvClient db) throws IOException;

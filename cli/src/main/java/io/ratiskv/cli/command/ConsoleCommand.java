@@ -16,9 +16,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "console",
-        description =
-                "Shows the cluster in a browser until Ctrl-C: members, keys, queues, transactions, users. Prints a URL for"
-                        + " browsers on this machine; whoever has it may do what you may.",
+        description = "Serves the web console (members, keys, queues, transactions, users) until Ctrl-C. Prints"
+                + " a URL for browsers on this machine. Keep it secret: it grants your permissions.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl console",
@@ -28,13 +27,13 @@ import picocli.CommandLine.Option;
 final class ConsoleCommand implements Callable<Integer> {
     private final Session session;
 
-    @Option(names = "--port", paramLabel = "PORT", description = "Of this machine. Default: any free one.")
+    @Option(names = "--port", paramLabel = "PORT", description = "Local port to listen on. Default: any free port.")
     private int port;
 
-    @Option(names = "--read-only", description = "Refuse all changes.")
+    @Option(names = "--read-only", description = "Reject all changes.")
     private boolean readOnly;
 
-    /** For whoever works on them. */
+    /** Serves the pages from a directory, for developing them. */
     @Option(names = "--pages", paramLabel = "DIRECTORY", hidden = true)
     private @Nullable Path pages;
 

@@ -31,14 +31,14 @@ final class DatabaseOptions {
     @Option(
             names = DATABASE,
             paramLabel = "NAME=JDBC-URL",
-            description = "A database, by the name under which it takes part, and the URL of its primary. Repeatable.")
+            description = "A database: its name in transactions, and the JDBC URL of its primary. May be repeated.")
     private List<String> databases = new ArrayList<>();
 
     @Option(
             names = PASSWORD_FILE,
             paramLabel = "NAME=FILE",
-            description = "The file holds that database's password. Default: the URL's, then $" + PASSWORD_VARIABLE
-                    + ", then ~/.pgpass.")
+            description = "File with the password of a database. Default: the password in the URL, then $"
+                    + PASSWORD_VARIABLE + ", then ~/.pgpass.")
     private List<String> passwordFiles = new ArrayList<>();
 
     /** Loaded on first use. Keeps the logger, whose level would otherwise be garbage collected with it. */
@@ -51,15 +51,15 @@ final class DatabaseOptions {
         }
     }
 
-    /** By name, in the order given. Does not connect. */
+    /** Returns the data sources by name, in the order given. Does not connect. */
     Map<String, DataSource> sources(Session session) throws IOException {
         if (databases.isEmpty()) {
-            throw new UsageException("name each database with " + DATABASE + " NAME=JDBC-URL");
+            throw new UsageException("specify each database with " + DATABASE + " NAME=JDBC-URL");
         }
         Map<String, String> urls = byName(DATABASE, "JDBC-URL", databases);
         Map<String, String> files = byName(PASSWORD_FILE, "FILE", passwordFiles);
         if (!urls.keySet().containsAll(files.keySet())) {
-            throw new UsageException(PASSWORD_FILE + " names a database that no " + DATABASE + " names");
+            throw new UsageException(PASSWORD_FILE + " refers to a database that is not specified with " + DATABASE);
         }
         Map<String, DataSource> sources = new LinkedHashMap<>();
         for (Map.Entry<String, String> url : urls.entrySet()) {

@@ -15,15 +15,14 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "del",
-        description =
-                "Deletes a key or a range of keys, at one revision; very large ranges in steps. Ends with 1 if there"
-                        + " was none.",
+        description = "Deletes a key or a range of keys atomically. Very large ranges are deleted in several"
+                + " steps. Exits with 1 if no key was deleted.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl del greeting                  one key",
-            "  kvctl del country/ --prefix         every key that begins with country/",
-            "  kvctl del a c                       from a up to, without, c",
-            "  kvctl del greeting --prev           and show what it held"
+            "  kvctl del country/ --prefix         every key that starts with country/",
+            "  kvctl del a c                       from a (inclusive) to c (exclusive)",
+            "  kvctl del greeting --prev           also print the deleted value"
         })
 final class DelCommand implements Callable<Integer> {
     private final Session session;
@@ -37,7 +36,7 @@ final class DelCommand implements Callable<Integer> {
     @Mixin
     private FenceOptions fences = new FenceOptions();
 
-    @Option(names = "--prev", description = "Answer with what was deleted.")
+    @Option(names = "--prev", description = "Print the deleted keys and values.")
     private boolean previous;
 
     DelCommand(Session session) {

@@ -24,10 +24,9 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "doctor",
-        description =
-                "Examines the members and says what is wrong and what to do: members that do not answer, no leader,"
-                        + " full or slow disks, clocks that differ, mixed versions, settings that will not do;"
-                        + " and transactions and sagas that wait for somebody. Ends with 1 if it found something that needs doing.",
+        description = "Diagnoses the cluster and recommends a fix for each problem: unresponsive members, no"
+                + " leader, full or slow disks, clock skew, mixed versions, unsuitable settings, and"
+                + " transactions or sagas that need an operator. Exits with 1 if a finding requires action.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl doctor",
@@ -77,7 +76,7 @@ final class DoctorCommand implements Callable<Integer> {
             double took = (System.nanoTime() - asked) / 1e9;
             return Scrape.of(metrics, unready(pages.get(page, "/readyz")), before, took);
         } catch (IOException nobody) {
-            // Reported by the exam: there are no metrics.
+            // The diagnosis reports the missing metrics.
             return Scrape.NONE;
         }
     }
@@ -102,7 +101,7 @@ final class DoctorCommand implements Callable<Integer> {
             output.all("findings", rows, new Row().flag("healthy", healthy).number("members", members));
         }
         if (findings.isEmpty()) {
-            session.console().note(members + (members == 1 ? " member" : " members") + " examined: nothing is wrong");
+            session.console().note(members + (members == 1 ? " member" : " members") + " examined: no problems found");
         }
     }
 }

@@ -14,13 +14,14 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "down",
-        description = "Stops the members of a local cluster. The data stays; 'kvctl up' goes on with it.",
+        description = "Stops the members of a local cluster. The data is kept, and 'kvctl up' restarts the"
+                + " cluster with it.",
         footerHeading = "%nExamples:%n",
-        footer = {"  kvctl down", "  kvctl down --wipe                   and delete its data for good"})
+        footer = {"  kvctl down", "  kvctl down --wipe                   also delete its data permanently"})
 final class DownCommand implements Callable<Integer> {
     /**
-     * More than the 30 s after which a member ends as it stands and logs what held it up: killed before, it could not
-     * log it.
+     * Longer than the 30 s after which a member aborts its shutdown and logs the cause, so that it is not killed before
+     * it has logged it.
      */
     static final Duration GRACE = Duration.ofSeconds(40);
 
@@ -32,10 +33,10 @@ final class DownCommand implements Callable<Integer> {
     @Option(
             names = "--grace",
             paramLabel = "TIME",
-            description = "Time to end by themselves; then they are killed. Default: 40s.")
+            description = "How long to wait for a clean shutdown before killing the members. Default: 40s.")
     private Duration grace = GRACE;
 
-    @Option(names = "--wipe", description = "Delete the cluster with all its data. Cannot be undone.")
+    @Option(names = "--wipe", description = "Delete the cluster and all its data. This cannot be undone.")
     private boolean wipe;
 
     DownCommand(Session session) {
@@ -49,9 +50,9 @@ final class DownCommand implements Callable<Integer> {
         Map<LocalMember, Boolean> ended = cluster.stopAll(grace);
         ended.forEach((member, byItself) -> console.out()
                 .println(member.id()
-                        + (byItself ? " stopped" : " killed: it had not ended after " + grace.toSeconds() + " s")));
+                        + (byItself ? " stopped" : " killed: it did not stop within " + grace.toSeconds() + " s")));
         if (ended.isEmpty()) {
-            console.out().println("no member of " + cluster.directory().path() + " runs");
+            console.out().println("no member of " + cluster.directory().path() + " is running");
         }
         if (wipe) {
             cluster.wipe();

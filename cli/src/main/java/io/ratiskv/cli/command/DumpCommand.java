@@ -29,14 +29,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "dump",
         description = {
-            "Writes keys and values as JSON lines, all as of one revision. 'kvctl load' reads them back.",
-            "Left out: keys with a lease, such as locks that are held, and kvctl's own, which begin with _kvctl/."
+            "Exports keys and values as JSON lines, all read at the same revision. 'kvctl load'" + " imports them.",
+            "Skips keys with a lease, such as held locks, and kvctl's own keys under _kvctl/."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl dump > all.dump               every key",
             "  kvctl dump country/ --to country.dump",
-            "  kvctl load country.dump             back, here or in another cluster"
+            "  kvctl load country.dump             import into this or another cluster"
         })
 final class DumpCommand implements Callable<Integer> {
     private final Session session;
@@ -44,16 +44,20 @@ final class DumpCommand implements Callable<Integer> {
     @Mixin
     private EncodingOptions encoding = new EncodingOptions();
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Only keys that begin so.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Export only keys with this prefix.")
     private String prefix = "";
 
     @Option(
             names = "--to",
             paramLabel = "FILE",
-            description = "Write to this file, which appears when it is complete. Only its owner can read it.")
+            description = "Write to this file, which is created only when the dump is complete. Only its owner can"
+                    + " read it.")
     private @Nullable Path file;
 
-    @Option(names = "--rev", paramLabel = "REVISION", description = "As of this revision. Default: the newest.")
+    @Option(
+            names = "--rev",
+            paramLabel = "REVISION",
+            description = "Revision to read at. Default: the current revision.")
     private long revision;
 
     DumpCommand(Session session) {
@@ -63,7 +67,7 @@ final class DumpCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (revision < 0) {
-            throw new UsageException("a revision is not negative");
+            throw new UsageException("--rev must not be negative");
         }
         Range range =
                 Range.of(KeyRange.prefix(encoding.decode("PREFIX", prefix))).atRevision(revision);
@@ -108,16 +112,16 @@ final class DumpCommand implements Callable<Integer> {
                 }
             }
             if (out.checkError()) {
-                throw new IOException("the dump could not be written: the disk is full or the reader went away");
+                throw new IOException("the dump could not be written: the disk is full or the pipe was closed");
             }
         }
         out.print(Dump.trailer(keys, read));
         out.print('\n');
         if (out.checkError()) {
-            throw new IOException("the dump could not be written: the disk is full or the reader went away");
+            throw new IOException("the dump could not be written: the disk is full or the pipe was closed");
         }
         Console console = session.console();
         console.note("dumped " + keys + " keys as of revision " + read
-                + (leased == 0 ? "" : "; left out " + leased + " with a lease, such as locks"));
+                + (leased == 0 ? "" : "; skipped " + leased + " with a lease, such as locks"));
     }
 }

@@ -25,35 +25,36 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "elect",
         description = {
-            "Campaigns to be leader and, once it is, leads until Ctrl-C; ends with 7 if it loses the leadership.",
-            "Without a proposal: prints who leads; ends with 1 if nobody does."
+            "Campaigns in a leader election and, once elected, stays leader until Ctrl-C. Exits with"
+                    + " 7 if it loses the leadership.",
+            "Without PROPOSAL, prints the current leader, or exits with 1 if there is none."
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  kvctl elect elections/shop host-1:80      waits, then prints its token and leads",
-            "  kvctl elect elections/shop                who leads?",
-            "  kvctl elect elections/shop --listen       each leader, as it comes"
+            "  kvctl elect elections/shop host-1:80      wait to be elected, then print the token",
+            "  kvctl elect elections/shop                print the current leader",
+            "  kvctl elect elections/shop --listen       print every change of leader"
         })
 final class ElectCommand implements Callable<Integer> {
     private final Session session;
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The election.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the election.")
     private String name = "";
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "PROPOSAL",
-            description = "What others shall know of this leader.")
+            description = "Value to publish while leader, such as an address.")
     private @Nullable String proposal;
 
-    @Option(names = "--listen", description = "Tell each leader until Ctrl-C.")
+    @Option(names = "--listen", description = "Print every change of leader until Ctrl-C.")
     private boolean listen;
 
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            description = "How long nobody leads after the leader has crashed. Default: 10s.")
+            description = "Time to live of the lease: how long the election has no leader after a crash. Default: 10s.")
     private Duration ttl = Duration.ofSeconds(10);
 
     ElectCommand(Session session) {
@@ -63,7 +64,7 @@ final class ElectCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (listen && proposal != null) {
-            throw new UsageException("PROPOSAL and --listen exclude each other");
+            throw new UsageException("PROPOSAL and --listen are mutually exclusive");
         }
         try (KvClient db = session.connect()) {
             LeaderElection election = LeaderElection.of(db, name, ttl);
@@ -86,7 +87,7 @@ final class ElectCommand implements Callable<Integer> {
     private int show(LeaderElection election) {
         Optional<Leader> leader = election.leader();
         if (leader.isEmpty()) {
-            session.console().note("nobody leads '" + name + "'");
+            session.console().note("election '" + name + "' has no leader");
             return ExitCode.NO;
         }
         print(leader);

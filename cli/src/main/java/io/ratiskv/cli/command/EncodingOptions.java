@@ -6,27 +6,28 @@ import io.ratiskv.cli.text.Quoting;
 import io.ratiskv.client.Bytes;
 import picocli.CommandLine.Option;
 
-/** How keys and values are typed and shown. */
+/** Options for the encoding of keys and values in arguments and output. */
 final class EncodingOptions {
-    @Option(names = "--hex", description = "Keys and values are typed and shown in hexadecimal.")
+    @Option(names = "--hex", description = "Read and print keys and values in hexadecimal.")
     private boolean hex;
 
-    @Option(names = "--base64", description = "Keys and values are typed and shown in base64.")
+    @Option(names = "--base64", description = "Read and print keys and values in base64.")
     private boolean base64;
 
     @Option(
             names = "--escaped",
-            description = "Keys and values are typed as they are shown: \\n \\r \\t \\\\ and \\xHH for any byte.")
+            description = "Interpret escapes in keys and values, as kvctl prints them: \\n \\r \\t \\\\ and \\xHH"
+                    + " for any byte.")
     private boolean escaped;
 
     Encoding encoding() {
         if ((hex ? 1 : 0) + (base64 ? 1 : 0) + (escaped ? 1 : 0) > 1) {
-            throw new UsageException("--hex, --base64 and --escaped exclude each other");
+            throw new UsageException("--hex, --base64 and --escaped are mutually exclusive");
         }
         return hex ? Encoding.HEX : base64 ? Encoding.BASE64 : Encoding.TEXT;
     }
 
-    /** What the user typed; {@code what} names it in a complaint. */
+    /** Decodes an argument; {@code what} identifies it in error messages. */
     Bytes decode(String what, String typed) {
         try {
             return escaped ? Quoting.unescape(typed) : encoding().decode(typed);
@@ -35,7 +36,7 @@ final class EncodingOptions {
         }
     }
 
-    /** A key, which must not be empty. */
+    /** Decodes a key, which must not be empty. */
     Bytes key(String typed) {
         Bytes key = decode("KEY", typed);
         if (key.isEmpty()) {

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs a command for each event, one after the other, with the event in its environment and the value on its standard
+ * Runs a program for each watch event, one at a time, with the event in its environment and the value on its standard
  * input.
  */
 final class EventCommand {
@@ -21,7 +21,11 @@ final class EventCommand {
     private final FedProgram program;
     private long failures;
 
-    /** @param words a single one is given to the shell */
+    /**
+     * Prepares the program.
+     *
+     * @param words the program and its arguments; a single word is run by the shell
+     */
     EventCommand(Console console, Encoding encoding, List<String> words) {
         this.console = console;
         this.encoding = encoding;
@@ -35,13 +39,14 @@ final class EventCommand {
     void run(String type, KeyValue entry) throws InterruptedException {
         Map<String, String> environment = new HashMap<>();
         environment.put("RATISKV_EVENT_TYPE", type);
-        // Text reaches the command as it is; what no variable can hold is escaped, as kvctl shows it.
+        // A text key is passed unchanged. A key that an environment variable cannot hold is escaped as in kvctl's
+        // output.
         Optional<String> key =
                 Quoting.asText(entry.key()).filter(text -> encoding == Encoding.TEXT && text.indexOf('\0') < 0);
         environment.put("RATISKV_EVENT_KEY", key.orElseGet(() -> encoding.encode(entry.key())));
         environment.put("RATISKV_EVENT_REVISION", Long.toString(entry.modRevision()));
         if (entry.value().length() <= VALUE_BYTES_MAX) {
-            // No variable can hold a zero byte.
+            // An environment variable cannot contain a zero byte.
             Quoting.asText(entry.value())
                     .filter(text -> text.indexOf('\0') < 0)
                     .ifPresent(text -> environment.put("RATISKV_EVENT_VALUE", text));
@@ -49,8 +54,8 @@ final class EventCommand {
         int code = program.run(environment, entry.value().toArray());
         if (code != 0) {
             failures++;
-            console.note("the command ended with " + code + " for " + type + " " + encoding.encode(entry.key())
-                    + " of revision " + entry.modRevision());
+            console.note("the command exited with " + code + " for " + type + " " + encoding.encode(entry.key())
+                    + " at revision " + entry.modRevision());
         }
     }
 }

@@ -10,22 +10,26 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 
-/** A program of the user's that is run over and over, each time with something else on its standard input. */
+/** Runs the program given by {@code --exec}, once per event or message, with the data on its standard input. */
 final class FedProgram {
     private final Console console;
     private final List<String> words;
 
-    /** @param words a single one is given to the shell */
+    /**
+     * Prepares the program.
+     *
+     * @param words the program and its arguments; a single word is run by the shell
+     */
     FedProgram(Console console, List<String> words) {
         this.console = console;
         this.words = words.size() == 1 ? List.of("sh", "-c", words.get(0)) : List.copyOf(words);
     }
 
     /**
-     * Runs it to its end; what it prints goes to our own output.
+     * Runs the program to completion and copies its output to kvctl's.
      *
-     * @param environment on top of our own
-     * @return its exit code; {@link ExitCode#LOCAL} in place of 0 if its standard output could not be read
+     * @param environment variables added to kvctl's own
+     * @return its exit code, or {@link ExitCode#LOCAL} instead of 0 if its standard output could not be read
      */
     int run(Map<String, String> environment, byte[] input) throws InterruptedException {
         ProcessBuilder builder =
@@ -62,7 +66,7 @@ final class FedProgram {
         try (to) {
             to.write(input);
         } catch (IOException unread) {
-            // Most programs do not read what they are given: no reason to complain.
+            // Many programs do not read their input; that is not an error.
             console.err().flush();
         }
     }

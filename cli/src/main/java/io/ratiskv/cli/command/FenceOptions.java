@@ -7,16 +7,16 @@ import io.ratiskv.client.Kv;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Fences that go with a write. */
+/** The option that attaches fencing tokens to a write. */
 final class FenceOptions {
     @Option(
             names = "--fence",
             paramLabel = "[START=]TOKEN",
-            description = "Fence for protected ranges, as 'kvctl lock' gives it out; with START for the one that begins"
-                    + " there. May be repeated.")
+            description = "Fencing token from 'kvctl lock' for writing to protected ranges. With START, it applies"
+                    + " only to the range that starts at that key. May be repeated.")
     private List<String> typed = List.of();
 
-    /** The store as one who has these fences writes to it. */
+    /** Returns a view of the store that attaches the tokens to every write. */
     Kv on(Kv db) {
         return typed.isEmpty()
                 ? db
@@ -33,6 +33,6 @@ final class FenceOptions {
         } catch (NumberFormatException malformed) {
             throw new UsageException("--fence: '" + typed + "' is not TOKEN or START=TOKEN");
         }
-        throw new UsageException("--fence: the token must be above 0, is '" + typed + "'");
+        throw new UsageException("--fence: the token must be positive, is '" + typed + "'");
     }
 }

@@ -7,21 +7,22 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The encoding of a text file that a command reads. */
+/** The option for the character encoding of an input file. */
 final class FileEncoding {
     @Option(
             names = "--encoding",
             paramLabel = "NAME",
-            description = "Encoding of the file, such as windows-1252. Default: UTF-8; UTF-16 is recognized.")
+            description = "Encoding of the file, such as windows-1252. Default: UTF-8; UTF-16 is detected"
+                    + " automatically.")
     private @Nullable Charset encoding;
 
     Optional<Charset> charset() {
         return Optional.ofNullable(encoding);
     }
 
-    /** The message about a file that is in another encoding. */
+    /** Returns the error for a file that cannot be decoded. */
     static UsageException refused(String file, TextInput.UndecodableException other) {
         return new UsageException(
-                file + ", " + other.getMessage() + ", or name its encoding, such as --encoding windows-1252");
+                file + ", " + other.getMessage() + ", or specify its encoding, such as --encoding windows-1252");
     }
 }

@@ -17,13 +17,13 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "get",
-        description = "Reads a key. Ends with 1 if there is none.",
+        description = "Reads a key. Exits with 1 if it does not exist.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl get greeting                       the value",
             "  kvctl get greeting -o json               with its revisions",
             "  kvctl get greeting --rev 17              the value at revision 17",
-            "  kvctl get logo --raw > logo.png          the very bytes",
+            "  kvctl get logo --raw > logo.png          the exact bytes",
             "  kvctl get a --consistency bounded --max-age 500ms"
         })
 final class GetCommand implements Callable<Integer> {
@@ -38,7 +38,7 @@ final class GetCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
     private String key = "";
 
-    @Option(names = "--raw", description = "Write the value's bytes and nothing else.")
+    @Option(names = "--raw", description = "Print only the bytes of the value, without a newline.")
     private boolean raw;
 
     GetCommand(Session session) {

@@ -11,19 +11,19 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Who may do what with which keys. */
+/** Arguments that describe a grant: a role or user, a verb, and the keys, queues or topics it applies to. */
 final class GrantArguments {
     private static final String READ_WRITE = "read-write";
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The role; of 'test' the user.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "The role, or for 'test' the user.")
     private String name = "";
 
     @Parameters(
             index = "1",
             paramLabel = "VERB",
             description = {
-                "With keys: read, write, read-write. With queues and topics: send, receive, manage.",
-                "With the whole cluster: observe, operate, backup, admin."
+                "For keys: read, write, read-write. For queues and topics: send, receive, manage.",
+                "For the whole cluster: observe, operate, backup, admin."
             })
     private String verb = "";
 
@@ -31,10 +31,10 @@ final class GrantArguments {
             index = "2",
             arity = "0..1",
             paramLabel = "START",
-            description = "The key, queue or topic, or the first of several.")
+            description = "The key, queue or topic, or the start of a range.")
     private @Nullable String start;
 
-    @Parameters(index = "3", arity = "0..1", paramLabel = "END", description = "First one that is not meant any more.")
+    @Parameters(index = "3", arity = "0..1", paramLabel = "END", description = "End of the range (exclusive).")
     private @Nullable String end;
 
     @Mixin
@@ -43,12 +43,12 @@ final class GrantArguments {
     @Mixin
     private EncodingOptions encoding = new EncodingOptions();
 
-    /** Of the role or the user. */
+    /** Returns the name of the role or user. */
     String name() {
         return name;
     }
 
-    /** One, or two for read-write. */
+    /** Returns one grant, or two for {@code read-write}. */
     List<Grant> grants() {
         if (verb.equals(READ_WRITE)) {
             KeyRange range = flags.range(start, end, encoding, true);
@@ -57,16 +57,17 @@ final class GrantArguments {
         Grant.Verb known = Arrays.stream(Grant.Verb.values())
                 .filter(one -> one != Grant.Verb.OTHER && word(one).equals(verb))
                 .findFirst()
-                .orElseThrow(() -> new UsageException("'" + verb + "' is no verb; there are " + READ_WRITE + ", "
-                        + Arrays.stream(Grant.Verb.values())
-                                .filter(one -> one != Grant.Verb.OTHER)
-                                .map(GrantArguments::word)
-                                .collect(Collectors.joining(", "))));
+                .orElseThrow(() ->
+                        new UsageException("unknown verb '" + verb + "'; expected one of " + READ_WRITE + ", "
+                                + Arrays.stream(Grant.Verb.values())
+                                        .filter(one -> one != Grant.Verb.OTHER)
+                                        .map(GrantArguments::word)
+                                        .collect(Collectors.joining(", "))));
         if (known.isRanged()) {
             return List.of(Grant.of(known, flags.range(start, end, encoding, true)));
         }
         if (start != null) {
-            throw new UsageException("'" + verb + "' is about the whole cluster: leave out what follows it");
+            throw new UsageException("'" + verb + "' applies to the whole cluster and takes no further arguments");
         }
         return List.of(Grant.of(known));
     }

@@ -15,15 +15,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that is waited for, and then held while a program runs or until kvctl is asked to end. Waiting is
- * interrupted when kvctl is asked to end. The program, with everything that it has started, is asked to end (SIGTERM)
- * when the lease is at risk or kvctl itself is asked to end, and is ended (SIGKILL) when the lease is lost. None of it
- * runs any more when {@link #run} returns from a program that was asked to end.
+ * Supervises a lock or leadership: waits for it, then holds it while a program runs or until kvctl receives a
+ * termination signal.
  *
- * <p>Thread: the command's; notified of the lease on the client's executor, and of the end of kvctl on its own thread.
+ * <p>A signal interrupts the wait. The program and all its descendants receive SIGTERM when the lease is at risk or
+ * kvctl receives a signal, and SIGKILL when the lease is lost. If the program was terminated, none of these processes
+ * is running when {@link #run} returns.
+ *
+ * <p>Threads: used by the command's thread. Lease changes arrive on the client's executor, and signals on a shutdown
+ * hook.
  */
 final class Held implements AutoCloseable {
-    /** After a signal: time for the program to end, and then for what is held to be given back. */
+    /** After a signal, the time allowed for the program to exit, and again for releasing the lock. */
     static final Duration GRACE = Duration.ofSeconds(10);
 
     private final Console console;
@@ -37,26 +40,30 @@ final class Held implements AutoCloseable {
     private @Nullable ProcessTree program;
     private Lease.State state = Lease.State.ALIVE;
 
-    /** The program was asked to end because of the lease. */
+    /** Whether the program was terminated because of the lease. */
     private boolean stopped;
 
-    /** kvctl was asked to end. */
+    /** Whether kvctl has received a termination signal. */
     private boolean ending;
 
-    /** @param what for people: "the lock 'a'" */
+    /**
+     * Installs the shutdown hook.
+     *
+     * @param what describes the lock or leadership in messages, such as "lock 'a'"
+     */
     Held(Console console, String what) {
         this.console = console;
         this.what = what;
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /** It is held from now on. Returns who is to be notified of the lease. */
+    /** Marks the lock as acquired and returns the listener for the state of its lease. */
     Consumer<Lease.State> begins() {
         lock.lock();
         try {
             waits = false;
             if (ending) {
-                // It was meant for the waiting, and would cut off the giving back.
+                // The interrupt was meant for the wait, and would abort the release.
                 Thread.interrupted();
             }
             return this::changed;
@@ -73,7 +80,7 @@ final class Held implements AutoCloseable {
             }
             state = newState;
             if (newState == Lease.State.AT_RISK) {
-                console.note("kvctl: " + what + " is at risk: the cluster has not answered in time");
+                console.note("kvctl: " + what + " is at risk: the cluster did not respond in time");
                 endProgram(false);
             } else if (newState == Lease.State.LOST) {
                 console.note("kvctl: " + what + " is lost");
@@ -99,8 +106,8 @@ final class Held implements AutoCloseable {
     }
 
     /**
-     * Runs the program; answers its exit code, or {@link ExitCode#LOST} if it was ended because of the lease. Does not
-     * start it if kvctl was asked to end before.
+     * Runs the program and returns its exit code, or {@link ExitCode#LOST} if it was terminated because of the lease.
+     * Does not start it if kvctl has already received a signal.
      */
     int run(List<String> command, Map<String, String> environment) throws InterruptedException, IOException {
         ProcessBuilder builder = new ProcessBuilder(command)
@@ -146,7 +153,7 @@ final class Held implements AutoCloseable {
         }
     }
 
-    /** Waits until the lease is lost, or kvctl is asked to end. */
+    /** Waits until the lease is lost or kvctl receives a signal. */
     int await() throws InterruptedException {
         ends.await();
         lock.lock();
@@ -157,7 +164,7 @@ final class Held implements AutoCloseable {
         }
     }
 
-    /** kvctl is asked to end: returns once everything is given back, or could not be. */
+    /** Handles a termination signal. Returns when the lock has been released or the grace period is over. */
     void askedToEnd() {
         ends.countDown();
         ProcessTree running;
@@ -176,23 +183,23 @@ final class Held implements AutoCloseable {
                 running.terminate();
                 running.awaitEnd(GRACE);
             }
-            // Giving back is done where it was taken; what is not back by then goes when the lease ends.
+            // The command's thread releases the lock. If it does not do so in time, the lease expires.
             if (!released.await(GRACE.toMillis(), TimeUnit.MILLISECONDS)) {
-                console.note("kvctl: " + what + " could not be given back; it is free when its lease ends");
+                console.note("kvctl: " + what + " could not be released; it becomes free when its lease expires");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** It was given back. */
+    /** Reports that the lock has been released. */
     @Override
     public void close() {
         released.countDown();
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException ending) {
-            // The hook runs already, and has what it waits for.
+            // The hook is already running, and its latch has been released.
             return;
         }
     }

@@ -19,7 +19,7 @@ final class HelpCommand implements Callable<Integer> {
     private final Session session;
     private final CommandLine line;
 
-    @Parameters(arity = "0..*", paramLabel = "COMMAND", description = "Which one, such as 'member add'.")
+    @Parameters(arity = "0..*", paramLabel = "COMMAND", description = "Command to describe, such as 'member add'.")
     private List<String> command = List.of();
 
     HelpCommand(Session session, CommandLine line) {
@@ -34,8 +34,8 @@ final class HelpCommand implements Callable<Integer> {
             Map<String, CommandLine> there = described.getSubcommands();
             described = there.get(word);
             if (described == null) {
-                throw new UsageException("there is no command '" + String.join(" ", command) + "'"
-                        + (there.isEmpty() ? "" : "; there are " + String.join(", ", there.keySet())));
+                throw new UsageException("unknown command '" + String.join(" ", command) + "'"
+                        + (there.isEmpty() ? "" : "; expected one of " + String.join(", ", there.keySet())));
             }
         }
         described.usage(session.console().out());

@@ -5,25 +5,25 @@ import io.ratiskv.cli.session.UsageException;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Where members serve metrics and probes: 200 above their clients' ports, unless another place is given. */
+/** The option for the addresses at which members serve metrics and probes. The default is the client port plus 200. */
 final class HttpOptions {
-    /** As a member's http.listen is by default. */
+    /** Matches the default of a member's {@code http.listen}. */
     private static final int PORTS_AWAY = 200;
 
     @Option(
             names = "--http",
             split = ",",
             paramLabel = "HOST:PORT",
-            description =
-                    "HTTP addresses of the members (http.listen), in the order of their names; with certificates, ports 100"
-                            + " higher are asked. Default: their clients' addresses, ports 200 higher.")
+            description = "HTTP addresses of the members (http.listen), ordered by member name. With certificates,"
+                    + " kvctl adds 100 to each port. Default: the client addresses, with 200 added to each"
+                    + " port.")
     private List<String> addresses = List.of();
 
-    /** Of the members, in this order, as many as there are. */
+    /** Returns the HTTP address of each member, in the same order. */
     List<String> of(List<MemberView> views) {
         if (!addresses.isEmpty() && addresses.size() != views.size()) {
             throw new UsageException(
-                    "--http names " + addresses.size() + " addresses, but there are " + views.size() + " members");
+                    "--http has " + addresses.size() + " addresses, but there are " + views.size() + " members");
         }
         return addresses.isEmpty()
                 ? views.stream().map(view -> beside(view.endpoint())).toList()

@@ -5,8 +5,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ctrl-C and SIGTERM as a request to end: the command is notified, may finish its current step, print its result and
- * choose the exit code. Otherwise the process would end with the signal's number, in the middle of a line.
+ * Turns Ctrl-C and SIGTERM into a graceful shutdown. The command is notified and can finish its current step, print its
+ * result and choose the exit code. Otherwise the process would exit with the signal's code, possibly in the middle of a
+ * line.
  */
 final class Interruption implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 10;
@@ -17,11 +18,15 @@ final class Interruption implements AutoCloseable {
     private volatile boolean asked;
     private volatile int exitCode = ExitCode.NO;
 
-    /** How a process ends; see {@link Runtime}. */
+    /** The shutdown methods of {@link Runtime}, which tests replace. */
     interface Ending {
         void hook(Thread hook);
 
-        /** @throws IllegalStateException if the process is ending already */
+        /**
+         * Removes a shutdown hook.
+         *
+         * @throws IllegalStateException if the process is already shutting down
+         */
         void unhook(Thread hook);
 
         void halt(int exitCode);
@@ -44,7 +49,11 @@ final class Interruption implements AutoCloseable {
         }
     }
 
-    /** @param stop stops what is under way; it may have ended by then */
+    /**
+     * Installs the shutdown hook.
+     *
+     * @param stop stops the work in progress, which may already have finished
+     */
     Interruption(Runnable stop) {
         this(stop, new OfThisProcess());
     }
@@ -65,7 +74,7 @@ final class Interruption implements AutoCloseable {
         return asked;
     }
 
-    /** The exit code, if the process was asked to end; 1 if it does not come in time. */
+    /** Sets the exit code to use after a signal, and returns it. If it is not set in time, the process exits with 1. */
     int endsWith(int code) {
         exitCode = code;
         return code;
@@ -74,7 +83,7 @@ final class Interruption implements AutoCloseable {
     private void awaitDone() {
         try {
             boolean ended = done.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
-            // Hooks cannot choose the exit code otherwise; there are no others that matter here.
+            // Only halt() lets a shutdown hook choose the exit code. No other hook matters here.
             ending.halt(ended ? exitCode : ExitCode.NO);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -90,7 +99,7 @@ final class Interruption implements AutoCloseable {
         try {
             ending.unhook(hook);
         } catch (IllegalStateException askedMeanwhile) {
-            // The hook is about to run, and has what it waits for.
+            // The hook is about to run, and its latch has been released.
             return;
         }
     }

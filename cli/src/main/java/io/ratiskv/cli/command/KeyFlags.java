@@ -6,36 +6,36 @@ import io.ratiskv.client.KeyRange;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What START means that stands without END. */
+/** Options that define a key range when END is omitted. */
 final class KeyFlags {
-    @Option(names = "--prefix", description = "Every key that begins with START.")
+    @Option(names = "--prefix", description = "Select all keys that start with START.")
     private boolean prefix;
 
-    @Option(names = "--from-key", description = "START and every key after it.")
+    @Option(names = "--from-key", description = "Select START and all keys after it.")
     private boolean fromKey;
 
-    @Option(names = "--all", description = "Every key.")
+    @Option(names = "--all", description = "Select all keys.")
     private boolean all;
 
-    /** Whether START may be empty, and every key is meant then. */
+    /** Returns whether an empty START is allowed, in which case it selects all keys. */
     boolean isOpen() {
         return prefix || fromKey;
     }
 
-    /** The keys; {@code startAloneIsOneKey}: else a START without END and flags is refused. */
+    /** Returns the selected range. START without END or an option is rejected unless {@code startAloneIsOneKey}. */
     KeyRange range(@Nullable String start, @Nullable String end, EncodingOptions encoding, boolean startAloneIsOneKey) {
         int given = (prefix ? 1 : 0) + (fromKey ? 1 : 0) + (all ? 1 : 0) + (end != null ? 1 : 0);
         if (given > 1) {
-            throw new UsageException("END, --prefix, --from-key and --all exclude each other");
+            throw new UsageException("END, --prefix, --from-key and --all are mutually exclusive");
         }
         if (all) {
             if (start != null) {
-                throw new UsageException("--all wants no START");
+                throw new UsageException("--all cannot be combined with START");
             }
             return KeyRange.all();
         }
         if (start == null) {
-            throw new UsageException("which keys? START END, START --prefix, START --from-key, or --all");
+            throw new UsageException("specify the keys: START END, START --prefix, START --from-key, or --all");
         }
         Bytes first = encoding.decode("START", start);
         if (prefix) {
@@ -48,7 +48,9 @@ final class KeyFlags {
             return between(first, encoding.decode("END", end));
         }
         if (!startAloneIsOneKey) {
-            throw new UsageException("what of START? Add END, --prefix or --from-key; for one key use 'kvctl get'");
+            throw new UsageException(
+                    "START alone is not a range: add END, --prefix or --from-key, or use 'kvctl get' for a"
+                            + " single key");
         }
         return KeyRange.key(encoding.key(start));
     }

@@ -6,26 +6,28 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Which keys: from START to END, or what START means. */
+/** Arguments and options that select a key or a range of keys. */
 final class KeySelection {
     @Parameters(index = "0", arity = "0..1", paramLabel = "START", description = "First key, or a prefix.")
     private @Nullable String start;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "END", description = "First key that is not meant any more.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "END", description = "End of the range (exclusive).")
     private @Nullable String end;
 
     @Mixin
     private KeyFlags flags = new KeyFlags();
 
-    /** The keys; {@code startAloneIsOneKey}: else a START without END and flags is refused. */
+    /** Returns the selected range. START without END or an option is rejected unless {@code startAloneIsOneKey}. */
     KeyRange range(EncodingOptions encoding, boolean startAloneIsOneKey) {
         return flags.range(start, end, encoding, startAloneIsOneKey);
     }
 
-    /** As {@link #range}; a variable that a script did not set deletes nothing. */
+    /**
+     * Like {@link #range}, but rejects an empty START, so that an unset variable in a script does not delete all keys.
+     */
     KeyRange rangeToDelete(EncodingOptions encoding) {
         if (flags.isOpen() && "".equals(start)) {
-            throw new UsageException("START is empty, and every key would be deleted; if that is meant: --all");
+            throw new UsageException("START is empty, which would delete every key; use --all if that is intended");
         }
         return range(encoding, true);
     }

@@ -17,12 +17,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "kill",
-        description =
-                "Ends a member of a local cluster at once, as a crash would (SIGKILL). 'kvctl up' starts it again.",
+        description = "Kills a member of a local cluster with SIGKILL to simulate a crash. 'kvctl up' restarts it.",
         footerHeading = "%nExamples:%n",
-        footer = {"  kvctl kill leader                   whoever leads now", "  kvctl kill n2"})
+        footer = {"  kvctl kill leader                   the current leader", "  kvctl kill n2"})
 final class KillCommand implements Callable<Integer> {
-    /** An election may be under way. */
+    /** How long to wait for a leader, since an election may be in progress. */
     private static final Duration ELECTION_TIME = Duration.ofSeconds(10);
 
     private final Session session;
@@ -30,7 +29,7 @@ final class KillCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions where = new ClusterOptions();
 
-    @Parameters(index = "0", paramLabel = "MEMBER", description = "Its name, or 'leader'.")
+    @Parameters(index = "0", paramLabel = "MEMBER", description = "Name of the member, or 'leader'.")
     private String name = "";
 
     KillCommand(Session session) {
@@ -46,7 +45,7 @@ final class KillCommand implements Callable<Integer> {
         session.console()
                 .out()
                 .println("killed " + member.id() + (leads ? ", the leader" : "") + " (process " + pid
-                        + "); 'kvctl up' starts it again");
+                        + "); 'kvctl up' restarts it");
         return ExitCode.OK;
     }
 
@@ -60,7 +59,7 @@ final class KillCommand implements Callable<Integer> {
                     return leader.get().id();
                 }
                 if (System.nanoTime() > deadline) {
-                    throw new LocalClusterException("nobody leads; name a member: "
+                    throw new LocalClusterException("there is no leader; specify one of the members "
                             + String.join(
                                     ", ",
                                     cluster.members().stream()

@@ -5,11 +5,11 @@ import io.ratiskv.cli.output.Row;
 import io.ratiskv.cli.text.Encoding;
 import io.ratiskv.client.KeyValue;
 
-/** Keys as rows. */
+/** Converts key-value entries to output rows. */
 final class KvRows {
     private KvRows() {}
 
-    /** As much of the key as fits the format. */
+    /** Returns a row for the entry. The simple format omits the revisions. */
     static Row row(KeyValue entry, Encoding encoding, Format format, boolean withValue) {
         Row row = new Row().bytes("key", entry.key(), encoding);
         if (withValue) {

@@ -20,20 +20,20 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "lease",
-        description = "Leases: keys that are put with one go away when it ends.",
+        description = "Manages leases. The keys attached to a lease are deleted when it expires or is revoked.",
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  kvctl lease grant 30s               answers the lease's id",
-            "  kvctl put here yes --lease 17       a key that goes away with lease 17",
-            "  kvctl lease keep-alive 17           until Ctrl-C",
-            "  kvctl lease timetolive 17 --keys    how long it lives, and what hangs on it",
-            "  kvctl lease revoke 17               ends it now, and its keys with it"
+            "  kvctl lease grant 30s               print the ID of a new lease",
+            "  kvctl put here yes --lease 17       attach a key to lease 17",
+            "  kvctl lease keep-alive 17           renew it until Ctrl-C",
+            "  kvctl lease timetolive 17 --keys    show its remaining time and its keys",
+            "  kvctl lease revoke 17               revoke it and delete its keys"
         })
 final class LeaseCommand extends CommandGroup {
     private LeaseCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new LeaseCommand())
                 .addSubcommand(new Grant(session))
@@ -53,7 +53,7 @@ final class LeaseCommand extends CommandGroup {
 
     @Command(
             name = "grant",
-            description = "Grants a lease that is valid for TTL, 100ms to 24h.",
+            description = "Grants a lease with a time to live of 100ms to 24h.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl lease grant 30s", "  kvctl lease grant 1h --id 17"})
     static final class Grant implements Callable<Integer> {
@@ -62,7 +62,10 @@ final class LeaseCommand extends CommandGroup {
         @Parameters(index = "0", paramLabel = "TTL", description = "Time to live, such as 500ms, 30s, 1h.")
         private Duration ttl = Duration.ZERO;
 
-        @Option(names = "--id", paramLabel = "ID", description = "Its id, above 0. Default: the cluster chooses.")
+        @Option(
+                names = "--id",
+                paramLabel = "ID",
+                description = "ID of the lease, a positive number. Default: chosen by the cluster.")
         private @Nullable Long id;
 
         Grant(Session session) {
@@ -83,13 +86,13 @@ final class LeaseCommand extends CommandGroup {
 
     @Command(
             name = "revoke",
-            description = "Ends a lease and deletes its keys, at one revision.",
+            description = "Revokes a lease and atomically deletes its keys.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl lease revoke 17"})
     static final class Revoke implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "ID", description = "The lease.")
+        @Parameters(index = "0", paramLabel = "ID", description = "ID of the lease.")
         private long id;
 
         Revoke(Session session) {
@@ -109,16 +112,16 @@ final class LeaseCommand extends CommandGroup {
 
     @Command(
             name = "timetolive",
-            description = "How long a lease is valid.",
+            description = "Shows the remaining time to live of a lease.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl lease timetolive 17", "  kvctl lease timetolive 17 --keys -o json"})
     static final class TimeToLive implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "ID", description = "The lease.")
+        @Parameters(index = "0", paramLabel = "ID", description = "ID of the lease.")
         private long id;
 
-        @Option(names = "--keys", description = "Show the keys that are attached to it, too.")
+        @Option(names = "--keys", description = "Also list the attached keys.")
         private boolean keys;
 
         TimeToLive(Session session) {
@@ -130,8 +133,8 @@ final class LeaseCommand extends CommandGroup {
             try (KvClient db = session.connect()) {
                 LeaseInfo lease = db.leases().timeToLive(id, keys);
                 Row row = row(lease);
-                String simple = "lease " + id + " lives for " + Units.time(lease.remaining()) + " of "
-                        + Units.time(lease.ttl()) + ", " + lease.keyCount() + " keys";
+                String simple = "lease " + id + " has " + Units.time(lease.remaining()) + " of "
+                        + Units.time(lease.ttl()) + " left, " + lease.keyCount() + " keys";
                 if (keys) {
                     List<String> shown =
                             lease.keys().stream().map(Encoding.TEXT::encode).toList();
@@ -151,7 +154,7 @@ final class LeaseCommand extends CommandGroup {
 
     @Command(
             name = "list",
-            description = "Every lease, by id.",
+            description = "Lists all leases, ordered by ID.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl lease list", "  kvctl lease list -o json"})
     static final class ListAll implements Callable<Integer> {
@@ -165,7 +168,7 @@ final class LeaseCommand extends CommandGroup {
         public Integer call() {
             try (KvClient db = session.connect()) {
                 List<LeaseInfo> leases = db.leases().list();
-                list(session, "leases", leases.stream().map(LeaseCommand::row).toList(), "there is no lease");
+                list(session, "leases", leases.stream().map(LeaseCommand::row).toList(), "there are no leases");
                 return ExitCode.OK;
             }
         }

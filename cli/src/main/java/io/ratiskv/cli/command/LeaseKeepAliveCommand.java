@@ -17,10 +17,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "keep-alive",
         description = {
-            "Keeps a lease alive until Ctrl-C, across outages that are shorter than its time to live: when the cluster"
-                    + " does not answer for a fifth of that, the lease is at risk, and this goes on.",
-            "Ends with 5 when there is no such lease (any more), with 7 when the cluster has not answered for its whole"
-                    + " time to live; with 3 if it does not answer at all."
+            "Renews a lease until Ctrl-C, and tolerates outages shorter than its time to live. If the"
+                    + " cluster does not respond for a fifth of that time, reports the lease as at risk and"
+                    + " keeps retrying.",
+            "Exits with 5 if the lease does not exist or has expired, with 7 if the cluster has not"
+                    + " responded for the whole time to live, and with 3 if it does not respond to the first"
+                    + " renewal."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  kvctl lease keep-alive 17", "  kvctl lease keep-alive 17 --once"})
@@ -30,10 +32,10 @@ final class LeaseKeepAliveCommand implements Callable<Integer> {
 
     private final Session session;
 
-    @Parameters(index = "0", paramLabel = "ID", description = "The lease.")
+    @Parameters(index = "0", paramLabel = "ID", description = "ID of the lease.")
     private long id;
 
-    @Option(names = "--once", description = "Just once.")
+    @Option(names = "--once", description = "Renew the lease once and exit.")
     private boolean once;
 
     LeaseKeepAliveCommand(Session session) {
@@ -42,7 +44,7 @@ final class LeaseKeepAliveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        // Its time counts from when it was asked for: it may have been granted at once.
+        // The time to live counts from the request, because the cluster may have renewed the lease immediately.
         long asked = System.nanoTime();
         Duration ttl;
         try (KvClient db = session.connect()) {
@@ -54,7 +56,7 @@ final class LeaseKeepAliveCommand implements Callable<Integer> {
     private Duration keepAlive(KvClient db) {
         Duration ttl = db.leases().keepAlive(id);
         Row row = new Row().number("lease", id).number("ttl", ttl.toMillis(), Units.time(ttl));
-        session.output(Format.SIMPLE).one(row, "lease " + id + " lives for " + Units.time(ttl));
+        session.output(Format.SIMPLE).one(row, "lease " + id + " renewed for " + Units.time(ttl));
         session.console().out().flush();
         return ttl;
     }
@@ -76,7 +78,8 @@ final class LeaseKeepAliveCommand implements Callable<Integer> {
                         throw failure;
                     }
                     if (System.nanoTime() - kept >= ttl.toNanos()) {
-                        session.console().note("lease " + id + " is lost: nobody answered for " + Units.time(ttl));
+                        session.console()
+                                .note("lease " + id + " is lost: the cluster did not respond for " + Units.time(ttl));
                         return ExitCode.LOST;
                     }
                     session.console().note("lease " + id + " is at risk: " + failure.getMessage());
@@ -86,7 +89,7 @@ final class LeaseKeepAliveCommand implements Callable<Integer> {
         }
     }
 
-    /** An attempt ends while there is time for others. */
+    /** Returns a timeout that leaves time for further attempts before the lease expires. */
     private Duration timeout(Duration ttl) {
         Duration fifth = ttl.dividedBy(5);
         return shorter(session.timeout(), fifth.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : fifth);

@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Runs commands that come as lines, one after the other, over one client and with the options of the command that reads
- * them. What must be a process of its own is refused.
+ * Runs command lines for {@code batch} and {@code shell}, one at a time, with a shared client and the global options of
+ * the enclosing command. Rejects commands that need a process of their own.
  */
 final class LineCommands implements AutoCloseable {
-    /** The commands that respond and end. {@link #refusal} excludes their forms that do not. */
+    /** The commands that print a result and exit. {@link #refusal} excludes their long-running forms. */
     static final Set<String> NAMES = Set.of(
             "put",
             "get",
@@ -49,7 +49,7 @@ final class LineCommands implements AutoCloseable {
     private static final InputStream NO_INPUT = new InputStream() {
         @Override
         public int read() {
-            throw new UsageException("standard input is not available here; name a file instead");
+            throw new UsageException("standard input is not available in batch or shell; specify a file instead");
         }
 
         @Override
@@ -68,7 +68,7 @@ final class LineCommands implements AutoCloseable {
         this.client = new SharedClient(session.clients());
     }
 
-    /** Runs the line; answers its exit code. An empty line or a comment is done at once. */
+    /** Runs the line and returns its exit code. Empty lines and comments succeed. */
     int run(String line, PrintStream out, PrintStream err) {
         Console console = new Console(
                 NO_INPUT,
@@ -93,7 +93,7 @@ final class LineCommands implements AutoCloseable {
         }
         List<String> arguments = new ArrayList<>(List.of(Synonyms.translate(words.toArray(String[]::new))));
         if (!NAMES.contains(arguments.get(0))) {
-            console.note("kvctl: '" + words.get(0) + "' is not available here; there are "
+            console.note("kvctl: '" + words.get(0) + "' is not available here; the available commands are "
                     + String.join(", ", NAMES.stream().sorted().toList()));
             return ExitCode.USAGE;
         }
@@ -102,7 +102,7 @@ final class LineCommands implements AutoCloseable {
             console.note("kvctl: '" + String.join(" ", words) + "' is not available here: " + refusal.get());
             return ExitCode.USAGE;
         }
-        // Behind the command's name, so that options of the line itself are not given twice.
+        // Adds the global options after the command's name, unless the line has them already.
         session.givenOptions().forEach((name, value) -> {
             if (!arguments.contains(name) && !(name.equals("--output") && arguments.contains("-o"))) {
                 arguments.addAll(1, List.of(name, value));
@@ -146,7 +146,7 @@ final class LineCommands implements AutoCloseable {
         };
     }
 
-    /** The client that the lines share. */
+    /** Returns the client that all lines share. */
     Kv client() {
         return client.connect(session.access());
     }

@@ -16,12 +16,12 @@ import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 import picocli.CommandLine;
 
-/** Completes commands, their options, and keys of the store up to the next slash. */
+/** Completes commands, options and keys in the shell. Keys are completed up to the next slash. */
 final class LineCompleter implements Completer {
     private static final Set<String> TAKE_KEYS = Set.of("get", "put", "range", "del", "cas");
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
-    /** Keys looked at for one completion. */
+    /** Maximum number of keys read for one completion. */
     private static final int KEYS_MAX = 1_000;
 
     private final CommandLine line;
@@ -64,7 +64,7 @@ final class LineCompleter implements Completer {
                 keys.add(slash < 0 ? key : key.substring(0, slash + 1));
             }
         } catch (KvException noAnswer) {
-            // Nothing to offer; the command itself will report why.
+            // No candidates; the command itself will report the failure.
             return Set.of();
         }
         return keys;

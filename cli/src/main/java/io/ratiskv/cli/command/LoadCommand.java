@@ -31,11 +31,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "load",
         description = {
-            "Writes each row of a file as a key with its value. A file with a mistake is refused before anything is"
-                    + " written.",
-            "After an interruption run the same command again: it continues where it ended.",
-            "A file of settings (yaml, properties, env, map) is written in one commit. If it is too large for that, it"
-                    + " is written in several, with a warning; with --prune it is refused."
+            "Imports a file, writing each row as a key and value. A file with an error is rejected"
+                    + " before anything is written.",
+            "To resume an interrupted load, run the same command again.",
+            "A settings file (yaml, properties, env, map) is written in one commit. If it is too"
+                    + " large for that, it is written in several commits with a warning, or rejected with"
+                    + " --prune."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -44,7 +45,7 @@ import picocli.CommandLine.Parameters;
             "  kvctl load zones.json --at zones --key-prefix zone/ --key-field name",
             "",
             "  kvctl load application.yml --key-prefix config/shop/              also .properties and .env",
-            "  kvctl load application.yml --key-prefix config/shop/ --prune      and delete all other keys there",
+            "  kvctl load application.yml --key-prefix config/shop/ --prune      also delete other" + " keys there",
             "  kvctl load settings.json --format map --key-prefix config/shop/   the same in JSON",
             "",
             "  kvctl load all.dump                                               from 'kvctl dump'",
@@ -63,26 +64,27 @@ final class LoadCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "FILE",
-            description = "CSV, JSON, JSON lines, settings of an application, an export or a dump; - reads standard"
-                    + " input.")
+            description = "CSV, JSON, JSON lines, application settings, an export or a dump. Use - for standard input.")
     private String file = "";
 
     @Option(
             names = "--load-id",
             paramLabel = "NAME",
-            description = "Lets a load from standard input continue after an interruption. A file needs none.")
+            description = "Name under which a load from standard input can be resumed. Not needed for a file.")
     private @Nullable String loadId;
 
-    @Option(names = "--forget", description = "Forget how far an interrupted load came; write nothing.")
+    @Option(names = "--forget", description = "Discard the progress of an interrupted load without writing any rows.")
     private boolean forget;
 
     @Option(
             names = "--prune",
-            description = "For settings: in the same commit, delete the keys under --key-prefix that the file does not"
-                    + " have. Keys with a lease are kept.")
+            description = "For settings: in the same commit, delete the keys under --key-prefix that are not in the"
+                    + " file. Keys with a lease are kept.")
     private boolean prune;
 
-    /** Whether rows may have been written when a mistake is found: standard input cannot be checked first. */
+    /**
+     * Whether rows may already have been written when an error is found. Standard input cannot be validated in advance.
+     */
     private boolean isPartlyWritten;
 
     LoadCommand(Session session) {
@@ -106,7 +108,8 @@ final class LoadCommand implements Callable<Integer> {
             Loader loader = new Loader(db, plan);
             if (forget) {
                 loader.forget();
-                session.console().note("load '" + plan.id() + "' is forgotten; the keys it wrote stay");
+                session.console()
+                        .note("discarded the progress of load '" + plan.id() + "'; the keys it wrote are kept");
                 return ExitCode.OK;
             }
             String name = source.isFile() ? file : "standard input";
@@ -128,7 +131,7 @@ final class LoadCommand implements Callable<Integer> {
 
     private void checkPrune(SourceOptions.Reading reading) {
         if (!reading.format().isSettings() || forget) {
-            throw new UsageException("--prune is for loading settings: --format yaml, properties, env or map");
+            throw new UsageException("--prune applies only to loading settings: --format yaml, properties, env or map");
         }
         String prefix = reading.mapping().prefix();
         if (prefix.isEmpty() || Character.isLetterOrDigit(prefix.codePointBefore(prefix.length()))) {
@@ -145,8 +148,9 @@ final class LoadCommand implements Callable<Integer> {
             publication = Publication.read(rows);
         }
         if (prune && publication.size() == 0) {
-            throw new UsageException("the file has no settings, so --prune would delete every key under the prefix;"
-                    + " nothing was written. 'kvctl del PREFIX --prefix' does that");
+            throw new UsageException(
+                    "the file has no settings, so --prune would delete every key under the prefix; nothing"
+                            + " was written. Use 'kvctl del PREFIX --prefix' if that is intended");
         }
         Publication.Result result;
         try {
@@ -158,8 +162,9 @@ final class LoadCommand implements Callable<Integer> {
             }
             session.console()
                     .note("warning: the settings do not fit into one commit (" + tooLarge.getMessage()
-                            + ") and are written in several. Running applications see the states in between, and no"
-                            + " list elements are deleted; run the command again with --prune for that");
+                            + ") and are written in several. Running applications see the intermediate states, and"
+                            + " removed list elements are not deleted; run the command again with --prune to delete"
+                            + " them");
             show(loader.run(publication.rows()), plan, Optional.empty());
             return;
         }
@@ -175,7 +180,8 @@ final class LoadCommand implements Callable<Integer> {
         Optional<String> id =
                 Optional.ofNullable(loadId).or(() -> source.isFile() ? Optional.of(fingerprint) : Optional.empty());
         id.filter(name -> !name.matches("[A-Za-z0-9._-]{1,64}")).ifPresent(name -> {
-            throw new UsageException("--load-id: '" + name + "' may hold letters, digits, '.', '_', '-', at most 64");
+            throw new UsageException(
+                    "--load-id: '" + name + "' is not valid; use up to 64 letters, digits, '.', '_' and '-'");
         });
         return tuning.plan(id.orElseGet(tuning::randomId), fingerprint);
     }
@@ -185,7 +191,7 @@ final class LoadCommand implements Callable<Integer> {
         try (LoadProgress progress = new LoadProgress(session.console(), source, loader.counters())) {
             progress.start();
             if (source.isFile()) {
-                // Once more than needed, so that a mistake at its end does not leave half of it in the store.
+                // Validate the whole file first, so that an error near its end does not leave it partly loaded.
                 try (RowSource rows = reading.open(source)) {
                     Loader.check(rows);
                 }
@@ -214,7 +220,7 @@ final class LoadCommand implements Callable<Integer> {
                 written,
                 seconds,
                 written / seconds,
-                report.before() > 0 ? "; " + report.before() + " were in already" : "");
+                report.before() > 0 ? "; " + report.before() + " were already loaded" : "");
         if (commit.isPresent()) {
             Publication.Result result = commit.get();
             row = row.number("removed", result.removed()).number("revision", result.revision());

@@ -80,10 +80,10 @@ final class LoadProgress implements AutoCloseable {
         }
         line.append(String.format(Locale.ROOT, "%,d rows written, %,.0f rows/s", written, written / seconds));
         if (counters.skipped() > 0) {
-            line.append(String.format(Locale.ROOT, ", %,d were in already", counters.skipped()));
+            line.append(String.format(Locale.ROOT, ", %,d already loaded", counters.skipped()));
         }
         if (counters.retries() > 0) {
-            line.append(String.format(Locale.ROOT, ", %,d tries again", counters.retries()));
+            line.append(String.format(Locale.ROOT, ", %,d retries", counters.retries()));
         }
         return line.toString();
     }

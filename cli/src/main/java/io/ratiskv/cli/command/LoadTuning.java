@@ -6,25 +6,25 @@ import java.time.Duration;
 import java.util.UUID;
 import picocli.CommandLine.Option;
 
-/** How fast a load goes, and how patient it is. */
+/** Throughput and timeout options of {@code kvctl load}. */
 final class LoadTuning {
     @Option(
             names = "--lanes",
             paramLabel = "N",
-            description =
-                    "Transactions under way at a time, 1 to 256. Default: 16. A load that goes on keeps its number.")
+            description = "Number of concurrent transactions, 1 to 256. A resumed load keeps its original number."
+                    + " Default: 16.")
     private int lanes = LoadPlan.LANES;
 
     @Option(
             names = "--batch",
             paramLabel = "N",
-            description = "Most rows in one transaction. Default: 127, the members' limit.")
+            description = "Maximum number of rows per transaction. Default: 127, the members' limit.")
     private int batch = LoadPlan.BATCH_ROWS;
 
     @Option(
             names = "--patience",
             paramLabel = "TIME",
-            description = "How long to go on trying while the cluster does not answer. Default: 2m.")
+            description = "How long to keep retrying while the cluster is unavailable. Default: 2m.")
     private Duration patience = Duration.ofMinutes(2);
 
     LoadPlan plan(String id, String source) {
@@ -37,7 +37,7 @@ final class LoadTuning {
         return new LoadPlan(id, source, lanes, batch, LoadPlan.BATCH_BYTES, patience);
     }
 
-    /** For what cannot be run again: standard input without a name. */
+    /** Returns an ID for a load that cannot be resumed: standard input without {@code --load-id}. */
     String randomId() {
         return "once-" + UUID.randomUUID();
     }

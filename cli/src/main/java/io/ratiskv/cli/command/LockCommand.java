@@ -20,40 +20,45 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "lock",
         description = {
-            "Runs a command while it holds a lock; without one, holds the lock until Ctrl-C.",
-            "The command finds its fence in $RATISKV_FENCE. It gets SIGTERM when the lock is at risk, a fifth of the"
-                    + " time to live before its end, and SIGKILL when the lock is lost; then this ends with 7, else"
-                    + " with the command's exit code. With 1 if the lock was not to be had."
+            "Acquires a lock and runs a command while holding it. Without a command, holds the lock" + " until Ctrl-C.",
+            "The command receives the fencing token in $RATISKV_FENCE. It gets SIGTERM when the lock"
+                    + " is at risk (a fifth of the time to live before it expires) and SIGKILL when the lock is"
+                    + " lost; kvctl then exits with 7. Otherwise kvctl exits with the command's exit code, or"
+                    + " with 1 if the lock could not be acquired."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl lock locks/backup -- ./backup.sh",
-            "  kvctl lock locks/backup --wait 0s -- ./backup.sh     only if nobody holds it",
+            "  kvctl lock locks/backup --wait 0s -- ./backup.sh     only if the lock is free",
             "  kvctl lock locks/jobs -- sh -c 'kvctl put jobs/1 done --fence $RATISKV_FENCE'",
-            "  kvctl lock locks/jobs                                prints the fence and holds it"
+            "  kvctl lock locks/jobs                                print the token and hold the lock"
         })
 final class LockCommand implements Callable<Integer> {
     static final String FENCE = "RATISKV_FENCE";
 
     private final Session session;
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The lock.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the lock.")
     private String name = "";
 
     @Parameters(
             index = "1..*",
             arity = "0..*",
             paramLabel = "COMMAND",
-            description = "What to run, and its arguments; behind --.")
+            description = "Command to run and its arguments, after --.")
     private List<String> command = List.of();
 
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            description = "How long others wait if this crashes, and how long it may be cut off. Default: 10s.")
+            description = "Time to live of the lock's lease: how long others wait if kvctl crashes, and how long it"
+                    + " may be disconnected. Default: 10s.")
     private Duration ttl = Duration.ofSeconds(10);
 
-    @Option(names = "--wait", paramLabel = "TIME", description = "Wait at most so long. Default: for ever.")
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            description = "Maximum time to wait for the lock. Default: unlimited.")
     private @Nullable Duration wait;
 
     LockCommand(Session session) {
@@ -67,7 +72,7 @@ final class LockCommand implements Callable<Integer> {
             FencedLock lock = FencedLock.of(db, name, ttl);
             OptionalLong fence = wait == null ? OptionalLong.of(lock.lockAndGetFence()) : lock.tryLock(wait);
             if (fence.isEmpty()) {
-                session.console().note("lock '" + name + "' is held by somebody else");
+                session.console().note("lock '" + name + "' is held by another client");
                 return ExitCode.NO;
             }
             return hold(held, lock, fence.getAsLong());

@@ -18,11 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** One change of the members, with its progress as lines next to the answer. */
+/** Performs one membership change and reports its progress on standard error. */
 final class MemberChange {
     private static final Duration PAUSE = Duration.ofMillis(500);
 
-    /** It is for one field of the answer only. */
+    /** Short, because the leader is looked up only to choose the wording of the result. */
     private static final long LEADER_MILLIS = 2_000;
 
     private final Session session;
@@ -34,17 +34,21 @@ final class MemberChange {
         this.patience = patience;
     }
 
-    /** @param patience how long to wait for a process that does not answer yet */
+    /**
+     * Creates a change.
+     *
+     * @param patience how long to wait for a new member that does not respond yet
+     */
     static MemberChange of(Session session, Duration patience) {
         return new MemberChange(session, patience);
     }
 
     /**
-     * The message about the member.
+     * The wording of the result.
      *
-     * @param becomes by the change
-     * @param was before it
-     * @param is when nobody knows who made the change: this command may have, before an answer was lost
+     * @param becomes if this command made the change
+     * @param was if the change was not needed
+     * @param is if neither is certain, because this command may have made the change and lost the response
      */
     record Words(String becomes, String was, String is) {}
 
@@ -61,7 +65,7 @@ final class MemberChange {
         }
     }
 
-    /** Whether there is nothing to do; false if that is not known. */
+    /** Returns whether the change is already in effect, or false if that is unknown. */
     private boolean isSo(KvClient db, MembershipChange change) {
         Member wanted = change.member();
         try {
@@ -80,7 +84,7 @@ final class MemberChange {
         }
     }
 
-    /** As the first member has it that answers and knows one; empty if none does in time. */
+    /** Returns the leader according to the first member that reports one, or an empty string after a timeout. */
     private String leader(KvClient db) {
         CompletableFuture<String> leader = new CompletableFuture<>();
         for (String endpoint : session.endpoints()) {
@@ -98,7 +102,10 @@ final class MemberChange {
                 .join();
     }
 
-    /** A process that is starting does not listen yet, and on Kubernetes its name is not known yet. */
+    /**
+     * Retries while the new member is unreachable: a starting process does not listen yet, and on Kubernetes its name
+     * does not resolve yet.
+     */
     private boolean change(KvClient db, MembershipChange change) {
         long begun = System.nanoTime();
         while (true) {

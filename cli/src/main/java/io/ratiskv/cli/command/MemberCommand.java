@@ -13,8 +13,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "member",
         description = {
-            "Who is in the cluster, and changes of that. Every command may be repeated: what is so already is success.",
-            "A change that is refused was not begun; the reason says what to do instead."
+            "Lists and changes the members of the cluster. All changes are idempotent: a change that"
+                    + " is already in effect succeeds.",
+            "A rejected change has no effect, and its error message says what to do instead."
         },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
@@ -28,7 +29,7 @@ import picocli.CommandLine.Parameters;
 final class MemberCommand extends CommandGroup {
     private MemberCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new MemberCommand())
                 .addSubcommand(new MemberListCommand(session))
@@ -38,7 +39,7 @@ final class MemberCommand extends CommandGroup {
                 .addSubcommand(new MoveLeader(session));
     }
 
-    /** A change as a command. */
+    /** Base class of the commands that change the membership. */
     private abstract static class Change implements Callable<Integer> {
         private final Session session;
 
@@ -50,55 +51,57 @@ final class MemberCommand extends CommandGroup {
             return MemberChange.of(session, Duration.ZERO).make(change, words);
         }
 
-        /** One that needs a process that may still be starting. */
+        /** Makes a change that involves a process which may still be starting. */
         final int make(MembershipChange change, Starting process, MemberChange.Words words) {
             return MemberChange.of(session, process.wait).make(change, words);
         }
     }
 
-    /** Which of those that are in the cluster. */
+    /** The argument that names an existing member. */
     static final class Existing {
-        @Parameters(index = "0", paramLabel = "NAME", description = "The member.")
+        @Parameters(index = "0", paramLabel = "NAME", description = "Name of the member.")
         private String name = "";
     }
 
-    /** Where a member is found. */
+    /** Options for the addresses of a member. */
     static final class Place {
         @Option(
                 names = "--raft",
                 required = true,
                 paramLabel = "HOST:PORT",
-                description = "Where the other members reach it. A host name is looked up at every connect.")
+                description = "Address at which other members reach it for Raft. A host name is resolved on every"
+                        + " connection attempt.")
         private String raft = "";
 
         @Option(
                 names = "--client",
                 required = true,
                 paramLabel = "HOST:PORT",
-                description = "Where clients, and the other members' reads, reach it.")
+                description = "Address at which clients reach it. Other members also use it for reads.")
         private String client = "";
     }
 
-    /** How long a process may take until it answers. */
+    /** The option for how long to wait for a new member's process. */
     static final class Starting {
         @Option(
                 names = "--wait",
                 paramLabel = "TIME",
-                description = "How long to wait for its process to answer, if it is just starting. Default: 2m.")
+                description = "How long to wait for the member's process to respond while it starts. Default: 2m.")
         private Duration wait = Duration.ofMinutes(2);
     }
 
     @Command(
             name = "add",
             description = {
-                "Takes a member in. Start its process first: on an empty data directory, with cluster.bootstrap=false"
-                        + " and the same cluster.id.",
-                "It is filled before it votes; that is shown, and interrupting it does not stop it."
+                "Adds a member. Start its process first, with an empty data directory,"
+                        + " cluster.bootstrap=false and the same cluster.id.",
+                "The member catches up before it votes. kvctl shows the progress; interrupting kvctl does"
+                        + " not cancel the change."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl member add n4 --raft=h4:7200 --client=h4:7100"})
     static final class Add extends Change {
-        @Parameters(index = "0", paramLabel = "NAME", description = "Its name: its member.id.")
+        @Parameters(index = "0", paramLabel = "NAME", description = "Name of the member (its member.id).")
         private String name = "";
 
         @Mixin
@@ -116,15 +119,16 @@ final class MemberCommand extends CommandGroup {
             return make(
                     MembershipChange.add(name, place.raft, place.client),
                     process,
-                    new MemberChange.Words("is a member now", "was a member already", "is a member"));
+                    new MemberChange.Words("is now a member", "was already a member", "is a member"));
         }
     }
 
     @Command(
             name = "remove",
             description = {
-                "Lets a member go, dead or alive; if it leads, leadership moves on first.",
-                "Its process ends by itself, with exit code 0, and takes no part again until it is added."
+                "Removes a member, whether or not it is running. If it is the leader, leadership is"
+                        + " transferred first.",
+                "Its process exits with code 0 and does not rejoin the cluster unless it is added again."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl member remove n2"})
@@ -140,15 +144,16 @@ final class MemberCommand extends CommandGroup {
         public Integer call() {
             return make(
                     MembershipChange.remove(member.name),
-                    new MemberChange.Words("is no member any more", "was no member", "is no member"));
+                    new MemberChange.Words("is no longer a member", "was not a member", "is not a member"));
         }
     }
 
     @Command(
             name = "replace",
             description = {
-                "From now on the member is another process: on another host, at another address, with another disk.",
-                "Start that first, under the same member.id, on an empty data directory, with cluster.bootstrap=false."
+                "Replaces a member with a new process, for example on another host, address or disk.",
+                "Start the new process first, with the same member.id, an empty data directory and"
+                        + " cluster.bootstrap=false."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl member replace n2 --raft=h5:7200 --client=h5:7100"})
@@ -172,15 +177,15 @@ final class MemberCommand extends CommandGroup {
                     MembershipChange.replace(member.name, place.raft, place.client),
                     process,
                     new MemberChange.Words(
-                            "is the process at " + place.client + " now",
-                            "was the process at " + place.client + " already",
+                            "is now the process at " + place.client,
+                            "was already the process at " + place.client,
                             "is the process at " + place.client));
         }
     }
 
     @Command(
             name = "move-leader",
-            description = "Has a member lead. New writes wait for it, a fraction of a second.",
+            description = "Transfers leadership to a member. New writes are delayed by a fraction of a second.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl member move-leader n3"})
     static final class MoveLeader extends Change {
@@ -195,7 +200,7 @@ final class MemberCommand extends CommandGroup {
         public Integer call() {
             return make(
                     MembershipChange.moveLeader(member.name),
-                    new MemberChange.Words("leads now", "led already", "leads"));
+                    new MemberChange.Words("is now the leader", "was already the leader", "leads"));
         }
     }
 }

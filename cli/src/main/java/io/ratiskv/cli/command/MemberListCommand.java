@@ -18,8 +18,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "list",
         description = {
-            "The members, as the leader's configuration has them, else as the member does that knows most.",
-            "Ends with 1 if one of them does not answer."
+            "Lists the members according to the leader or, if there is none, the most up-to-date member.",
+            "Exits with 1 if a member does not respond."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -77,7 +77,7 @@ final class MemberListCommand implements Callable<Integer> {
         return silent ? ExitCode.NO : ExitCode.OK;
     }
 
-    /** Of a member that may have been asked at several addresses, or at none. */
+    /** Picks the view of a member that may have been queried at several addresses or at none, preferring a response. */
     private static Optional<MemberView> view(List<MemberView> found) {
         return found.stream()
                 .min(java.util.Comparator.comparing(view -> view.status().isEmpty()));

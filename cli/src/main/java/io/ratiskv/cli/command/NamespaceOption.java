@@ -8,14 +8,15 @@ final class NamespaceOption {
     @Option(
             names = "--namespace",
             paramLabel = "NAME",
-            description = "The team's namespace, with the keys tx-NAME/. Default: the shared one, with the keys tx/.")
+            description = "Namespace to use, with keys under tx-NAME/. Default: the shared namespace, with keys"
+                    + " under tx/.")
     private String name = "";
 
     Namespace get() {
         return Namespace.of(name);
     }
 
-    /** What a suggested command needs at its end to act on the same namespace. */
+    /** Returns the option to append to a suggested command so that it acts on the same namespace. */
     String suffix() {
         return name.isEmpty() ? "" : " --namespace " + name;
     }

@@ -9,21 +9,21 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where a user's new password comes from. */
+/** The option for the source of a user's new password. */
 final class PasswordOptions {
     private static final String OPTION = "--password-file";
 
     @Option(
             names = OPTION,
             paramLabel = "FILE",
-            description = "The password is the first line of this file; '-': of standard input.")
+            description = "Read the password from the first line of this file. Use - for standard input.")
     private @Nullable Path file;
 
     boolean isGiven() {
         return file != null;
     }
 
-    /** From the file, or asked for twice. */
+    /** Reads the password from the file, or prompts for it twice. */
     String password(Session session, String user) throws IOException {
         Path from = file;
         if (from == null) {
@@ -35,13 +35,13 @@ final class PasswordOptions {
     }
 
     private static String ask(String user) {
-        char[] first = Passwords.typed("New password of " + user + ": ", OPTION);
-        char[] second = first == null ? null : Passwords.typed("Again: ", OPTION);
+        char[] first = Passwords.typed("New password for " + user + ": ", OPTION);
+        char[] second = first == null ? null : Passwords.typed("Repeat the password: ", OPTION);
         if (first == null || second == null) {
-            throw new UsageException("no password was typed; nothing was changed");
+            throw new UsageException("no password was entered; nothing was changed");
         }
         if (!Arrays.equals(first, second)) {
-            throw new UsageException("these were two different passwords; nothing was changed");
+            throw new UsageException("the passwords do not match; nothing was changed");
         }
         return new String(first);
     }

@@ -21,9 +21,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A {@link Plan} as it is shown: a line for each figure with its reason, or one document. */
+/** Formats a {@link Plan} as a table of predictions with explanations, or as one JSON document. */
 final class PlanAnswer {
-    /** As many callers, each of whom waits for its answers. */
+    /** The concurrency levels to predict. Each caller waits for a response before it sends the next request. */
     private static final List<Integer> CALLERS = List.of(1, 64, 1_000, 4_000);
 
     private static final MathContext DIGITS = new MathContext(4);
@@ -40,7 +40,11 @@ final class PlanAnswer {
     private final double noQuorum;
     private final List<Row> rows = new ArrayList<>();
 
-    /** @param availability share of time that a machine is up */
+    /**
+     * Prepares the output.
+     *
+     * @param availability fraction of the time that a machine is up
+     */
     PlanAnswer(Situation situation, Plan plan, double availability) {
         this.cluster = situation.cluster();
         this.load = situation.load();
@@ -62,13 +66,10 @@ final class PlanAnswer {
                 latency(writes),
                 String.format(
                         Locale.ROOT,
-                        "%s to the leader and back, %s until a majority has it on disk",
+                        "%s round trip to the leader, %s until a majority has it on disk",
                         millis(load.clientRoundTripMillis()),
                         millis(plan.commitMillis())));
-        row(
-                "read",
-                latency(reads),
-                cluster.members() == 1 ? "from memory" : "a majority confirms that the leader leads");
+        row("read", latency(reads), cluster.members() == 1 ? "from memory" : "a majority confirms the leader");
         if (load.writesPerSecond() + load.readsPerSecond() > 0) {
             row("at most", most(), reason(limit.why()));
         }
@@ -80,8 +81,8 @@ final class PlanAnswer {
                     String.format(
                             Locale.ROOT, "%s writes/s or %s reads/s", count(put.perSecond()), count(get.perSecond())),
                     callers == 1
-                            ? "who waits for each answer, with no other load"
-                            : String.format(Locale.ROOT, "%s writes share an entry of the log", count(put.together())));
+                            ? "one request at a time, with no other load"
+                            : String.format(Locale.ROOT, "%s writes per log entry", count(put.together())));
         }
         space(plan.space());
         outages(plan.outages());
@@ -95,8 +96,8 @@ final class PlanAnswer {
                 Units.bytes(space.heapBytes()) + " of it heap"
                         + (space.missingBytes() == 0
                                 ? "; all keys are in memory"
-                                : "; " + Units.bytes(space.missingBytes())
-                                        + " more in storage.newest-bytes hold all keys"));
+                                : "; add " + Units.bytes(space.missingBytes())
+                                        + " to storage.newest-bytes to keep all keys in memory"));
         row(
                 "disk of a member",
                 Units.bytes(space.diskBytes()),
@@ -107,10 +108,10 @@ final class PlanAnswer {
 
     private void outages(Outages outages) {
         if (outages.survivesOne()) {
-            row("leader's process ends", seconds(outages.processSeconds()), "until another one leads");
-            row("leader's host is silent", seconds(outages.silenceSeconds()), "followers wait for 1 to 2 s first");
+            row("leader's process ends", seconds(outages.processSeconds()), "until a new leader is elected");
+            row("leader's host is silent", seconds(outages.silenceSeconds()), "followers first wait 1 to 2 s");
         } else {
-            row("leader is lost", "no writes", "until it is back: without it there is no majority");
+            row("leader is lost", "no writes", "until it returns, because there is no majority without it");
         }
         row(
                 "no majority",
@@ -127,16 +128,16 @@ final class PlanAnswer {
                 "%s writes/s and %s reads/s%s",
                 count(load.writesPerSecond() * limit.times()),
                 count(load.readsPerSecond() * limit.times()),
-                isTooMuch() ? ": LESS than asked for" : "");
+                isTooMuch() ? ": LESS than requested" : "");
     }
 
     private static String reason(Bound why) {
         return switch (why) {
-            case PROCESSORS -> "then the processors of the leader's machine are busy";
-            case CONNECTIONS -> "then the 2 threads are busy that serve the leader's connections";
-            case APPLYING -> "then the thread that applies writes is busy";
-            case NETWORK -> "then 4 entries of the log, the most at a time, wait for the network";
-            case DISKS -> "then 4 entries of the log, the most at a time, wait for fsyncs";
+            case PROCESSORS -> "limited by the CPUs of the leader's machine";
+            case CONNECTIONS -> "limited by the leader's 2 network threads";
+            case APPLYING -> "limited by the thread that applies writes";
+            case NETWORK -> "limited by network latency, with at most 4 log entries in flight";
+            case DISKS -> "limited by fsync latency, with at most 4 log entries in flight";
         };
     }
 
@@ -144,7 +145,7 @@ final class PlanAnswer {
         rows.add(new Row().text("figure", figure).text("expected", expected).text("because", because));
     }
 
-    /** What the figures rest on. */
+    /** Describes the inputs of the predictions. */
     String assumptions() {
         return String.format(
                 Locale.ROOT,
@@ -167,7 +168,9 @@ final class PlanAnswer {
         return sorted.get(0) + (sorted.size() == 1 ? "" : " to " + sorted.get(sorted.size() - 1));
     }
 
-    /** Everything under a name of its own; null is what has no value, such as latencies of too much load. */
+    /**
+     * Returns the predictions as named fields. A field without a value, such as the latency under overload, is null.
+     */
     Row document() {
         Row row = new Row();
         number(row, "writeP50Ms", writes.p50Millis());
@@ -214,7 +217,7 @@ final class PlanAnswer {
 
     private static String latency(Expected expected) {
         return expected.overload()
-                ? "ever longer: more than can be done"
+                ? "unbounded: the load exceeds the capacity"
                 : "p50 " + millis(expected.p50Millis()) + ", p99 " + millis(expected.p99Millis());
     }
 
@@ -242,7 +245,7 @@ final class PlanAnswer {
         return String.format(Locale.ROOT, "%.1f s", seconds);
     }
 
-    /** Two digits that count: the model knows no more. */
+    /** Rounds to two significant digits, which is the precision of the model. */
     private static String count(double value) {
         return String.format(Locale.ROOT, "%,.0f", new BigDecimal(value).round(SHORT));
     }

@@ -28,19 +28,19 @@ import picocli.CommandLine.Option;
 @Command(
         name = "plan",
         description = {
-            "Predicts latencies, the most that can be done and what sets that, memory, disk, and what failures do, from a"
-                    + " few numbers. Whatever is not given is as it usually is, or with --measure as it is in the running"
-                    + " cluster. Ends with 1 if the load is more than can be done.",
+            "Predicts latency, maximum throughput and its bottleneck, memory and disk usage, and"
+                    + " downtime after failures. Omitted options default to typical values or, with --measure,"
+                    + " to those of the running cluster. Exits with 1 if the load exceeds the capacity.",
             "",
-            "docs/planning.md has the formulas."
+            "See docs/planning.md for the formulas."
         },
         sortOptions = false,
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl plan --writes 20000 --reads 100000 --cores 8",
             "  kvctl plan --round-trip 0.3ms,12ms --fsync 2ms --fsync-p99 20ms",
-            "  kvctl plan --measure                     the running cluster, as it is",
-            "  kvctl plan --measure --members 5         and what if it had five members?",
+            "  kvctl plan --measure                     the running cluster",
+            "  kvctl plan --measure --members 5         the running cluster, but with five members",
             "  kvctl plan --value-size 4096 -o json | jq .writeP99Ms"
         })
 final class PlanCommand implements Callable<Integer> {
@@ -48,7 +48,7 @@ final class PlanCommand implements Callable<Integer> {
 
     private final Session session;
 
-    @Option(names = "--measure", description = "Take the numbers from the metrics of the running cluster.")
+    @Option(names = "--measure", description = "Take the inputs from the metrics of the running cluster.")
     private boolean measure;
 
     @Option(names = "--for", paramLabel = "TIME", description = "How long to measure. Default: 5s.")
@@ -60,7 +60,7 @@ final class PlanCommand implements Callable<Integer> {
     @Option(
             names = "--availability",
             paramLabel = "PERCENT",
-            description = "Of the time a machine and the members on it are up. Default: 99.9.")
+            description = "Percentage of the time that a machine and its members are up. Default: 99.9.")
     private double availability = 99.9;
 
     @Mixin
@@ -78,7 +78,7 @@ final class PlanCommand implements Callable<Integer> {
         if (window.isZero() || window.compareTo(WINDOW_MAX) > 0) {
             throw new UsageException("--for must be 1ms to 1h");
         }
-        options.situation(Situation.USUAL); // What is refused is refused before anything is measured.
+        options.situation(Situation.USUAL); // Rejects invalid options before measuring.
         Situation situation = options.situation(measure ? measured() : Situation.USUAL);
         PlanAnswer answer = new PlanAnswer(situation, new Plan(situation), availability / 100);
         Output output = session.output(Format.TABLE);
@@ -115,12 +115,13 @@ final class PlanCommand implements Callable<Integer> {
         }
         return Observation.of(members)
                 .orElseThrow(() -> new UnavailableException(
-                        String.format(Locale.ROOT, "none of %d members leads: 'kvctl status' shows them", views.size()),
+                        String.format(
+                                Locale.ROOT, "none of the %d members is the leader; see 'kvctl status'", views.size()),
                         List.of(),
                         null));
     }
 
-    /** Members that cannot be asked are part of the cluster all the same: there the usual numbers hold. */
+    /** Reports the members without metrics. They still count as members, with typical values. */
     private void report(List<String> addresses, List<MetricsText> scraped) {
         List<String> silent = new ArrayList<>();
         for (int i = 0; i < addresses.size(); i++) {
@@ -130,13 +131,13 @@ final class PlanCommand implements Callable<Integer> {
         }
         if (silent.size() == addresses.size()) {
             throw new UnavailableException(
-                    "no member gives metrics at " + String.join(", ", silent)
-                            + "; if its http.listen is another address," + " name that with --http",
+                    "no member serves metrics at " + String.join(", ", silent)
+                            + "; if http.listen is set to other addresses, specify them with --http",
                     List.of(),
                     null);
         }
         silent.forEach(address ->
-                session.console().note("no metrics at " + address + ": the usual numbers stand in for this member's"));
+                session.console().note("no metrics at " + address + ": using typical values for this member"));
     }
 
     private static List<MetricsText> scrape(MemberPages pages, List<String> addresses) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** The numbers that a plan is made from. What is not given is as it was measured, or as it usually is. */
+/** The inputs of {@code kvctl plan}. Omitted options default to measured or typical values. */
 final class PlanOptions {
     @Mixin
     private OfMembers members = new OfMembers();
@@ -27,7 +27,11 @@ final class PlanOptions {
     @Mixin
     private OfLoad load = new OfLoad();
 
-    /** @param usual what holds where nothing was given */
+    /**
+     * Applies the options.
+     *
+     * @param usual supplies the values of omitted options
+     */
     Situation situation(Situation usual) {
         return new Situation(
                 members.cluster(
@@ -36,7 +40,7 @@ final class PlanOptions {
                 usual.costs());
     }
 
-    /** A time shorter than {@code 1ms}, too. In milliseconds. */
+    /** Parses a time, which may be shorter than {@code 1ms}, into milliseconds. */
     static final class Millis implements ITypeConverter<Double> {
         private static final Pattern FORM = Pattern.compile("([0-9]{1,6}(?:\\.[0-9]{1,6})?)(us|ms|s)");
 
@@ -55,9 +59,9 @@ final class PlanOptions {
         }
     }
 
-    /** Members, their disks, and what lies between them. */
+    /** Options for the members, their disks and the network between them. */
     static final class OfMembers {
-        @Option(names = "--members", paramLabel = "N", description = "How many there are, 1 to 9. Default: 3.")
+        @Option(names = "--members", paramLabel = "N", description = "Number of members, 1 to 9. Default: 3.")
         private @Nullable Integer count;
 
         @Option(
@@ -65,9 +69,8 @@ final class PlanOptions {
                 split = ",",
                 paramLabel = "TIME",
                 converter = Millis.class,
-                description =
-                        "Of the network from the leader to the other members; one for all, or one for each of them:"
-                                + " 0.3ms,12ms. Default: 0.5ms.")
+                description = "Round-trip time from the leader to the other members: one value for all, or one per"
+                        + " member, such as 0.3ms,12ms. Default: 0.5ms.")
         private @Nullable List<Double> roundTrips;
 
         @Option(
@@ -75,8 +78,8 @@ final class PlanOptions {
                 split = ",",
                 paramLabel = "TIME",
                 converter = Millis.class,
-                description = "Half of the fsyncs take no longer; one time for all disks, or one for each member, the"
-                        + " leader first. Default: 1ms.")
+                description = "Median fsync latency: one value for all members, or one per member, starting with the"
+                        + " leader. Default: 1ms.")
         private @Nullable List<Double> syncs;
 
         @Option(
@@ -84,7 +87,7 @@ final class PlanOptions {
                 split = ",",
                 paramLabel = "TIME",
                 converter = Millis.class,
-                description = "99 of 100 fsyncs take no longer. Default: five times --fsync.")
+                description = "99th percentile of the fsync latency. Default: five times --fsync.")
         private @Nullable List<Double> slowSyncs;
 
         private static final double P99_OF_MEDIAN = 5;
@@ -121,7 +124,7 @@ final class PlanOptions {
             List<LogNormal> all = new ArrayList<>();
             for (int i = 0; i < n; i++) {
                 if (half.get(i) <= 0) {
-                    throw new UsageException("--fsync must be more than 0");
+                    throw new UsageException("--fsync must be greater than 0");
                 }
                 if (most.get(i) < half.get(i)) {
                     throw new UsageException("--fsync-p99 must not be less than --fsync: " + most.get(i) + " ms is less"
@@ -132,36 +135,36 @@ final class PlanOptions {
             return all;
         }
 
-        /** As they are if there are as many; else each like the first. */
+        /** Returns {@code usual} if it has {@code n} elements, or else {@code n} copies of its first element. */
         private static <T> List<T> fitted(List<T> usual, List<T> fallback, int n) {
             return usual.size() == n ? usual : Collections.nCopies(n, (usual.isEmpty() ? fallback : usual).get(0));
         }
 
         private static <T> List<T> each(String option, String whom, List<T> given, int n) {
             if (given.size() != 1 && given.size() != n) {
-                throw new UsageException(option + " has " + given.size() + " times, but there are " + n + " " + whom
-                        + ": give one for all, or" + " one for each");
+                throw new UsageException(option + " has " + given.size() + " values, but there are " + n + " " + whom
+                        + ": specify one value for all, or one for each");
             }
             return given.size() == n ? given : Collections.nCopies(n, given.get(0));
         }
     }
 
-    /** What members run on. */
+    /** Options for the machines. */
     static final class OfMachines {
         private static final int CORES_MAX = 1_024;
 
-        @Option(names = "--cores", paramLabel = "N", description = "Of each machine. Default: 4.")
+        @Option(names = "--cores", paramLabel = "N", description = "CPU cores per machine. Default: 4.")
         private @Nullable Integer cores;
 
         @Option(
                 names = "--members-on-machine",
                 paramLabel = "N",
-                description = "Members that share a machine, and fail with it. Default: 1.")
+                description = "Number of members that share a machine and fail with it. Default: 1.")
         private @Nullable Integer each;
 
         @Option(
                 names = "--clients-too",
-                description = "Clients run on the members' machines, and take their part of the processors.")
+                description = "Assume that clients run on the members' machines and share their CPUs.")
         private boolean clientsToo;
 
         Cluster.Machines machines(Cluster.Machines usual) {
@@ -176,30 +179,33 @@ final class PlanOptions {
         }
     }
 
-    /** What clients do, and with what data. */
+    /** Options for the request rates and the data set. */
     static final class OfLoad {
         private static final double RATE_MAX = 1e9;
         private static final long KEYS_MAX = 1_000_000_000_000L;
         private static final int KEY_BYTES_MAX = 16_384;
         private static final int VALUE_BYTES_MAX = 3 << 20;
 
-        @Option(names = "--writes", paramLabel = "N", description = "Single puts a second. Default: 1000.")
+        @Option(names = "--writes", paramLabel = "N", description = "Single puts per second. Default: 1000.")
         private @Nullable Double writes;
 
-        @Option(names = "--reads", paramLabel = "N", description = "Linearizable gets a second. Default: 5000.")
+        @Option(names = "--reads", paramLabel = "N", description = "Linearizable gets per second. Default: 5000.")
         private @Nullable Double reads;
 
-        @Option(names = "--watchers", paramLabel = "N", description = "Watchers that see every write. Default: 0.")
+        @Option(
+                names = "--watchers",
+                paramLabel = "N",
+                description = "Number of watchers that receive every write. Default: 0.")
         private @Nullable Integer watchers;
 
         @Option(
                 names = "--client-round-trip",
                 paramLabel = "TIME",
                 converter = Millis.class,
-                description = "Of the network from a client to the leader. Default: 0.5ms.")
+                description = "Round-trip time from a client to the leader. Default: 0.5ms.")
         private @Nullable Double roundTrip;
 
-        @Option(names = "--keys", paramLabel = "N", description = "Keys that are stored. Default: 100000.")
+        @Option(names = "--keys", paramLabel = "N", description = "Number of stored keys. Default: 100000.")
         private @Nullable Long keys;
 
         @Option(names = "--key-size", paramLabel = "BYTES", description = "Length of a key. Default: 16.")
@@ -227,7 +233,7 @@ final class PlanOptions {
 
         private static double rate(String option, @Nullable Double given, double usual) {
             if (given != null && !(given >= 0 && given <= RATE_MAX)) {
-                throw new UsageException(option + " must be 0 to 1000000000 a second, is " + given);
+                throw new UsageException(option + " must be 0 to 1000000000 per second, is " + given);
             }
             return given == null ? usual : given;
         }

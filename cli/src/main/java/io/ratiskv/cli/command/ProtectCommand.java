@@ -17,19 +17,20 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "protect",
-        description = "Protected ranges: every write there must carry a fence that is not older than the newest seen.",
+        description = "Manages protected ranges. A write to a protected range must carry a fencing token that"
+                + " is not older than the newest one the range has seen.",
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  kvctl protect add jobs/ --prefix    from now on",
+            "  kvctl protect add jobs/ --prefix    require a token for writes under jobs/",
             "  kvctl lock locks/jobs -- sh -c 'kvctl put jobs/1 done --fence $RATISKV_FENCE'",
-            "  kvctl protect list                  and the newest fence seen of each",
+            "  kvctl protect list                  with the newest token of each range",
             "  kvctl protect remove jobs/ --prefix"
         })
 final class ProtectCommand extends CommandGroup {
     private ProtectCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new ProtectCommand())
                 .addSubcommand(new Add(session))
@@ -37,7 +38,7 @@ final class ProtectCommand extends CommandGroup {
                 .addSubcommand(new ListAll(session));
     }
 
-    /** A change of which keys are protected, as a command. */
+    /** Base class of the commands that add or remove a protection. */
     private abstract static class Change implements Callable<Integer> {
         private final Session session;
 
@@ -51,7 +52,7 @@ final class ProtectCommand extends CommandGroup {
             this.session = session;
         }
 
-        /** Returns whether it was not so already, and prints it. */
+        /** Makes the change, prints the result, and returns whether anything changed. */
         final boolean make(BiPredicate<Admin, KeyRange> change, String changedText, String sameText) {
             try (KvClient db = session.connect()) {
                 boolean changed = change.test(db.admin(), keys.range(encoding, true));
@@ -73,14 +74,15 @@ final class ProtectCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            make(Admin::protect, "protected", "was protected already");
+            make(Admin::protect, "protected", "was already protected");
             return ExitCode.OK;
         }
     }
 
     @Command(
             name = "remove",
-            description = "Lifts a protection; the fences that were seen are forgotten. Ends with 1 if there was none.",
+            description = "Removes the protection of a range and forgets the tokens it has seen. Exits with 1 if"
+                    + " the range was not protected.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl protect remove jobs/ --prefix"})
     static final class Remove extends Change {
@@ -90,13 +92,14 @@ final class ProtectCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            return make(Admin::unprotect, "protected no more", "was not protected") ? ExitCode.OK : ExitCode.NO;
+            return make(Admin::unprotect, "no longer protected", "was not protected") ? ExitCode.OK : ExitCode.NO;
         }
     }
 
     @Command(
             name = "list",
-            description = "Every protected range, with the newest fence seen; 0: none yet.",
+            description =
+                    "Lists the protected ranges with the newest fencing token of each, or 0 if there is none yet.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl protect list", "  kvctl protect list -o json"})
     static final class ListAll implements Callable<Integer> {
@@ -113,7 +116,7 @@ final class ProtectCommand extends CommandGroup {
         public Integer call() {
             try (KvClient db = session.connect()) {
                 List<ProtectedRange> ranges = db.admin().protectedRanges();
-                list(session, "ranges", ranges.stream().map(this::row).toList(), "nothing is protected");
+                list(session, "ranges", ranges.stream().map(this::row).toList(), "there are no protected ranges");
                 return ExitCode.OK;
             }
         }

@@ -24,16 +24,16 @@ import picocli.CommandLine.Parameters;
         description = "Writes a key.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  kvctl put greeting hello            answers the revision that the write made",
-            "  kvctl put greeting hi --prev        and what the key held before",
+            "  kvctl put greeting hello            print the revision of the write",
+            "  kvctl put greeting hi --prev        also print the previous value",
             "  kvctl put logo --file logo.png      value from a file; '--file -' reads standard input",
             "  kvctl put --hex 00ff 0102           binary key and value",
-            "  kvctl put greeting --ignore-value   a new revision with the value it has",
-            "  kvctl put here yes --lease 17       goes away with lease 17",
-            "  kvctl put jobs/1 done --fence 42    to a protected range, as the holder of a lock"
+            "  kvctl put greeting --ignore-value   new revision, same value",
+            "  kvctl put here yes --lease 17       deleted when lease 17 expires",
+            "  kvctl put jobs/1 done --fence 42    write to a protected range as a lock holder"
         })
 final class PutCommand implements Callable<Integer> {
-    /** Larger requests no member accepts, whatever its settings. */
+    /** No member accepts larger requests, whatever its settings. */
     static final long VALUE_BYTES_MAX = 16L << 20;
 
     private final Session session;
@@ -44,28 +44,31 @@ final class PutCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
     private String key = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE", description = "The value; else --file.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE", description = "The value, unless --file is given.")
     private @Nullable String value;
 
     @Option(
             names = "--file",
             paramLabel = "FILE",
-            description = "The value is what the file holds; - for standard input.")
+            description = "Read the value from this file. Use - for standard input.")
     private @Nullable String file;
 
     @Mixin
     private FenceOptions fences = new FenceOptions();
 
-    @Option(names = "--prev", description = "Answer with what the key held before, too.")
+    @Option(names = "--prev", description = "Also print the previous value.")
     private boolean previous;
 
-    @Option(names = "--ignore-value", description = "Keep the value that the key has; it must exist.")
+    @Option(names = "--ignore-value", description = "Keep the current value. The key must exist.")
     private boolean ignoreValue;
 
-    @Option(names = "--lease", paramLabel = "ID", description = "The key goes away when this lease ends.")
+    @Option(
+            names = "--lease",
+            paramLabel = "ID",
+            description = "Attach the key to this lease, so that it is deleted when the lease expires.")
     private long lease;
 
-    @Option(names = "--ignore-lease", description = "Keep the lease that the key has; it must exist.")
+    @Option(names = "--ignore-lease", description = "Keep the current lease. The key must exist.")
     private boolean ignoreLease;
 
     PutCommand(Session session) {
@@ -95,12 +98,12 @@ final class PutCommand implements Callable<Integer> {
     private Put put() throws IOException {
         int sources = (value != null ? 1 : 0) + (file != null ? 1 : 0) + (ignoreValue ? 1 : 0);
         if (sources != 1) {
-            throw new UsageException("give the value once: VALUE, --file FILE ('-' for standard input)"
-                    + " or --ignore-value to keep the one it has");
+            throw new UsageException(
+                    "specify exactly one of VALUE, --file FILE ('-' for standard input) and --ignore-value");
         }
         if (lease < 0 || (lease > 0 && ignoreLease)) {
             throw new UsageException(
-                    "say which lease, once: --lease ID, above 0, or --ignore-lease to keep the one it has");
+                    "specify either --lease with a positive ID, or --ignore-lease to keep the current lease");
         }
         Bytes bytes = encoding.key(key);
         Put put = ignoreValue ? Put.touch(bytes) : Put.of(bytes, content());

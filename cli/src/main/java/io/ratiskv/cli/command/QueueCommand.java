@@ -19,20 +19,20 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "queue",
-        description = "Queues: messages that commit with the data.",
+        description = "Manages queues, whose messages can be committed atomically with keys.",
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  kvctl queue define orders                    makes it, and orders.dead for its dead letters",
+            "  kvctl queue define orders                    create it and its dead-letter queue" + " orders.dead",
             "  kvctl queue send orders 'order 7'",
-            "  kvctl queue take orders --exec ./handle      a command for each message, which has it on standard input",
+            "  kvctl queue take orders --exec ./handle      run a command for each message",
             "  kvctl queue list",
-            "  kvctl queue redrive orders.dead              dead letters go back to where they came from"
+            "  kvctl queue redrive orders.dead              return dead letters to their original queues"
         })
 final class QueueCommand extends CommandGroup {
     private QueueCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new QueueCommand())
                 .addSubcommand(new QueueDefineCommand(session))
@@ -60,9 +60,9 @@ final class QueueCommand extends CommandGroup {
                 .flag("paused", queue.paused());
     }
 
-    /** A command for one queue. */
+    /** Base class of the commands that act on one queue. */
     abstract static class OfOne extends ConnectedCommand {
-        @Parameters(index = "0", paramLabel = "NAME", description = "The queue.")
+        @Parameters(index = "0", paramLabel = "NAME", description = "Name of the queue.")
         String name = "";
 
         OfOne(Session session) {
@@ -76,13 +76,13 @@ final class QueueCommand extends CommandGroup {
             return run(db.queues());
         }
 
-        /** Shows that it was done. */
+        /** Prints a confirmation. */
         int did(String what) {
             session.output(Format.SIMPLE).one(new Row().text("queue", name), what + " " + name);
             return ExitCode.OK;
         }
 
-        /** Shows how many messages it was about; of one that was named, whether it was there. */
+        /** Prints the number of affected messages and returns exit code 1 if there were none. */
         int did(String what, long messages) {
             Row row = new Row().text("queue", name).number("messages", messages);
             session.output(Format.SIMPLE).one(row, what + " " + messages + (messages == 1 ? " message" : " messages"));
@@ -92,7 +92,7 @@ final class QueueCommand extends CommandGroup {
 
     @Command(
             name = "list",
-            description = "Every queue, by name.",
+            description = "Lists all queues, ordered by name.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl queue list", "  kvctl queue list -o json"})
     static final class ListAll implements Callable<Integer> {
@@ -106,7 +106,7 @@ final class QueueCommand extends CommandGroup {
         public Integer call() {
             try (KvClient db = session.connect()) {
                 List<QueueInfo> queues = db.queues().list();
-                list(session, "queues", queues.stream().map(QueueCommand::row).toList(), "there is no queue");
+                list(session, "queues", queues.stream().map(QueueCommand::row).toList(), "there are no queues");
                 return ExitCode.OK;
             }
         }
@@ -114,7 +114,7 @@ final class QueueCommand extends CommandGroup {
 
     @Command(
             name = "pause",
-            description = "The queue takes messages, and hands none out until it is resumed.",
+            description = "Pauses delivery until the queue is resumed. The queue still accepts messages.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl queue pause orders"})
     static final class Pause extends OfOne {
@@ -131,7 +131,7 @@ final class QueueCommand extends CommandGroup {
 
     @Command(
             name = "resume",
-            description = "Ends a pause.",
+            description = "Resumes delivery from a paused queue.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl queue resume orders"})
     static final class Resume extends OfOne {
@@ -146,15 +146,18 @@ final class QueueCommand extends CommandGroup {
         }
     }
 
-    /** One message instead of all. */
+    /** The option that selects a single message. */
     static final class One {
-        @Option(names = "--id", paramLabel = "ID", description = "Only this message; 'kvctl queue peek' shows ids.")
+        @Option(
+                names = "--id",
+                paramLabel = "ID",
+                description = "Only the message with this ID, as shown by 'kvctl queue peek'.")
         private @Nullable Long id;
     }
 
     @Command(
             name = "purge",
-            description = "Deletes the messages that no consumer has. Ends with 1 if there was none.",
+            description = "Deletes all messages that are not held by a consumer. Exits with 1 if there were none.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl queue purge orders.dead", "  kvctl queue purge orders.dead --id 17"})
     static final class Purge extends OfOne {
@@ -173,9 +176,8 @@ final class QueueCommand extends CommandGroup {
 
     @Command(
             name = "redrive",
-            description =
-                    "Sends dead letters back to the queues that they came from, to their old places, with no failures"
-                            + " counted. Ends with 1 if there was none.",
+            description = "Returns dead letters to their original queues and positions, and resets their failure"
+                    + " counts. Exits with 1 if there were none.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl queue redrive orders.dead", "  kvctl queue redrive orders.dead --id 17"})
     static final class Redrive extends OfOne {
@@ -194,13 +196,13 @@ final class QueueCommand extends CommandGroup {
 
     @Command(
             name = "delete",
-            description = "Deletes an empty queue. The one for its dead letters stays.",
+            description = "Deletes an empty queue. Its dead-letter queue is kept.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl queue delete orders", "  kvctl queue delete orders --with-messages"})
     static final class DeleteIt extends OfOne {
         @Option(
                 names = "--with-messages",
-                description = "Also if there are messages, those that consumers have included.")
+                description = "Delete the queue even if it has messages, including those held by consumers.")
         private boolean withMessages;
 
         DeleteIt(Session session) {

@@ -19,12 +19,13 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "define",
-        description = "Makes a queue and the one for its dead letters, or changes what is named of one that is there.",
+        description =
+                "Creates a queue and its dead-letter queue, or changes the given settings of an existing" + " queue.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl queue define orders",
             "  kvctl queue define orders --messages-max 100000 --failures-max 3",
-            "  kvctl queue define orders --handler-time 1h     handlers have an hour for a message",
+            "  kvctl queue define orders --handler-time 1h     allow handlers an hour per message",
             "  kvctl queue define orders --backoff 5s --backoff-max 1h --backoff-multiplier 3",
             "  kvctl queue define orders.dead --ttl 14d        dead letters are deleted after 14 days",
             "  kvctl queue define orders.dead --messages-max 50000 --when-full oldest-deleted"
@@ -32,52 +33,59 @@ import picocli.CommandLine.Parameters;
 final class QueueDefineCommand implements Callable<Integer> {
     private final Session session;
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The queue.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the queue.")
     private String name = "";
 
-    @Option(names = "--messages-max", paramLabel = "N", description = "Most messages in it. Default: 1000000.")
+    @Option(names = "--messages-max", paramLabel = "N", description = "Maximum number of messages. Default: 1000000.")
     private @Nullable Integer messagesMax;
 
-    @Option(names = "--bytes-max", paramLabel = "N", description = "Most bytes of messages in it. Default: 1 GiB.")
+    @Option(
+            names = "--bytes-max",
+            paramLabel = "N",
+            description = "Maximum total size of the messages in bytes. Default: 1 GiB.")
     private @Nullable Long bytesMax;
 
     @Option(
             names = "--failures-max",
             paramLabel = "N",
-            description = "A message that has failed so often becomes a dead letter. Default: 10.")
+            description = "Number of failures after which a message becomes a dead letter. Default: 10.")
     private @Nullable Integer failuresMax;
 
     @Option(
             names = "--handler-time",
             paramLabel = "TIME",
-            description = "How long a consumer may have a message before that counts as a failure. Default: 10m.")
+            description = "How long a consumer may hold a message before the delivery counts as failed. Default: 10m.")
     private @Nullable Duration handlerTime;
 
     @Option(
             names = "--dedupe-time",
             paramLabel = "TIME",
-            description = "How long message ids are remembered, so that a second copy is refused. Default: 10m.")
+            description = "How long message IDs are remembered for rejecting duplicates. Default: 10m.")
     private @Nullable Duration dedupeTime;
 
-    @Option(names = "--dead-letters", paramLabel = "QUEUE", description = "Where dead letters go. Default: NAME.dead.")
+    @Option(
+            names = "--dead-letters",
+            paramLabel = "QUEUE",
+            description = "Name of the dead-letter queue. Default: NAME.dead.")
     private @Nullable String deadLetters;
 
     @Option(
             names = "--keep-expired",
-            description = "Messages whose time to live is over become dead letters, instead of being deleted.")
+            description = "Move expired messages to the dead-letter queue instead of deleting them.")
     private boolean keepExpired;
 
     @Option(
             names = "--hold-groups",
-            description = "After a dead letter the rest of its group waits until that is redriven or deleted.")
+            description = "When a message becomes a dead letter, block the rest of its group until it is redriven"
+                    + " or deleted.")
     private boolean holdGroups;
 
     @Option(
             names = "--when-full",
             paramLabel = "WHAT",
-            description =
-                    "What becomes of a message for which there is no room: refuse it, or make room by the oldest ones that nobody"
-                            + " has: oldest-dead, oldest-deleted. Default: refuse.")
+            description = "What to do when the queue is full: reject the new message (refuse), or make room by"
+                    + " dead-lettering (oldest-dead) or deleting (oldest-deleted) the oldest messages that no"
+                    + " consumer holds. Default: refuse.")
     private @Nullable String whenFull;
 
     @Option(
@@ -98,11 +106,11 @@ final class QueueDefineCommand implements Callable<Integer> {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            description =
-                    "Time to live of messages that arrive from now on without one; 0s = unlimited. Default: unlimited.")
+            description = "Time to live for new messages that do not have their own; 0s means unlimited. Default:"
+                    + " unlimited.")
     private @Nullable Duration timeToLive;
 
-    @Option(names = "--if-absent", description = "Leaves an existing queue unchanged.")
+    @Option(names = "--if-absent", description = "Leave an existing queue unchanged.")
     private boolean ifAbsent;
 
     QueueDefineCommand(Session session) {
@@ -116,7 +124,7 @@ final class QueueDefineCommand implements Callable<Integer> {
                     ? db.queues().declare(changed(QueueSpec.of(name)))
                     : db.queues().define(changed(present(db)));
             Row row = new Row().text("queue", name).flag("created", isNew);
-            session.output(Format.SIMPLE).one(row, (isNew ? "made " : ifAbsent ? "unchanged " : "changed ") + name);
+            session.output(Format.SIMPLE).one(row, (isNew ? "created " : ifAbsent ? "unchanged " : "changed ") + name);
             return ExitCode.OK;
         }
     }
@@ -156,7 +164,8 @@ final class QueueDefineCommand implements Callable<Integer> {
             case "oldest-dead" -> QueueSpec.Overflow.OLDEST_DEAD;
             case "oldest-deleted" -> QueueSpec.Overflow.OLDEST_DELETED;
             default ->
-                throw new UsageException("--when-full is refuse, oldest-dead or oldest-deleted, not '" + typed + "'");
+                throw new UsageException(
+                        "--when-full must be refuse, oldest-dead or oldest-deleted, not '" + typed + "'");
         };
     }
 }

@@ -18,12 +18,13 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "peek",
-        description = "Shows messages as they lie in a queue, with their failures and the last reason; takes none.",
+        description = "Lists the messages of a queue with their failure counts and last failure reasons,"
+                + " without consuming them.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl queue peek orders.dead",
             "  kvctl queue peek orders --limit 1000 -o json",
-            "  kvctl queue peek orders --after 1017            those behind message 1017"
+            "  kvctl queue peek orders --after 1017            messages after ID 1017"
         })
 final class QueuePeekCommand extends QueueCommand.OfOne {
     private static final int PAGE = 100;
@@ -31,10 +32,10 @@ final class QueuePeekCommand extends QueueCommand.OfOne {
     @Mixin
     private EncodingOptions encoding = new EncodingOptions();
 
-    @Option(names = "--after", paramLabel = "ID", description = "Only messages with greater ids.")
+    @Option(names = "--after", paramLabel = "ID", description = "List only messages with a greater ID.")
     private long after;
 
-    @Option(names = "--limit", paramLabel = "N", description = "Most messages. Default: 20.")
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of messages. Default: 20.")
     private int limit = 20;
 
     QueuePeekCommand(Session session) {
@@ -44,7 +45,7 @@ final class QueuePeekCommand extends QueueCommand.OfOne {
     @Override
     int run(Queues queues) {
         if (limit < 1 || after < 0) {
-            throw new UsageException("--limit is 1 or more, --after is not negative");
+            throw new UsageException("--limit must be positive, and --after must not be negative");
         }
         Output output = session.output(Format.TABLE);
         RowSink rows = output.rows("messages");

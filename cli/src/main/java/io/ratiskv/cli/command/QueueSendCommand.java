@@ -26,17 +26,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "send",
         description = {
-            "Sends a message; answers its id.",
-            "A message to a topic that reaches no queue is discarded: its id is 0, and standard error has a warning."
+            "Sends a message and prints its ID.",
+            "A message to a topic that reaches no queue is discarded: its ID is 0, and kvctl prints a"
+                    + " warning on standard error."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl queue send orders 'order 7'",
             "  kvctl queue send orders --file order.json --header content-type=application/json",
-            "  kvctl queue send orders 'order 7' --group customer/3     after the others of its group",
-            "  kvctl queue send orders 'order 7' --id order-7           a second one with this id is refused",
+            "  kvctl queue send orders 'order 7' --group customer/3     delivered in order within its" + " group",
+            "  kvctl queue send orders 'order 7' --id order-7           a duplicate with this ID is" + " rejected",
             "  kvctl queue send orders 'order 7' --delay 1h",
-            "  kvctl queue send --topic prices '7 costs 3'              to every queue that is bound to it",
+            "  kvctl queue send --topic prices '7 costs 3'              to every queue bound to the topic",
             "  kvctl queue send --topic shop 'order 7' --routing-key order.paid --mandatory"
         })
 final class QueueSendCommand implements Callable<Integer> {
@@ -45,16 +46,17 @@ final class QueueSendCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..2",
             paramLabel = "NAME BODY",
-            description = "The queue, unless there is a --topic, and the message, unless there is a --file.")
+            description = "The queue (unless --topic is given) and the message body (unless --file is given).")
     private List<String> words = List.of();
 
-    @Option(names = "--topic", paramLabel = "NAME", description = "To all queues that are bound to this topic.")
+    @Option(names = "--topic", paramLabel = "NAME", description = "Send to all queues that are bound to this topic.")
     private @Nullable String topic;
 
     @Option(
             names = "--routing-key",
             paramLabel = "KEY",
-            description = "Words separated by dots, which the patterns of a topic's bindings are matched against.")
+            description = "Routing key: dot-separated words that are matched against the patterns of the topic's"
+                    + " bindings.")
     private String routingKey = "";
 
     @Option(names = "--mandatory", description = "Exit with 1 if the message reaches no queue.")
@@ -66,29 +68,35 @@ final class QueueSendCommand implements Callable<Integer> {
     @Option(
             names = "--file",
             paramLabel = "FILE",
-            description = "The message is what the file holds; - for standard input.")
+            description = "Read the message body from this file. Use - for standard input.")
     private @Nullable String file;
 
-    @Option(names = "--header", paramLabel = "NAME=VALUE", description = "A header; may be repeated.")
+    @Option(names = "--header", paramLabel = "NAME=VALUE", description = "Message header. May be repeated.")
     private Map<String, String> headers = new LinkedHashMap<>();
 
     @Option(
             names = "--group",
             paramLabel = "GROUP",
-            description =
-                    "Messages of a group are handed out one after the other, in the order in which they were sent.")
+            description = "Message group. The messages of a group are delivered one at a time, in the order they"
+                    + " were sent.")
     private String group = "";
 
-    @Option(names = "--priority", paramLabel = "N", description = "0 to 9; the greatest goes first.")
+    @Option(
+            names = "--priority",
+            paramLabel = "N",
+            description = "Priority, 0 to 9. Higher priorities are delivered first.")
     private int priority;
 
-    @Option(names = "--delay", paramLabel = "TIME", description = "It is not handed out before.")
+    @Option(names = "--delay", paramLabel = "TIME", description = "Delay before the message can be delivered.")
     private Duration delay = Duration.ZERO;
 
-    @Option(names = "--ttl", paramLabel = "TIME", description = "It is not wanted any more afterwards.")
+    @Option(names = "--ttl", paramLabel = "TIME", description = "Time to live, after which the message expires.")
     private Duration timeToLive = Duration.ZERO;
 
-    @Option(names = "--id", paramLabel = "ID", description = "A second message with this id is refused.")
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
+            description = "Message ID for deduplication. A second message with the same ID is rejected.")
     private String messageId = "";
 
     QueueSendCommand(Session session) {
@@ -100,8 +108,8 @@ final class QueueSendCommand implements Callable<Integer> {
         int names = topic == null ? 1 : 0;
         if (words.size() != names + (file == null ? 1 : 0)) {
             throw new UsageException(
-                    "give the queue (or --topic TOPIC) and the message (or --file FILE, '-' for standard input),"
-                            + " once each");
+                    "specify one queue (or --topic TOPIC) and one message (or --file FILE, '-' for standard"
+                            + " input)");
         }
         String name = topic == null ? words.get(0) : topic;
         Message message = (topic == null ? Message.to(name) : Message.toTopic(name))
@@ -139,7 +147,8 @@ final class QueueSendCommand implements Callable<Integer> {
             return encoding.decode("BODY", words.get(words.size() - 1));
         }
         try (InputStream opened = open(from)) {
-            // One byte more than a message may have: the refusal then names the limit.
+            // Read one byte more than the limit, so that an oversized message is rejected with an error that states the
+            // limit.
             return Bytes.of(opened.readNBytes(Message.BODY_BYTES_MAX + 1));
         }
     }

@@ -19,8 +19,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "show",
-        description =
-                "A queue: how it was defined, what is in it, who takes messages and what they have, which groups do not go on.",
+        description = "Shows the settings, message counts, consumers and blocked groups of a queue.",
         footerHeading = "%nExamples:%n",
         footer = {"  kvctl queue show orders"})
 final class QueueShowCommand extends QueueCommand.OfOne {
@@ -47,9 +46,9 @@ final class QueueShowCommand extends QueueCommand.OfOne {
                 queue.heldGroups().stream().map(QueueShowCommand::group).toList();
         Stream.of(consumers, groups).flatMap(List::stream).forEach(each -> lines.append(sentence(each)));
         queue.bindings()
-                .forEach(binding -> lines.append("gets copies of topic ")
+                .forEach(binding -> lines.append("bound to topic ")
                         .append(binding.topic())
-                        .append(binding.pattern().equals(Binding.ALL) ? "" : " that match " + binding.pattern())
+                        .append(binding.pattern().equals(Binding.ALL) ? "" : " with pattern " + binding.pattern())
                         .append('\n'));
         row.json("consumerList", array(consumers))
                 .json("heldGroupList", array(groups))

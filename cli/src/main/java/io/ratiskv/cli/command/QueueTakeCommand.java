@@ -33,50 +33,50 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "take",
         description = {
-            "Takes messages, one at a time: shows each, or runs a command for it, and then acknowledges it.",
-            "A message whose command fails is redelivered later, and in the end becomes a dead letter. If the output cannot be"
-                    + " written, the message stays in the queue and kvctl exits with 6. After Ctrl-C or SIGTERM the current"
-                    + " message has 10 seconds to finish."
+            "Consumes messages one at a time: prints each or runs a command for it, then acknowledges it.",
+            "A message whose command fails is redelivered later and eventually becomes a dead letter."
+                    + " If the output cannot be written, the message stays in the queue and kvctl exits with 6."
+                    + " After Ctrl-C or SIGTERM the current message has 10 seconds to finish."
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  kvctl queue take orders                                  the next one, when it comes",
-            "  kvctl queue take orders --until-empty -o json            all that are there",
-            "  kvctl queue take orders --exec ./handle                  for as long as it is let",
+            "  kvctl queue take orders                                  wait for the next message",
+            "  kvctl queue take orders --until-empty -o json            all messages that are ready",
+            "  kvctl queue take orders --exec ./handle                  run until interrupted",
             "  kvctl queue take orders --until-empty --exec 'jq .id'"
         })
 final class QueueTakeCommand implements Callable<Integer> {
-    /** Whether more comes is asked so often; what is handed out is here much sooner. */
+    /** Interval for checking whether the queue is empty. A delivered message arrives much sooner. */
     private static final Duration LOOK = Duration.ofSeconds(1);
 
-    /** Of the time for handlers: the command gets more when so much of it has passed. */
+    /** A delivery is extended each time this fraction (1/n) of the handler time has passed. */
     private static final int EXTENDED_AFTER = 3;
 
     private final Session session;
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The queue.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the queue.")
     private String name = "";
 
     @Mixin
     private EncodingOptions encoding = new EncodingOptions();
 
-    @Option(names = "--until-empty", description = "End when no message is ready.")
+    @Option(names = "--until-empty", description = "Exit when no message is ready.")
     private boolean untilEmpty;
 
     @Option(
             names = "--messages",
             paramLabel = "N",
-            description = "End after so many. Default: 1 where they are shown, else no end.")
+            description = "Exit after N messages. Default: 1, or unlimited with --exec or --until-empty.")
     private @Nullable Long messages;
 
     @Option(
             names = "--exec",
             arity = "1..*",
             paramLabel = "CMD",
-            description =
-                    "Instead of showing a message, run this for it; a single word is given to 'sh -c'. It finds the"
-                            + " message on standard input, and RATISKV_MESSAGE_ID, _GROUP, _ROUTING_KEY, _FAILURES, _REVISION and"
-                            + " _HEADERS (JSON) in its environment. Exit code 0: done. The last option on the line.")
+            description = "Run this command for each message instead of printing it; a single word is passed to 'sh"
+                    + " -c'. The command receives the body on standard input, and RATISKV_MESSAGE_ID, _GROUP,"
+                    + " _ROUTING_KEY, _FAILURES, _REVISION and _HEADERS (JSON) in its environment. Exit code 0"
+                    + " acknowledges the message. Must be the last option.")
     private @Nullable List<String> exec;
 
     QueueTakeCommand(Session session) {
@@ -168,9 +168,10 @@ final class QueueTakeCommand implements Callable<Integer> {
     }
 
     /**
-     * Shows the message or runs the command. Both may wait long, for a slow reader too, so the delivery is extended meanwhile.
+     * Prints the message or runs the command. Either can take long (printing waits for a slow reader), so the delivery
+     * is extended meanwhile.
      *
-     * @return the command's exit code; 0 if there is no command
+     * @return the command's exit code, or 0 if there is no command
      */
     private int process(Delivery delivery, RowSink shown, Duration handlerTime) throws InterruptedException {
         ReceivedMessage message = delivery.message();
@@ -202,9 +203,10 @@ final class QueueTakeCommand implements Callable<Integer> {
     }
 
     /**
-     * Settles a message by the exit code of its command. Returns whether it was acknowledged.
+     * Settles a message according to the exit code of its command. Returns whether it was acknowledged.
      *
-     * @param isStopping Ctrl-C ends the command too, which is no failure of the message
+     * @param isStopping whether kvctl is shutting down; Ctrl-C also terminates the command, which must not count as a
+     *     failure of the message
      */
     private boolean settle(Delivery delivery, int code, boolean isStopping) {
         long id = delivery.message().id();
@@ -213,16 +215,17 @@ final class QueueTakeCommand implements Callable<Integer> {
                 delivery.done();
                 return true;
             }
-            session.console().note("the command ended with " + code + " for message " + id + "; it comes again");
+            session.console()
+                    .note("the command exited with " + code + " for message " + id + "; it will be redelivered");
             if (isStopping) {
                 delivery.release();
             } else {
-                delivery.retry(Duration.ZERO, "the command ended with " + code);
+                delivery.retry(Duration.ZERO, "the command exited with " + code);
             }
         } catch (ClientClosedException closed) {
             throw closed;
         } catch (KvException lost) {
-            session.console().note("message " + id + " comes again: " + lost.getMessage());
+            session.console().note("message " + id + " will be redelivered: " + lost.getMessage());
         }
         return false;
     }

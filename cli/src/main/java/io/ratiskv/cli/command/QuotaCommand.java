@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "quota",
         description = {
-            "Quotas: limits on the bytes, messages and request rate of a user or role.",
+            "Manages quotas: limits on the bytes, messages and request rate of a user or role.",
             "The users of a role share its quota. Deletes always work."
         },
         synopsisSubcommandLabel = "COMMAND",
@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
 final class QuotaCommand extends CommandGroup {
     private QuotaCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new QuotaCommand())
                 .addSubcommand(new SetLimits(session))
@@ -54,7 +54,7 @@ final class QuotaCommand extends CommandGroup {
 
     @Command(
             name = "set",
-            description = "Sets or removes quotas of a user or role. Quotas that are not named stay as they are.",
+            description = "Sets or removes quotas of a user or role. Quotas that are not given stay unchanged.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  kvctl quota set role orders --bytes 2GiB --rate 5000",
@@ -66,7 +66,7 @@ final class QuotaCommand extends CommandGroup {
 
         private final Session session;
 
-        @Parameters(index = "0", paramLabel = "user|role", description = "The kind of holder.")
+        @Parameters(index = "0", paramLabel = "user|role", description = "Whether NAME is a user or a role.")
         private String kind = "";
 
         @Parameters(index = "1", paramLabel = "NAME", description = "The user or role.")
@@ -75,13 +75,20 @@ final class QuotaCommand extends CommandGroup {
         @Option(
                 names = "--bytes",
                 paramLabel = "SIZE",
-                description = "Keys and values that it may write, and messages that it has sent: 500MiB, 2GiB, none.")
+                description = "Limit on the size of the keys and values it may write and the messages it has sent, such"
+                        + " as 500MiB or 2GiB, or none.")
         private @Nullable String bytes;
 
-        @Option(names = "--messages", paramLabel = "N", description = "Queued messages that it has sent, or none.")
+        @Option(
+                names = "--messages",
+                paramLabel = "N",
+                description = "Limit on the number of queued messages it has sent, or none.")
         private @Nullable String messages;
 
-        @Option(names = "--rate", paramLabel = "N", description = "Requests per second at each member, or none.")
+        @Option(
+                names = "--rate",
+                paramLabel = "N",
+                description = "Limit on requests per second at each member, or none.")
         private @Nullable String rate;
 
         SetLimits(Session session) {
@@ -100,7 +107,7 @@ final class QuotaCommand extends CommandGroup {
             parse(Resource.MESSAGES, messages, limits);
             parse(Resource.RATE, rate, limits);
             if (limits.isEmpty()) {
-                throw new UsageException("give at least one of --bytes, --messages and --rate");
+                throw new UsageException("specify at least one of --bytes, --messages and --rate");
             }
             try (KvClient db = session.connect()) {
                 limits.forEach((resource, limit) -> limit.ifPresentOrElse(
@@ -111,7 +118,11 @@ final class QuotaCommand extends CommandGroup {
             return ExitCode.OK;
         }
 
-        /** @param limits gets an empty limit for "none" */
+        /**
+         * Parses one option.
+         *
+         * @param limits receives the limit, which is empty for "none"
+         */
         private static void parse(Resource resource, @Nullable String text, Map<Resource, OptionalLong> limits) {
             if (text != null) {
                 limits.put(
@@ -140,7 +151,7 @@ final class QuotaCommand extends CommandGroup {
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl quota show", "  kvctl quota show orders -o json"})
     static final class Show extends ConnectedCommand {
-        @Parameters(arity = "0..*", paramLabel = "NAME", description = "Only those of these users and roles.")
+        @Parameters(arity = "0..*", paramLabel = "NAME", description = "Show only the quotas of these users and roles.")
         private List<String> names = List.of();
 
         Show(Session session) {

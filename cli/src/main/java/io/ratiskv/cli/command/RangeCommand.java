@@ -19,18 +19,18 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "range",
-        description = "Reads keys in order, all of one revision, page by page.",
+        description = "Reads a range of keys in order. Large ranges are read in pages, all at the same revision.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  kvctl range country/ --prefix                 every key that begins with country/",
-            "  kvctl range country/A country/C               from country/A up to, without, country/C",
-            "  kvctl range country/ --prefix --count-only    how many",
-            "  kvctl range --all --order mod --desc --limit 5   the five that were written last",
-            "  kvctl range --all --min-mod-revision 17       what was written since revision 17",
+            "  kvctl range country/ --prefix                 every key that starts with country/",
+            "  kvctl range country/A country/C               from country/A to country/C (exclusive)",
+            "  kvctl range country/ --prefix --count-only    the number of keys",
+            "  kvctl range --all --order mod --desc --limit 5   the five most recently modified keys",
+            "  kvctl range --all --min-mod-revision 17       keys modified since revision 17",
             "  kvctl range country/ --prefix -o json | jq '.kvs[].key'"
         })
 final class RangeCommand implements Callable<Integer> {
-    /** What may be typed behind --order. */
+    /** The values of {@code --order}. */
     enum Order {
         KEY,
         VERSION,
@@ -50,34 +50,47 @@ final class RangeCommand implements Callable<Integer> {
     @Mixin
     private ReadOptions read = new ReadOptions();
 
-    @Option(names = "--limit", paramLabel = "N", description = "At most so many keys.")
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys.")
     private long limit;
 
     @Option(
             names = "--order",
             paramLabel = "BY",
-            description = "key (default), version, create, mod or value. All but key are sorted in a member's memory.")
+            description = "Sort by key (default), version, create, mod or value. Any order but key is sorted in the"
+                    + " member's memory.")
     private Order order = Order.KEY;
 
-    @Option(names = "--desc", description = "The greatest first.")
+    @Option(names = "--desc", description = "Sort in descending order.")
     private boolean descending;
 
-    @Option(names = "--keys-only", description = "Without the values.")
+    @Option(names = "--keys-only", description = "Omit the values.")
     private boolean keysOnly;
 
-    @Option(names = "--count-only", description = "Only how many keys there are.")
+    @Option(names = "--count-only", description = "Print only the number of keys.")
     private boolean countOnly;
 
-    @Option(names = "--min-mod-revision", paramLabel = "N", description = "Only keys written at N or later.")
+    @Option(
+            names = "--min-mod-revision",
+            paramLabel = "N",
+            description = "Only keys last modified at revision N or later.")
     private long minMod;
 
-    @Option(names = "--max-mod-revision", paramLabel = "N", description = "Only keys last written at N or earlier.")
+    @Option(
+            names = "--max-mod-revision",
+            paramLabel = "N",
+            description = "Only keys last modified at revision N or earlier.")
     private long maxMod;
 
-    @Option(names = "--min-create-revision", paramLabel = "N", description = "Only keys created at N or later.")
+    @Option(
+            names = "--min-create-revision",
+            paramLabel = "N",
+            description = "Only keys created at revision N or later.")
     private long minCreate;
 
-    @Option(names = "--max-create-revision", paramLabel = "N", description = "Only keys created at N or earlier.")
+    @Option(
+            names = "--max-create-revision",
+            paramLabel = "N",
+            description = "Only keys created at revision N or earlier.")
     private long maxCreate;
 
     RangeCommand(Session session) {
@@ -101,7 +114,7 @@ final class RangeCommand implements Callable<Integer> {
 
     private Range range() {
         if (limit < 0 || minMod < 0 || maxMod < 0 || minCreate < 0 || maxCreate < 0) {
-            throw new UsageException("limits and revisions are not negative");
+            throw new UsageException("limits and revisions must not be negative");
         }
         Range.SortBy by = switch (order) {
             case KEY -> Range.SortBy.KEY;
@@ -128,7 +141,7 @@ final class RangeCommand implements Callable<Integer> {
         Output output = session.output(Format.SIMPLE);
         RowSink rows = output.rows("kvs");
         RangeResult last = null;
-        // A reader that went away, such as 'head', ends the reading.
+        // Stop when the output is closed, for example by 'head'.
         while (pages.hasNext() && !session.console().out().checkError()) {
             last = pages.next();
             last.entries()
@@ -150,8 +163,8 @@ final class RangeCommand implements Callable<Integer> {
                 .note("there are more keys"
                         + last.nextKey()
                                 .map(next ->
-                                        "; the next is " + encoding.encoding().encode(next) + " (--rev "
-                                                + last.revision() + " reads on in the same state)")
+                                        "; the next is " + encoding.encoding().encode(next) + " (use --rev "
+                                                + last.revision() + " to continue at the same revision)")
                                 .orElse(""));
     }
 }

@@ -7,9 +7,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How fresh a read must be, or of which revision. */
+/** Options for the consistency level and revision of a read. */
 final class ReadOptions {
-    /** What may be typed. */
+    /** The values of {@code --consistency}. */
     enum Freshness {
         LINEARIZABLE,
         LOCAL,
@@ -22,11 +22,15 @@ final class ReadOptions {
     @Option(
             names = "--consistency",
             paramLabel = "LEVEL",
-            description = "linearizable (default): as new as every write that was acknowledged before. local: whatever"
-                    + " one member has. bounded: at most --max-age old, or refused.")
+            description = "linearizable (default): reflects every write acknowledged before the read. local:"
+                    + " returns the possibly stale state of one member. bounded: at most --max-age stale, or"
+                    + " the read fails.")
     private Freshness freshness = Freshness.LINEARIZABLE;
 
-    @Option(names = "--max-age", paramLabel = "TIME", description = "Greatest age of a bounded read, such as 500ms.")
+    @Option(
+            names = "--max-age",
+            paramLabel = "TIME",
+            description = "Maximum staleness of a bounded read, such as 500ms.")
     private @Nullable Duration maxAge;
 
     @Option(
@@ -37,10 +41,10 @@ final class ReadOptions {
 
     Range apply(Range range) {
         if (revision < 0 || minRevision < 0) {
-            throw new UsageException("a revision is not negative");
+            throw new UsageException("--rev and --min-revision must not be negative");
         }
         if ((freshness == Freshness.BOUNDED) != (maxAge != null)) {
-            throw new UsageException("--consistency bounded and --max-age belong together");
+            throw new UsageException("--consistency bounded and --max-age must be used together");
         }
         Range read = range.atRevision(revision).minRevision(minRevision);
         return switch (freshness) {

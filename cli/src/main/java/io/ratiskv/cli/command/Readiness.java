@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Waits until a cluster that was started serves: every member answers, one leads, a linearizable read succeeds. */
+/**
+ * Waits until a newly started cluster is ready: every member responds, there is a leader, and a linearizable read
+ * succeeds.
+ */
 final class Readiness {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration ATTEMPT = Duration.ofSeconds(1);
@@ -28,9 +31,9 @@ final class Readiness {
     }
 
     /**
-     * Returns when the cluster serves.
+     * Returns when the cluster is ready.
      *
-     * @throws LocalClusterException if a member ends, or the time is up; names what was missing
+     * @throws LocalClusterException if a member exits or the timeout expires; the message says what was missing
      */
     void await(Duration patience) throws InterruptedException {
         List<String> endpoints = cluster.layout().endpoints();
@@ -45,10 +48,9 @@ final class Readiness {
                 }
                 long now = System.nanoTime();
                 if (now - begun > patience.toNanos()) {
-                    throw new LocalClusterException("the cluster does not serve after " + patience.toSeconds() + " s: "
-                            + missing.get() + "; the logs in "
-                            + cluster.directory().path() + "/*/server.log say more,"
-                            + " --wait gives it more time");
+                    throw new LocalClusterException("the cluster is not ready after " + patience.toSeconds() + " s: "
+                            + missing.get() + "; see the logs in "
+                            + cluster.directory().path() + "/*/server.log, or try a longer --wait");
                 }
                 if (now - noted > NOTE_EVERY.toNanos()) {
                     session.console().note("waiting (" + (now - begun) / 1_000_000_000 + " s): " + missing.get());
@@ -70,7 +72,7 @@ final class Readiness {
                 .orElse(ended.get(0));
         boolean refused = first.hasRefusedItsSettings();
         if (refused) {
-            // The others were started with the same ones.
+            // The other members were started with the same invalid settings.
             cluster.stopStarted(DownCommand.GRACE);
         }
         List<String> ids = cluster.notRunning().stream().map(LocalMember::id).toList();
@@ -78,28 +80,30 @@ final class Readiness {
                 .map(LocalMember::id)
                 .filter(id -> !ids.contains(id))
                 .toList();
-        throw new LocalClusterException("member " + first.id() + " has ended; its log " + first.log()
+        throw new LocalClusterException("member " + first.id() + " has exited; its log " + first.log()
                 + " ends with:\n  " + String.join("\n  ", first.lastLogLines(10)) + "\n"
                 + (refused
-                        ? "repeat 'kvctl up' with that corrected; docs/configuration.md has all settings"
+                        ? "correct the setting and run 'kvctl up' again; see docs/configuration.md for all settings"
                         : next(ids, running)));
     }
 
-    /** What there is to do when some members have ended; of the others only those are named that run. */
+    /**
+     * Returns advice for when some members have exited. It mentions only those other members that are still running.
+     */
     static String next(List<String> ended, List<String> running) {
         String again = "'kvctl up' starts " + (ended.size() == 1 ? "it" : String.join(", ", ended)) + " again";
         return running.isEmpty()
-                ? "no member runs; " + again
+                ? "no member is running; " + again
                 : String.join(", ", running) + " still " + (running.size() == 1 ? "runs" : "run") + "; " + again
                         + ", 'kvctl down' stops all";
     }
 
-    /** What is still missing, as a sentence; empty if the cluster serves. */
+    /** Describes why the cluster is not ready, or returns empty if it is. */
     private static Optional<String> missing(KvClient db, List<String> endpoints) {
         List<MemberView> views = MemberView.ask(db, endpoints);
         for (MemberView view : views) {
             if (view.status().isEmpty()) {
-                return Optional.of("no answer from " + view.endpoint() + " yet");
+                return Optional.of("no response from " + view.endpoint() + " yet");
             }
         }
         if (MemberView.leader(views).isEmpty()) {

@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "role",
         description = {
-            "Roles: what users may do. Grants add up, and nothing forbids.",
-            "A request whose range is not wholly covered is refused as a whole."
+            "Manages roles, which define what users may do. Grants are additive; there are no deny rules.",
+            "A request is denied entirely unless the grants cover its whole range."
         },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
@@ -32,13 +32,13 @@ import picocli.CommandLine.Parameters;
             "  kvctl role grant orders read-write orders/ --prefix",
             "  kvctl role grant orders send billing                 a queue or a topic",
             "  kvctl role grant operator operate",
-            "  kvctl role test ann read orders/7                    ends with 1 if she may not",
+            "  kvctl role test ann read orders/7                    exit with 1 if access is denied",
             "  kvctl role list"
         })
 final class RoleCommand extends CommandGroup {
     private RoleCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new RoleCommand())
                 .addSubcommand(new GrantIt(session))
@@ -56,7 +56,7 @@ final class RoleCommand extends CommandGroup {
 
     @Command(
             name = "grant",
-            description = "Adds to what a role allows, and makes the role if there is none.",
+            description = "Adds a grant to a role, and creates the role if it does not exist.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  kvctl role grant orders read-write orders/ --prefix",
@@ -85,7 +85,7 @@ final class RoleCommand extends CommandGroup {
 
     @Command(
             name = "revoke",
-            description = "Takes back what was granted, in the same words: a part of a range cannot be taken out.",
+            description = "Revokes a grant. Specify it exactly as it was granted: part of a range cannot be revoked.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl role revoke orders write orders/ --prefix"})
     static final class Revoke implements Callable<Integer> {
@@ -108,7 +108,7 @@ final class RoleCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "remove", description = "Removes a role; its users lose it.")
+    @Command(name = "remove", description = "Deletes a role and removes it from all users.")
     static final class Remove implements Callable<Integer> {
         private final Session session;
 
@@ -130,7 +130,7 @@ final class RoleCommand extends CommandGroup {
 
     @Command(
             name = "test",
-            description = "Whether a user may do something, by all their roles together. Ends with 1 if not.",
+            description = "Tests whether the roles of a user allow an operation. Exits with 1 if they do not.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl role test ann read orders/7", "  kvctl role test ann write orders/ --prefix"})
     static final class Test implements Callable<Integer> {
@@ -194,13 +194,14 @@ final class RoleCommand extends CommandGroup {
 
     @Command(
             name = "show",
-            description = "What roles allow: those that are named, else all. Ends with 1 if one does not exist.",
+            description =
+                    "Shows the grants of the given roles, or of all roles. Exits with 1 if a role does not exist.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl role show", "  kvctl role show orders"})
     static final class Show implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(arity = "0..*", paramLabel = "ROLE", description = "Only these.")
+        @Parameters(arity = "0..*", paramLabel = "ROLE", description = "Roles to show. Default: all.")
         private List<String> names = List.of();
 
         @Mixin

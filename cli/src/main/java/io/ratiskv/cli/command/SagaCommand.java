@@ -26,22 +26,22 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "saga",
-        description = "Sagas: what is stuck and why, and how it goes on.",
+        description = "Inspects sagas and resolves stuck ones.",
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl saga list                          stuck ones first",
-            "  kvctl saga list --namespace shop         those of one team",
+            "  kvctl saga list --namespace shop         the sagas of one namespace",
             "  kvctl saga show order-7                  its steps, and what to do",
-            "  kvctl saga retry order-7                 tries again what it could not do",
-            "  kvctl saga skip order-7                  goes on without it: somebody has done it by hand",
-            "  kvctl saga compensate order-7            undoes what has happened",
+            "  kvctl saga retry order-7                 retry the failed step",
+            "  kvctl saga skip order-7                  skip a step that was completed manually",
+            "  kvctl saga compensate order-7            undo the completed steps",
             "  kvctl saga signal order-7 approved Ann"
         })
 final class SagaCommand extends CommandGroup {
     private SagaCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new SagaCommand())
                 .addSubcommand(new ListAll(session))
@@ -75,20 +75,20 @@ final class SagaCommand extends CommandGroup {
 
     @Command(
             name = "list",
-            description = "Sagas that have not ended: stuck ones first, then by id. Ends with 1 if one is stuck.",
+            description = "Lists unfinished sagas, stuck ones first, then by ID. Exits with 1 if a saga is stuck.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl saga list", "  kvctl saga list --all -o json"})
     static final class ListAll implements Callable<Integer> {
         private final Session session;
 
-        @Option(names = "--all", description = "Also those that have ended within the last day.")
+        @Option(names = "--all", description = "Include sagas that finished within the last day.")
         private boolean all;
 
         @Option(
                 names = "--limit",
                 paramLabel = "N",
                 defaultValue = "100",
-                description = "Beside stuck ones at most so many. Default: ${DEFAULT-VALUE}.")
+                description = "Maximum number of sagas, not counting stuck ones. Default: ${DEFAULT-VALUE}.")
         private int limit;
 
         @Mixin
@@ -118,15 +118,15 @@ final class SagaCommand extends CommandGroup {
                 }
                 sagas.withoutRunner()
                         .forEach(kind -> session.console()
-                                .note("no process runs " + kind + ": start one that has this version"));
+                                .note("no process runs " + kind + ": start one that has this version of the saga"));
                 return stuck.isEmpty() ? ExitCode.OK : ExitCode.NO;
             }
         }
     }
 
-    /** A command for one saga. */
+    /** Base class of the commands that act on one saga. */
     abstract static class OfOne extends ConnectedCommand {
-        @Parameters(index = "0", paramLabel = "ID", description = "The saga.")
+        @Parameters(index = "0", paramLabel = "ID", description = "ID of the saga.")
         String id = "";
 
         @Mixin
@@ -136,7 +136,10 @@ final class SagaCommand extends CommandGroup {
             super(session);
         }
 
-        /** Returns what was done, in a word. */
+        /**
+         * Runs the command and returns the words that precede the saga's ID in the confirmation, or an empty string for
+         * none.
+         */
         abstract String run(Sagas sagas);
 
         @Override
@@ -153,7 +156,7 @@ final class SagaCommand extends CommandGroup {
 
     @Command(
             name = "show",
-            description = "A saga: its steps with what became of them, and what to do if it is stuck.",
+            description = "Shows the steps of a saga with their states, and what to do if it is stuck.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl saga show order-7"})
     static final class Show extends OfOne {
@@ -191,12 +194,15 @@ final class SagaCommand extends CommandGroup {
                             row.json("steps", new JsonValue.Array(steps)),
                             lines.toString().stripTrailing());
             if (saga.phase() == Phase.STUCK) {
-                session.console().note("when the cause is mended: 'kvctl saga retry " + id + namespace.suffix() + "'");
                 session.console()
-                        .note("if somebody has done it by hand: 'kvctl saga skip " + id + namespace.suffix() + "'");
+                        .note("after fixing the cause: 'kvctl saga retry " + id + "" + namespace.suffix() + "'");
+                session.console()
+                        .note("if the step was completed manually: 'kvctl saga skip " + id + "" + namespace.suffix()
+                                + "'");
                 if (saga.undoable()) {
                     session.console()
-                            .note("to undo what has happened: 'kvctl saga compensate " + id + namespace.suffix() + "'");
+                            .note("to undo the completed steps: 'kvctl saga compensate " + id + "" + namespace.suffix()
+                                    + "'");
                 }
             }
             return "";
@@ -216,13 +222,13 @@ final class SagaCommand extends CommandGroup {
         @Override
         String run(Sagas sagas) {
             sagas.retry(id);
-            return "retries";
+            return "retrying";
         }
     }
 
     @Command(
             name = "skip",
-            description = "A stuck saga goes on as if what it could not do were done.",
+            description = "Continues a stuck saga as if the failed step had succeeded.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl saga skip order-7"})
     static final class Skip extends OfOne {
@@ -233,7 +239,7 @@ final class SagaCommand extends CommandGroup {
         @Override
         String run(Sagas sagas) {
             sagas.skip(id);
-            return "skips a step of";
+            return "skipping a step of";
         }
     }
 
@@ -250,20 +256,24 @@ final class SagaCommand extends CommandGroup {
         @Override
         String run(Sagas sagas) {
             sagas.compensate(id);
-            return "undoes";
+            return "compensating";
         }
     }
 
     @Command(
             name = "signal",
-            description = "Gives a saga what it waits for. Of several signals of one name the first counts.",
+            description = "Sends a signal that a saga waits for. Only the first signal with a given name takes effect.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl saga signal order-7 approved Ann"})
     static final class Signal extends OfOne {
-        @Parameters(index = "1", paramLabel = "NAME", description = "The signal.")
+        @Parameters(index = "1", paramLabel = "NAME", description = "Name of the signal.")
         private String name = "";
 
-        @Parameters(index = "2", arity = "0..1", paramLabel = "TEXT", description = "What later steps can read.")
+        @Parameters(
+                index = "2",
+                arity = "0..1",
+                paramLabel = "TEXT",
+                description = "Payload that later steps can read.")
         private String text = "";
 
         Signal(Session session) {
@@ -272,7 +282,7 @@ final class SagaCommand extends CommandGroup {
 
         @Override
         String run(Sagas sagas) {
-            return sagas.signal(id, name, text) ? "signalled" : "has got this signal before:";
+            return sagas.signal(id, name, text) ? "signalled" : "this signal was already sent to";
         }
     }
 }

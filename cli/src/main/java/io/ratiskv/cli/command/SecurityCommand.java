@@ -21,8 +21,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "security",
         description = {
-            "Whether roles are asked for. A cluster that began without certificates refuses nothing until 'require'.",
-            "docs/security.md has the steps of a change-over, with the way back."
+            "Controls whether roles are enforced. A cluster that was first started without"
+                    + " certificates allows every request until 'require' is run.",
+            "See docs/security.md for the migration steps and how to roll them back."
         },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
@@ -35,7 +36,7 @@ import picocli.CommandLine.Option;
 final class SecurityCommand extends CommandGroup {
     private SecurityCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new SecurityCommand())
                 .addSubcommand(new Status(session))
@@ -44,7 +45,9 @@ final class SecurityCommand extends CommandGroup {
                 .addSubcommand(new Permit(session));
     }
 
-    @Command(name = "status", description = "The mode, how many users and roles there are, and who you are.")
+    @Command(
+            name = "status",
+            description = "Shows the enforcement mode, the number of users and roles, and your own identity.")
     static final class Status implements Callable<Integer> {
         private final Session session;
 
@@ -78,9 +81,8 @@ final class SecurityCommand extends CommandGroup {
 
     @Command(
             name = "preview",
-            description =
-                    "What would have been refused at any member in the last ten minutes, if roles had been required."
-                            + " Ends with 1 if something would.",
+            description = "Lists the requests of the last ten minutes, from all members, that would have been"
+                    + " denied if roles were enforced. Exits with 1 if there are any.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl security preview"})
     static final class Preview implements Callable<Integer> {
@@ -94,15 +96,15 @@ final class SecurityCommand extends CommandGroup {
         public Integer call() {
             try (KvClient db = session.connect()) {
                 List<Row> rows = denied(db);
-                list(session, "denied", rows, "nothing would have been refused");
+                list(session, "denied", rows, "no request would have been denied");
                 return rows.isEmpty() ? ExitCode.OK : ExitCode.NO;
             }
         }
     }
 
-    /** What all members together would have refused: each knows of its own clients only. */
+    /** Collects from all members the requests that would have been denied. Each member knows only its own clients. */
     private static List<Row> denied(KvClient db) {
-        db.accessControl().roles(); // Refused to who may not know: what follows would be empty.
+        db.accessControl().roles(); // Fails for an unauthorized caller, who would otherwise get an empty list.
         Map<DeniedRequests, Long> all = new LinkedHashMap<>();
         for (Member member : db.admin().members()) {
             for (DeniedRequests one : db.accessControl().wouldBeDenied(member.clientAddress())) {
@@ -121,14 +123,14 @@ final class SecurityCommand extends CommandGroup {
     @Command(
             name = "require",
             description = {
-                "From now on nobody may do what no role allows, and connections without TLS are closed.",
-                "Refused while a member has no TLS, or as long as 'preview' lists requests that would be refused: then it"
-                        + " lists them and ends with 1."
+                "Enforces roles: denies every request that no role allows, and closes connections without" + " TLS.",
+                "Fails if a member does not use TLS. If 'preview' lists any requests, prints them and"
+                        + " exits with 1."
             })
     static final class Require implements Callable<Integer> {
         private final Session session;
 
-        @Option(names = "--force", description = "Although members or clients are shut out by this.")
+        @Option(names = "--force", description = "Enforce roles even if that locks out members or clients.")
         private boolean force;
 
         Require(Session session) {
@@ -142,13 +144,12 @@ final class SecurityCommand extends CommandGroup {
                 if (!denied.isEmpty()) {
                     list(session, "denied", denied, "");
                     session.console()
-                            .note(
-                                    "nothing was changed: these requests would be refused. Grant their users what they need, or"
-                                            + " refuse them with --force");
+                            .note("nothing was changed, because these requests would be denied. Grant their users the"
+                                    + " missing permissions, or use --force to deny them");
                     return ExitCode.NO;
                 }
                 db.accessControl().require(force);
-                session.output(Format.SIMPLE).one(new Row().text("mode", "required"), "roles are required now");
+                session.output(Format.SIMPLE).one(new Row().text("mode", "required"), "roles are now enforced");
                 return ExitCode.OK;
             }
         }
@@ -156,7 +157,7 @@ final class SecurityCommand extends CommandGroup {
 
     @Command(
             name = "permit",
-            description = "Back to the mode in which nothing is refused but the administration of users and roles.")
+            description = "Returns to permissive mode, which restricts only the administration of users and roles.")
     static final class Permit implements Callable<Integer> {
         private final Session session;
 
@@ -168,7 +169,7 @@ final class SecurityCommand extends CommandGroup {
         public Integer call() {
             try (KvClient db = session.connect()) {
                 db.accessControl().permit();
-                session.output(Format.SIMPLE).one(new Row().text("mode", "permissive"), "everything is permitted now");
+                session.output(Format.SIMPLE).one(new Row().text("mode", "permissive"), "roles are no longer enforced");
                 return ExitCode.OK;
             }
         }

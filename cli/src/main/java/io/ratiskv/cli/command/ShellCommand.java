@@ -21,14 +21,14 @@ import picocli.CommandLine.Command;
 @Command(
         name = "shell",
         description = {
-            "Runs the commands that you type, over one connection, with history and with completion of commands,"
+            "Starts an interactive shell with one connection, history, and completion of commands,"
                     + " options and keys.",
-            "Ctrl-D or 'exit' ends it. A line that begins with a space is not kept in the history."
+            "Exit with Ctrl-D or 'exit'. A line that starts with a space is not saved in the history."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  kvctl shell", "  kvctl shell --endpoints 10.0.0.5:7100"})
 final class ShellCommand implements Callable<Integer> {
-    /** Lines of the history file. */
+    /** Maximum number of lines in the history file. */
     private static final int HISTORY_MAX = 5_000;
 
     private final Session session;
@@ -46,7 +46,7 @@ final class ShellCommand implements Callable<Integer> {
         Console console = session.console();
         if (!console.outIsTerminal()) {
             throw new UsageException(
-                    "'kvctl shell' needs a terminal; 'kvctl batch' runs commands of a file or a program");
+                    "'kvctl shell' requires a terminal; use 'kvctl batch' to run commands from a file or pipe");
         }
         try (Terminal terminal =
                         TerminalBuilder.builder().name("kvctl").system(true).build();
@@ -55,13 +55,13 @@ final class ShellCommand implements Callable<Integer> {
                     .terminal(terminal)
                     .appName("kvctl")
                     .completer(new LineCompleter(line, commands::client))
-                    // A '!' is part of a value, not of a command before.
+                    // A '!' is part of a value, not a history reference.
                     .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                     .variable(LineReader.HISTORY_FILE, history())
                     .variable(LineReader.HISTORY_SIZE, HISTORY_MAX)
                     .variable(LineReader.HISTORY_FILE_SIZE, HISTORY_MAX)
                     .build();
-            console.note("'help' lists the commands, 'help COMMAND' its options; Ctrl-D ends.");
+            console.note("'help' lists the commands, 'help COMMAND' shows a command's options, and Ctrl-D exits.");
             int last = ExitCode.OK;
             while (true) {
                 try {
@@ -79,7 +79,7 @@ final class ShellCommand implements Callable<Integer> {
         }
     }
 
-    /** For its owner alone: values may be secrets. */
+    /** Returns the history file. Only its owner can read it, because values may be secrets. */
     private Path history() throws IOException {
         Path home = Path.of(session.console().environment().getOrDefault("HOME", "."));
         String state = session.console().environment().getOrDefault("XDG_STATE_HOME", "");

@@ -7,9 +7,10 @@ import picocli.CommandLine.Command;
 @Command(
         name = "snapshot",
         description = {
-            "Backups: saves one from a cluster that goes on meanwhile, checks it, and makes a new cluster from it.",
-            "What was acknowledged before 'save' began is in it.",
-            "'take' is something else: members write down their own state, so that they start sooner and need less log."
+            "Saves a backup of a running cluster, verifies it, and restores it into a new cluster.",
+            "A backup contains every write that was acknowledged before 'save' started.",
+            "'take' does not create a backup: it makes members snapshot their own state, so that they"
+                    + " restart faster and keep a shorter log."
         },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
@@ -23,7 +24,7 @@ import picocli.CommandLine.Command;
 final class SnapshotCommand extends CommandGroup {
     private SnapshotCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new SnapshotCommand())
                 .addSubcommand(new SnapshotSaveCommand(session))

@@ -13,13 +13,13 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "inspect",
-        description = "Describes a backup from its beginning. Reads no more, and asks no cluster.",
+        description = "Describes a backup from its header, without reading the rest or contacting a cluster.",
         footerHeading = "%nExamples:%n",
         footer = {"  kvctl snapshot inspect monday.backup -o json"})
 final class SnapshotInspectCommand implements Callable<Integer> {
     private final Session session;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The backup.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The backup file.")
     private Path file = Path.of("");
 
     SnapshotInspectCommand(Session session) {

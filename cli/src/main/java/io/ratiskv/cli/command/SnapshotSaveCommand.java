@@ -18,9 +18,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "save",
         description = {
-            "Saves a backup while the cluster goes on. What was acknowledged before this began is in it.",
-            "Until it is whole it lies in FILE.part; interrupted, by Ctrl-C or a lost connection, the same command goes on"
-                    + " where it stopped, for ten minutes. Then it begins anew."
+            "Saves a backup of a running cluster. It contains every write that was acknowledged"
+                    + " before the command started.",
+            "The data is written to FILE.part until it is complete. After Ctrl-C or a lost"
+                    + " connection, the same command resumes the transfer if it is run within ten minutes, and"
+                    + " starts over otherwise."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -30,13 +32,14 @@ import picocli.CommandLine.Parameters;
 final class SnapshotSaveCommand implements Callable<Integer> {
     private final Session session;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "Must not exist.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The backup file to create. It must not exist.")
     private Path file = Path.of("");
 
     @Option(
             names = "--from",
             paramLabel = "HOST:PORT",
-            description = "Client address of the member to ask. Default: a follower, to spare the leader.")
+            description =
+                    "Client address of the member to copy from. Default: a follower, to keep load off the leader.")
     private String from = "";
 
     SnapshotSaveCommand(Session session) {

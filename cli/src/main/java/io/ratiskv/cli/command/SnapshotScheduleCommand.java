@@ -33,21 +33,23 @@ import picocli.CommandLine.Option;
 @Command(
         name = "schedule",
         description = {
-            "Saves a backup into a directory again and again, verifies each, and then deletes the oldest beyond --keep. The"
-                    + " newest good one is never deleted, and nothing is when a backup fails.",
-            "Runs until it is stopped; with --once it makes one and ends, for cron and for Kubernetes."
+            "Periodically saves a backup into a directory, verifies it, and then deletes the oldest"
+                    + " backups beyond --keep. Never deletes the newest valid backup, and deletes nothing after"
+                    + " a failure.",
+            "Runs until interrupted. With --once, saves one backup and exits, which suits cron and" + " Kubernetes."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl snapshot schedule --every 1h --keep 24 --directory /backups",
-            "  kvctl snapshot schedule --once --keep 24 --directory /backups     exit code 0: there is a new good one",
+            "  kvctl snapshot schedule --once --keep 24 --directory /backups     exit with 0 if the"
+                    + " backup is valid",
             "  kvctl snapshot schedule --every 1h --directory /backups --metrics /var/lib/node_exporter/kv.prom"
         })
 final class SnapshotScheduleCommand implements Callable<Integer> {
     private static final Duration EVERY_MIN = Duration.ofSeconds(1);
     private static final Duration EVERY_MAX = Duration.ofDays(365);
 
-    /** After one that failed, if the next one is not due earlier. */
+    /** Delay after a failed backup, unless the next one is due earlier. */
     private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
     private final Session session;
@@ -56,33 +58,36 @@ final class SnapshotScheduleCommand implements Callable<Integer> {
             names = "--directory",
             required = true,
             paramLabel = "DIRECTORY",
-            description = "Where they go. On another machine's disk, best.")
+            description = "Directory for the backups, preferably on another machine's disk.")
     private Path directory = Path.of("");
 
-    @Option(names = "--every", paramLabel = "TIME", description = "From begin to begin. Default: 1h.")
+    @Option(
+            names = "--every",
+            paramLabel = "TIME",
+            description = "Interval between the starts of two backups. Default: 1h.")
     private Duration every = Duration.ofHours(1);
 
-    @Option(names = "--keep", paramLabel = "N", description = "Backups of this cluster that are kept. Default: 24.")
+    @Option(names = "--keep", paramLabel = "N", description = "Number of backups of this cluster to keep. Default: 24.")
     private int keep = 24;
 
-    @Option(names = "--once", description = "Make one and end; exit code 0 if it is good.")
+    @Option(names = "--once", description = "Save one backup and exit, with code 0 if it is valid.")
     private boolean once;
 
     @Option(
             names = "--from",
             paramLabel = "HOST:PORT",
-            description = "Client address of the member to ask. Default: a follower.")
+            description = "Client address of the member to copy from. Default: a follower.")
     private String from = "";
 
     @Option(
             names = "--checksums-only",
-            description = "Verify checksums, without opening the store: as 'kvctl snapshot verify' has it.")
+            description = "Verify only the checksums, without opening the backup as a store.")
     private boolean checksumsOnly;
 
     @Option(
             names = "--metrics",
             paramLabel = "FILE",
-            description = "Say there, in Prometheus' text format, how it goes.")
+            description = "Write the backup status to this file, in the Prometheus text format.")
     private @Nullable Path metrics;
 
     SnapshotScheduleCommand(Session session) {
@@ -127,7 +132,7 @@ final class SnapshotScheduleCommand implements Callable<Integer> {
                 dueNanos = begunNanos + pause.toNanos();
             }
         } catch (InterruptedException askedToEnd) {
-            // What was fetched so far stays, for whoever comes next.
+            // The partial file is kept so that the next run can resume it.
             session.console().note("stopped");
         }
     }
@@ -142,8 +147,8 @@ final class SnapshotScheduleCommand implements Callable<Integer> {
                 throw new InterruptedException();
             }
             session.console()
-                    .note("kvctl: no backup at " + Instant.now() + ": " + failure.getMessage()
-                            + "; older ones are kept, and it is tried again");
+                    .note("kvctl: the backup at " + Instant.now() + " failed: " + failure.getMessage()
+                            + "; older backups are kept, and it will be retried");
             return false;
         }
     }
@@ -173,7 +178,9 @@ final class SnapshotScheduleCommand implements Callable<Integer> {
         void in(BackupFigures figures) throws IOException;
     }
 
-    /** Figures that cannot be written make no good backup a bad one, and hide no failure. */
+    /**
+     * Updates the metrics file. An error is only reported, so that it neither fails a valid backup nor hides a failure.
+     */
     private void note(@Nullable BackupFigures figures, Noting noting) {
         if (figures == null) {
             return;
@@ -181,13 +188,13 @@ final class SnapshotScheduleCommand implements Callable<Integer> {
         try {
             noting.in(figures);
         } catch (IOException e) {
-            session.console().note("kvctl: cannot write " + metrics + ", which --metrics names: " + e);
+            session.console().note("kvctl: cannot write the --metrics file " + metrics + ": " + e);
         }
     }
 
     private Backup save(Path draft) throws IOException {
         if (Files.exists(draft)) {
-            // Whole, but whoever made it ended before it was verified: it may be old by now.
+            // An earlier run completed this file but exited before verifying it, so it may be outdated.
             Files.delete(draft);
         }
         try (KvClient db = session.connect();
@@ -196,7 +203,7 @@ final class SnapshotScheduleCommand implements Callable<Integer> {
         }
     }
 
-    /** One that is not good is deleted: it must not be taken for one. */
+    /** Verifies the new backup, and deletes it if it is invalid so that it cannot be mistaken for a valid one. */
     private void verify(BackupDirectory backups) throws IOException, InterruptedException {
         Path draft = backups.draft();
         try (WorkProgress progress = new WorkProgress(session.console())) {

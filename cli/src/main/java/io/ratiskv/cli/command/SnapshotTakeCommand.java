@@ -22,16 +22,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "take",
         description = {
-            "Has members take a snapshot of their own state now, as each does by itself every"
-                    + " 'snapshot.every-entries'.",
-            "After that a restart replays only what came later, and the log before it is let go of. Clients notice"
-                    + " nothing. Ends with 1 if a member did not take one."
+            "Makes members snapshot their own state now, as they do automatically after every"
+                    + " 'snapshot.every-entries' entries.",
+            "A restart then replays only later entries, and the earlier log is discarded. Clients are"
+                    + " not affected. Exits with 1 if a member failed to take a snapshot."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  kvctl snapshot take n2", "  kvctl snapshot take                 every member, one after the other"
-        })
+        footer = {"  kvctl snapshot take n2", "  kvctl snapshot take                 all members, one at a time"})
 final class SnapshotTakeCommand implements Callable<Integer> {
-    /** A snapshot waits for the disk; on a busy one that takes longer than an answer. */
+    /** A snapshot waits for the disk, which can take longer than the usual request timeout. */
     private static final Duration PATIENCE_MIN = Duration.ofMinutes(1);
 
     private final Session session;
@@ -68,7 +67,7 @@ final class SnapshotTakeCommand implements Callable<Integer> {
 
     private void take(KvClient db, MemberView view, List<Row> rows) {
         if (view.status().isEmpty()) {
-            session.console().note(view.id() + " at " + view.endpoint() + " does not answer: " + view.problem());
+            session.console().note(view.id() + " at " + view.endpoint() + " does not respond: " + view.problem());
             return;
         }
         long begun = System.nanoTime();
@@ -80,7 +79,7 @@ final class SnapshotTakeCommand implements Callable<Integer> {
                     .number("entry", entry)
                     .number("took", took.toMillis(), Units.time(took)));
         } catch (KvException refused) {
-            session.console().note(view.id() + " took none: " + refused.getMessage());
+            session.console().note(view.id() + " failed to take a snapshot: " + refused.getMessage());
         }
     }
 
@@ -88,7 +87,7 @@ final class SnapshotTakeCommand implements Callable<Integer> {
         Set<String> unknown = new TreeSet<>(names);
         views.forEach(view -> unknown.remove(view.id()));
         if (!unknown.isEmpty()) {
-            throw new UsageException("no member is called " + String.join(", ", unknown) + "; there are "
+            throw new UsageException("unknown member " + String.join(", ", unknown) + "; the members are "
                     + views.stream().map(MemberView::id).collect(Collectors.joining(", ")));
         }
     }

@@ -22,9 +22,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "verify",
         description = {
-            "Reads a whole backup and checks every checksum, then opens it as a store, reads every row and compares keys,"
-                    + " revision and state hash with those that it states. Asks no cluster.",
-            "Exit code 0: it is good; 1: it is not."
+            "Verifies a backup without contacting a cluster. Checks every checksum, then opens the"
+                    + " backup as a store, reads every row, and compares the key count, revision and state hash"
+                    + " with the manifest.",
+            "Exits with 0 if the backup is valid, and with 1 if it is not."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -34,16 +35,18 @@ import picocli.CommandLine.Parameters;
 final class SnapshotVerifyCommand implements Callable<Integer> {
     private final Session session;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The backup.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The backup file.")
     private Path file = Path.of("");
 
-    @Option(names = "--checksums-only", description = "Do not open it as a store.")
+    @Option(
+            names = "--checksums-only",
+            description = "Verify only the checksums, without opening the backup as a store.")
     private boolean checksumsOnly;
 
     @Option(
             names = "--work",
             paramLabel = "DIRECTORY",
-            description = "Where it is unpacked for that. Default: the directory for temporary files.")
+            description = "Directory in which to unpack the backup. Default: the system's temporary directory.")
     private @Nullable Path work;
 
     SnapshotVerifyCommand(Session session) {
@@ -70,7 +73,7 @@ final class SnapshotVerifyCommand implements Callable<Integer> {
                 throw refused;
             }
             session.console().note("kvctl: " + bad.getMessage());
-            session.console().note("  -> do not rely on it: use an older one, and save a new one");
+            session.console().note("  -> do not rely on this backup: use an older one, and save a new one");
             return ExitCode.NO;
         }
     }

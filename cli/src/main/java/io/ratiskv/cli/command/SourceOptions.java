@@ -14,55 +14,55 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What a file of rows looks like, and what of a row is the key and the value. */
+/** Options for the format of an input file and for mapping its rows to keys and values. */
 final class SourceOptions {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description =
-                    "csv, json, jsonl (JSON lines), dump, properties, env, yaml, map (settings in JSON), consul or"
-                            + " etcd. Default: by the end of the file's name.")
+            description = "csv, json, jsonl (JSON lines), dump, properties, env, yaml, map (settings in JSON),"
+                    + " consul or etcd. Default: inferred from the file name extension.")
     private @Nullable SourceFormat format;
 
     @Option(
             names = "--at",
             paramLabel = "PATH",
-            description = "Where in a JSON file the rows are, such as data/countries.")
+            description = "Path to the rows in a JSON file, such as data/countries.")
     private String at = "";
 
     @Option(
             names = {"--key-prefix", "--prefix"},
             paramLabel = "TEXT",
-            description = "In front of every key.")
+            description = "Prefix to add to every key.")
     private String prefix = "";
 
     @Option(
             names = {"--key-field", "--key-fields"},
             split = ",",
             paramLabel = "NAME",
-            description = "Field that is the key, or several to be joined. For {\"CH\": {...}, \"LI\": {...}} in JSON,"
-                    + " @name is CH and LI.")
+            description = "Field to use as the key, or several fields to join. For JSON such as {\"CH\": {...},"
+                    + " \"LI\": {...}}, @name selects CH and LI.")
     private List<String> keyFields = List.of();
 
     @Option(
             names = "--key-separator",
             paramLabel = "TEXT",
-            description = "Between joined key fields (default: /) or the names of nested settings (default: .).")
+            description = "Separator between joined key fields (default: /) or between the names of nested settings"
+                    + " (default: .).")
     private @Nullable String keySeparator;
 
     @Option(
             names = "--value-field",
             paramLabel = "NAME",
-            description = "Field that is the value. Default: the whole row as JSON.")
+            description = "Field to use as the value. Default: the whole row as JSON.")
     private @Nullable String valueField;
 
     @Option(
             names = "--separator",
             paramLabel = "CHAR",
-            description = "Between the fields of a CSV file, such as ; or tab. Default: the one in its header.")
+            description = "Field separator of a CSV file, such as ; or tab. Default: detected from the header.")
     private @Nullable String separator;
 
-    @Option(names = "--no-header", description = "The CSV file names no fields: they are called 1, 2, 3 ...")
+    @Option(names = "--no-header", description = "The CSV file has no header; its fields are named 1, 2, 3 and so on.")
     private boolean noHeader;
 
     @Option(
@@ -76,9 +76,9 @@ final class SourceOptions {
     private FileEncoding encoding = new FileEncoding();
 
     /**
-     * How the rows are read from a file.
+     * Describes how to read the rows of a file.
      *
-     * @param fingerprint of all options that change what the rows are
+     * @param fingerprint identifies all options that affect the rows
      */
     record Reading(
             SourceFormat format,
@@ -86,21 +86,26 @@ final class SourceOptions {
             KeyMapping mapping,
             FileEncoding encoding,
             String fingerprint) {
-        /** Opens the rows, which close the file. */
+        /** Opens the rows. Closing them closes the file. */
         RowSource open(SourceFile file) throws IOException {
             return format.open(file.reader(encoding.charset()), details, mapping);
         }
     }
 
-    /** @throws UsageException if the options do not go together */
+    /**
+     * Validates the options for a file.
+     *
+     * @throws UsageException if they are inconsistent
+     */
     Reading of(String file) {
         SourceFormat shape = Optional.ofNullable(format)
                 .or(() -> SourceFormat.ofName(file))
-                .orElseThrow(() -> new UsageException("what does '" + file
-                        + "' hold? Its name does not say it: add --format (see 'kvctl help load')"));
+                .orElseThrow(() -> new UsageException("cannot infer the format of '" + file
+                        + "' from its name; add --format (see 'kvctl help load')"));
         KeyMapping mapping = mapping(shape);
         SourceFormat.Details details = details(shape);
-        // Loads that older builds began go on: these had neither details nor an encoding.
+        // Omitting default details and the encoding keeps the fingerprint of older versions, so that their loads can be
+        // resumed.
         String look = (details.isUsual() ? at : details.toString())
                 + encoding.charset().map(charset -> " " + charset.name()).orElse("");
         return new Reading(shape, details, mapping, encoding, shape + " " + look + " " + mapping);
@@ -108,16 +113,17 @@ final class SourceOptions {
 
     private KeyMapping mapping(SourceFormat shape) {
         if (shape == SourceFormat.DUMP && !(keyFields.isEmpty() && prefix.isEmpty() && valueField == null)) {
-            throw new UsageException("a dump holds keys and values as they were: leave --key-prefix, --key-field and"
-                    + " --value-field out");
+            throw new UsageException("a dump is loaded unchanged; remove --key-prefix, --key-field and --value-field");
         }
         if (!shape.hasFields() && !(keyFields.isEmpty() && valueField == null)) {
             throw new UsageException("--format " + shape.name().toLowerCase(Locale.ROOT)
-                    + " has keys and values of its own: leave --key-field and --value-field out");
+                    + " defines its own keys and values; remove --key-field and --value-field");
         }
         if (shape.hasFields() && keyFields.isEmpty()) {
-            throw new UsageException("which field is the key? Add --key-field NAME"
-                    + (shape == SourceFormat.JSON ? "; settings and exports: --format map, consul or etcd" : ""));
+            throw new UsageException("specify the key field with --key-field NAME"
+                    + (shape == SourceFormat.JSON
+                            ? "; for settings and exports use --format map, consul or etcd"
+                            : ""));
         }
         return new KeyMapping(
                 prefix, keyFields, keySeparator == null ? "/" : keySeparator, Optional.ofNullable(valueField));
@@ -125,18 +131,18 @@ final class SourceOptions {
 
     private SourceFormat.Details details(SourceFormat shape) {
         if (!at.isEmpty() && shape != SourceFormat.JSON) {
-            throw new UsageException("--at is for --format json");
+            throw new UsageException("--at applies only to --format json");
         }
         if ((separator != null || noHeader) && shape != SourceFormat.CSV) {
-            throw new UsageException("--separator and --no-header are for --format csv");
+            throw new UsageException("--separator and --no-header apply only to --format csv");
         }
         if (!(profiles.isEmpty() || shape == SourceFormat.YAML || shape == SourceFormat.PROPERTIES)) {
-            throw new UsageException("--profile is for --format yaml and properties");
+            throw new UsageException("--profile applies only to --format yaml and properties");
         }
         Optional<Character> between = Optional.ofNullable(separator).map(typed -> {
             String one = typed.equals("tab") || typed.equals("\\t") ? "\t" : typed;
             if (one.length() != 1 || one.equals("\"")) {
-                throw new UsageException("--separator: '" + typed + "' is not one character, or 'tab'");
+                throw new UsageException("--separator: '" + typed + "' is neither a single character nor 'tab'");
             }
             return one.charAt(0);
         });

@@ -22,19 +22,18 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "status",
-        description =
-                "Shows the members: role, term, how far each has applied the log, what its database takes of its quota"
-                        + " and how much of its disk is free. Ends with 1"
-                        + " if a member does not answer or nobody leads, with 3 if none answers.",
+        description = "Shows each member's role, term, applied log index, storage used and free disk space."
+                + " Exits with 1 if a member does not respond or there is no leader, and with 3 if no"
+                + " member responds.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl status",
-            "  kvctl status --watch                again every second, until Ctrl-C",
+            "  kvctl status --watch                refresh every second until Ctrl-C",
             "  kvctl status --watch 5s",
             "  kvctl status -o json | jq -r '.members[] | select(.role==\"leader\").member'"
         })
 final class StatusCommand implements Callable<Integer> {
-    /** When the table is shown again and again, one that hangs shall not hold it back. */
+    /** With --watch, an unresponsive member must not delay the refresh for long. */
     private static final Duration ANSWER_TIME = Duration.ofSeconds(2);
 
     private final Session session;
@@ -44,7 +43,7 @@ final class StatusCommand implements Callable<Integer> {
             arity = "0..1",
             fallbackValue = "1s",
             paramLabel = "TIME",
-            description = "Show it again and again; default: every second.")
+            description = "Refresh at this interval until Ctrl-C. Default interval: 1s.")
     private @Nullable Duration watch;
 
     StatusCommand(Session session) {
@@ -63,7 +62,7 @@ final class StatusCommand implements Callable<Integer> {
             while (!session.console().out().checkError()) {
                 List<MemberView> views = MemberView.ask(db, endpoints);
                 if (session.console().outIsTerminal()) {
-                    // Home, and clear what stands below: less flicker than clearing first.
+                    // Move the cursor home and clear below it, which flickers less than clearing the screen first.
                     session.console().out().print("\033[H\033[J");
                 }
                 show(views);

@@ -13,11 +13,11 @@ import io.ratiskv.client.TooLargeException;
 import java.util.List;
 
 /**
- * Deletes a range of any size. What the store can delete at one revision goes at one revision; a larger range goes from
- * its first key to its last in steps, each at a revision of its own, and the user is informed.
+ * Deletes a range of any size. The range is deleted atomically if it fits into one revision. Otherwise it is deleted in
+ * key order, in steps of one revision each, and the user is warned.
  */
 final class StepwiseDelete {
-    /** Half of what a member deletes at once, so that keys written meanwhile fit, too. */
+    /** Half of what a member deletes in one revision, which leaves room for concurrently written keys. */
     static final int STEP = 50_000;
 
     private final Kv db;
@@ -37,9 +37,8 @@ final class StepwiseDelete {
             if (delete.wantsPrevious() || delete.range().isSingleKey()) {
                 throw tooMany;
             }
-            console.note(
-                    "kvctl: too much to delete at one revision; it goes in steps, and meanwhile others see a part of"
-                            + " it");
+            console.note("kvctl: the range is too large to delete atomically; deleting it in steps, so other"
+                    + " clients will see it partly deleted");
         }
         try {
             inSteps(delete.range());
@@ -65,10 +64,10 @@ final class StepwiseDelete {
                 DeleteResult result = db.delete(Delete.of(part));
                 deleted += result.deleted();
                 revision = result.revision();
-                // Behind a place of large values there may be small ones.
+                // Large values may be followed by small ones, so the step grows again.
                 step = Math.min(STEP, step * 2);
             } catch (TooLargeException valuesToo) {
-                // The store also bounds the bytes that one revision replaces.
+                // The store also limits the bytes that one revision replaces.
                 if (step == 1) {
                     throw valuesToo;
                 }

@@ -5,14 +5,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** Understands commands of other stores' tools. */
+/** Translates command names from other stores' tools, such as {@code set} and {@code ls}, to kvctl commands. */
 public final class Synonyms {
     private static final Map<String, String> NAMES = Map.of(
             "set", "put", "rm", "del", "delete", "del", "remove", "del", "--version", "version", "-V", "version");
 
     private Synonyms() {}
 
-    /** The same command of kvctl; what is not known stays. */
+    /** Returns the equivalent kvctl arguments. Unknown commands are returned unchanged. */
     public static String[] translate(String... arguments) {
         if (arguments.length == 0) {
             return arguments;

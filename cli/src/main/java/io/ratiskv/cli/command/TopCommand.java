@@ -28,29 +28,27 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "top",
-        description =
-                "Shows how busy the members are, again and again until Ctrl-C: requests a second, times of writes and"
-                        + " reads (99 of 100 were faster), entries behind, free disk, connections. From the members'"
-                        + " metrics.",
+        description = "Shows live metrics of the members until Ctrl-C: requests per second, 99th percentile"
+                + " write and read latency, apply lag, free disk space and connections.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl top",
             "  kvctl top --interval 5s",
-            "  kvctl top --once -o json            two looks, one interval apart, for scripts"
+            "  kvctl top --once -o json            measure one interval, for scripts"
         })
 final class TopCommand implements Callable<Integer> {
     private static final Duration ANSWER_TIME = Duration.ofSeconds(2);
 
-    /** One scrape and when it was made. */
+    /** One scrape of a member's metrics, with its time. */
     private record Look(MetricsText metrics, long nanos) {}
 
     private final Session session;
     private final Map<String, Look> last = new HashMap<>();
 
-    @Option(names = "--interval", paramLabel = "TIME", description = "Time between two looks. Default: 1s.")
+    @Option(names = "--interval", paramLabel = "TIME", description = "Refresh interval. Default: 1s.")
     private Duration interval = Duration.ofSeconds(1);
 
-    @Option(names = "--once", description = "Show one interval and end.")
+    @Option(names = "--once", description = "Show one interval and exit.")
     private boolean once;
 
     @Mixin
@@ -138,7 +136,7 @@ final class TopCommand implements Callable<Integer> {
         row.decimal(name, perSecond, String.format(Locale.ROOT, "%.0f/s", perSecond));
     }
 
-    /** Milliseconds; in JSON, too. */
+    /** Adds a latency column in milliseconds, which is also the unit in JSON. */
     private static void time(Row row, String name, OptionalDouble seconds) {
         if (seconds.isEmpty()) {
             row.text(name, "-");

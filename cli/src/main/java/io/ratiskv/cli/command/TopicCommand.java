@@ -16,11 +16,12 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "topic",
-        description = "Topics: each queue that is bound to one gets a copy of what is sent to it.",
+        description =
+                "Manages topics. Each queue that is bound to a topic receives a copy of the messages sent" + " to it.",
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  kvctl topic bind prices shop              queue shop gets what is sent to topic prices from now on",
+            "  kvctl topic bind prices shop              queue shop receives new messages of topic prices",
             "  kvctl topic bind events mail 'order.*'    only messages whose routing key matches",
             "  kvctl queue send --topic prices '{\"sku\":7}'",
             "  kvctl topic list"
@@ -28,7 +29,7 @@ import picocli.CommandLine.Parameters;
 final class TopicCommand extends CommandGroup {
     private TopicCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new TopicCommand())
                 .addSubcommand(new Bind(session))
@@ -43,7 +44,7 @@ final class TopicCommand extends CommandGroup {
                 .text("pattern", binding.pattern());
     }
 
-    /** A topic, a queue, and perhaps a pattern. */
+    /** Base class of the commands that take a topic, a queue and an optional pattern. */
     abstract static class OfTwo implements Callable<Integer> {
         private final Session session;
 
@@ -57,7 +58,8 @@ final class TopicCommand extends CommandGroup {
                 index = "2",
                 arity = "0..1",
                 paramLabel = "PATTERN",
-                description = "Of routing keys: words separated by dots, where * matches one word and # any number.")
+                description = "Routing key pattern: dot-separated words, where * matches one word and # any number of"
+                        + " words.")
         @Nullable
         String pattern;
 
@@ -65,7 +67,7 @@ final class TopicCommand extends CommandGroup {
             this.session = session;
         }
 
-        /** Answers what was done, in a word. */
+        /** Runs the command and returns the words that precede the queue's name in the confirmation. */
         abstract String run(Queues queues);
 
         @Override
@@ -81,8 +83,8 @@ final class TopicCommand extends CommandGroup {
 
     @Command(
             name = "bind",
-            description =
-                    "The queue gets a copy of what is sent to the topic from now on; with a pattern, of what matches it.",
+            description = "Binds a queue to a topic. The queue receives a copy of every new message, or of those"
+                    + " that match the pattern.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl topic bind prices shop", "  kvctl topic bind events mail 'order.#'"})
     static final class Bind extends OfTwo {
@@ -93,13 +95,13 @@ final class TopicCommand extends CommandGroup {
         @Override
         String run(Queues queues) {
             boolean isNew = pattern == null ? queues.bind(topic, queue) : queues.bind(topic, queue, pattern);
-            return isNew ? "bound" : "was bound:";
+            return isNew ? "bound" : "already bound:";
         }
     }
 
     @Command(
             name = "unbind",
-            description = "Removes one pattern of the queue; without a pattern, all of them.",
+            description = "Removes one binding of a queue to a topic, or all of them if no pattern is given.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl topic unbind prices shop"})
     static final class Unbind extends OfTwo {
@@ -120,7 +122,7 @@ final class TopicCommand extends CommandGroup {
 
     @Command(
             name = "list",
-            description = "Every topic with its queues and their patterns.",
+            description = "Lists all topics with their queues and patterns.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl topic list"})
     static final class ListAll implements Callable<Integer> {
@@ -135,7 +137,7 @@ final class TopicCommand extends CommandGroup {
             try (KvClient db = session.connect()) {
                 List<Row> bindings =
                         db.queues().bindings().stream().map(TopicCommand::row).toList();
-                list(session, "bindings", bindings, "there is no topic");
+                list(session, "bindings", bindings, "there are no topics");
                 return ExitCode.OK;
             }
         }

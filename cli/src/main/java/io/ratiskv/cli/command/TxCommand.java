@@ -24,19 +24,19 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "tx",
-        description = "Transactions over several databases: which are not over, why, and what to do.",
+        description = "Inspects and recovers transactions that span several databases.",
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl tx list                      damaged ones first, then the oldest",
             "  kvctl tx show 1f-000000002a",
-            "  kvctl tx settle 1f-000000002a      once its damage is repaired",
+            "  kvctl tx settle 1f-000000002a      after repairing its damage",
             "  kvctl tx recover --database 'orders=jdbc:postgresql://db/orders?user=shop'"
         })
 final class TxCommand extends CommandGroup {
     private TxCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new TxCommand())
                 .addSubcommand(new ListAll(session))
@@ -58,18 +58,19 @@ final class TxCommand extends CommandGroup {
     private static String advice(Unfinished entry, NamespaceOption namespace) {
         return switch (entry.state()) {
             case DAMAGED ->
-                "a branch was ended by hand against the decision: repair the data, then 'kvctl tx settle " + entry.id()
-                        + namespace.suffix() + "'";
+                "a branch was manually completed against the decision: repair the data, then run 'kvctl" + " tx settle "
+                        + entry.id() + "" + namespace.suffix() + "'";
             case COMMITTING, ROLLING_BACK ->
-                "needs database " + entry.database()
-                        + " and one instance of a service that uses it, or 'kvctl tx recover" + namespace.suffix()
+                "waiting for database " + entry.database()
+                        + " and an instance of a service that uses it; or run 'kvctl tx recover" + namespace.suffix()
                         + "'";
         };
     }
 
     @Command(
             name = "list",
-            description = "Decided transactions that are not over in a database. Ends with 1 if one is damaged.",
+            description = "Lists transactions that are decided but not yet finished in every database. Exits with 1"
+                    + " if one is damaged.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl tx list", "  kvctl tx list -o json"})
     static final class ListAll implements Callable<Integer> {
@@ -90,16 +91,19 @@ final class TxCommand extends CommandGroup {
                         session,
                         "transactions",
                         all.stream().map(entry -> row(entry, namespace)).toList(),
-                        "every decided transaction is over");
+                        "all decided transactions are finished");
                 boolean anyDamaged = all.stream().anyMatch(entry -> entry.state() == TransactionAdmin.State.DAMAGED);
                 return anyDamaged ? ExitCode.NO : ExitCode.OK;
             }
         }
     }
 
-    /** A command for one transaction. */
+    /** Base class of the commands that act on one transaction. */
     abstract static class OfOne extends ConnectedCommand {
-        @Parameters(index = "0", paramLabel = "ID", description = "Of the transaction, as logs and exceptions name it.")
+        @Parameters(
+                index = "0",
+                paramLabel = "ID",
+                description = "ID of the transaction, as it appears in logs and exceptions.")
         String id = "";
 
         @Mixin
@@ -119,7 +123,7 @@ final class TxCommand extends CommandGroup {
 
     @Command(
             name = "show",
-            description = "What the store knows of one transaction. Ends with 1 if it is not decided.",
+            description = "Shows the outcome and branches of a transaction. Exits with 1 if it is undecided.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl tx show 1f-000000002a"})
     static final class ShowOne extends OfOne {
@@ -135,8 +139,9 @@ final class TxCommand extends CommandGroup {
                 case ROLLED_BACK -> "rolled back";
                 case UNDECIDED ->
                     found.isRootAlive()
-                            ? "undecided: it is running, or was forgotten after its time"
-                            : "never decided, or forgotten after its time: databases roll back what is still prepared";
+                            ? "undecided: it is still running, or its record has expired"
+                            : "never decided, or its record has expired: branches that are still prepared will be"
+                                    + " rolled back";
             };
             StringBuilder lines = new StringBuilder(outcome);
             if (!found.reason().isEmpty()) {
@@ -144,7 +149,7 @@ final class TxCommand extends CommandGroup {
             }
             found.branches().forEach(branch -> lines.append("\nbranch ").append(branch));
             found.unfinished()
-                    .forEach(entry -> lines.append("\nnot over in ")
+                    .forEach(entry -> lines.append("\nunfinished in ")
                             .append(entry.database())
                             .append(": ")
                             .append(advice(entry, namespace)));
@@ -169,8 +174,8 @@ final class TxCommand extends CommandGroup {
 
     @Command(
             name = "settle",
-            description =
-                    "Ends what waits for people: forgets damage that was repaired. Ends with 1 if there is nothing to do.",
+            description = "Clears the damage record of a transaction after its data has been repaired. Exits with 1"
+                    + " if there is none.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl tx settle 1f-000000002a"})
     static final class Settle extends OfOne {

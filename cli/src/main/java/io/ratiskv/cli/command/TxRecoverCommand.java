@@ -27,9 +27,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recover",
         description = {
-            "Lists the prepared branches of databases, and finishes them as the store has decided.",
-            "Needs no instance of the service, and is safe while one runs. Ends with 1 if a branch remains prepared or"
-                    + " is damaged."
+            "Lists the prepared branches in databases and commits or rolls them back according to the"
+                    + " stored decisions.",
+            "Does not need a running instance of the service, and is safe while one runs. Exits with"
+                    + " 1 if a branch remains prepared or is damaged."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -100,7 +101,7 @@ final class TxRecoverCommand implements Callable<Integer> {
             session.console().note("kvctl: " + e.getMessage());
             return ExitCode.USAGE;
         } catch (SQLException e) {
-            session.console().note("kvctl: database '" + name + "' is not recovered: " + e.getMessage());
+            session.console().note("kvctl: recovery of database '" + name + "' failed: " + e.getMessage());
             session.console().note("  -> the command can be repeated safely");
             return ExitCode.UNAVAILABLE;
         }
@@ -108,7 +109,10 @@ final class TxRecoverCommand implements Callable<Integer> {
 
     private void print(List<Found> found) {
         CommandGroup.list(
-                session, "branches", found.stream().map(TxRecoverCommand::row).toList(), "no branch is unfinished");
+                session,
+                "branches",
+                found.stream().map(TxRecoverCommand::row).toList(),
+                "there are no unfinished branches");
     }
 
     private static Row row(Found found) {

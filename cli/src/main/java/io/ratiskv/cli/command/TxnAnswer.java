@@ -13,7 +13,7 @@ import io.ratiskv.client.TxnResult;
 import java.io.PrintStream;
 import java.util.List;
 
-/** What a transaction answered: a tree, so neither a table nor rows. */
+/** Prints the result of a transaction, which is a tree and therefore cannot be printed as rows. */
 final class TxnAnswer {
     private TxnAnswer() {}
 

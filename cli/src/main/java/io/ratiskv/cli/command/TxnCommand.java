@@ -28,11 +28,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "txn",
         description = {
-            "Runs several steps at once, all at one revision: those after 'then' if every check holds, else those after"
-                    + " 'else'.",
-            "Exit code 1 says that a check did not hold."
+            "Runs several steps atomically, at one revision: those after 'then' if every check holds,"
+                    + " and those after 'else' otherwise.",
+            "Exits with 1 if a check failed."
         },
-        footerHeading = "%nThe language:%n",
+        footerHeading = "%nSyntax:%n",
         footer = {
             "  if   CHECK ; CHECK ...",
             "  then STEP ; STEP ...            without 'if': STEP ; STEP ...",
@@ -54,7 +54,7 @@ import picocli.CommandLine.Parameters;
             "  kvctl txn 'get a; get b'        two keys, read at one revision",
             "  kvctl txn --file transfer.txn",
             "",
-            "In a script, make each word an argument of its own: then no value is taken for a command.",
+            "In a script, pass each word as a separate argument, so that no value can be parsed as a" + " step:",
             "  kvctl txn put name \"$NAME\" \\; get name"
         })
 final class TxnCommand implements Callable<Integer> {
@@ -75,7 +75,7 @@ final class TxnCommand implements Callable<Integer> {
     @Mixin
     private FileEncoding fileEncoding = new FileEncoding();
 
-    @Option(names = "--dry-run", description = "Show how the transaction is understood, and do not run it.")
+    @Option(names = "--dry-run", description = "Print the parsed transaction without running it.")
     private boolean dryRun;
 
     TxnCommand(Session session) {
@@ -105,7 +105,7 @@ final class TxnCommand implements Callable<Integer> {
 
     private Txn parse() throws IOException {
         if (file != null && !words.isEmpty()) {
-            throw new UsageException("the transaction is given twice: as words and as --file");
+            throw new UsageException("specify the transaction either as arguments or with --file, not both");
         }
         try {
             return words.size() > 1 ? TxnParser.parse(words) : TxnParser.parse(text());

@@ -26,16 +26,16 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "up",
-        description = "Starts a cluster on this machine and waits until it serves. Members that were stopped or killed"
-                + " are started again with their data; a cluster that runs is left as it is.",
+        description = "Starts a cluster on this machine and waits until it is ready. Stopped or killed members"
+                + " are restarted with their data; running members are not affected.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl up                            three members, data in ./.ratis-kv",
             "  kvctl up --nodes 1 --dir /tmp/kv --base-port 9101",
             "  kvctl up --foreground               until Ctrl-C",
-            "  kvctl up --secure                   with TLS: kvctl has a certificate for it, others need one",
+            "  kvctl up --secure                   with TLS; clients need a certificate, and kvctl" + " gets one",
             "  kvctl up --heap 2g --set snapshot.every-entries=1000000",
-            "  kvctl down                          stops it; the data stays"
+            "  kvctl down                          stop it and keep the data"
         })
 final class UpCommand implements Callable<Integer> {
     private final Session session;
@@ -43,44 +43,46 @@ final class UpCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions where = new ClusterOptions();
 
-    @Option(names = "--nodes", paramLabel = "N", description = "1, 3 or 5 members. Default: 3.")
+    @Option(names = "--nodes", paramLabel = "N", description = "Number of members: 1, 3 or 5. Default: 3.")
     private @Nullable Integer nodes;
 
     @Option(
             names = "--base-port",
             paramLabel = "PORT",
-            description = "Client port of the first member; the others follow, Raft ports are 100 higher, HTTP ports"
-                    + " (metrics, probes) 200. Default: 7101.")
+            description = "Client port of the first member; the others use the following ports. Raft ports are 100"
+                    + " higher and HTTP ports (metrics, probes) 200 higher. Default: 7101.")
     private @Nullable Integer basePort;
 
     @Option(
             names = "--heap",
             paramLabel = "SIZE",
-            description =
-                    "Java heap of each member, such as 512m (default) or 2g; at least 416m unless bounds are lowered."
-                            + " Kept for later starts.")
+            description = "Java heap size of each member, such as 512m (default) or 2g. Must be at least 416m"
+                    + " unless memory limits are lowered. Saved for later starts.")
     private @Nullable String heap;
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "A setting of the members; see docs/configuration.md. Kept for later starts.")
+            description = "Apply a setting to all members; see docs/configuration.md. Saved for later starts.")
     private List<String> settings = List.of();
 
-    @Option(names = "--unset", paramLabel = "KEY", description = "Forget a setting that an earlier --set gave.")
+    @Option(names = "--unset", paramLabel = "KEY", description = "Remove a setting that was saved by an earlier --set.")
     private List<String> unset = List.of();
 
     @Option(
             names = "--secure",
-            description =
-                    "Make certificates for the members and for an administrator, as whom kvctl works with this cluster"
-                            + " from now on. Nobody is served without one. Kept for later starts.")
+            description = "Enable TLS and issue certificates for the members and for an administrator, which kvctl"
+                    + " then uses for this cluster. Clients without a certificate are rejected. Saved for later"
+                    + " starts.")
     private boolean secure;
 
-    @Option(names = "--wait", paramLabel = "TIME", description = "How long to wait until it serves. Default: 60s.")
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            description = "How long to wait for the cluster to become ready. Default: 60s.")
     private Duration wait = Duration.ofSeconds(60);
 
-    @Option(names = "--foreground", description = "Stay, and stop the members at Ctrl-C.")
+    @Option(names = "--foreground", description = "Stay in the foreground and stop the members on Ctrl-C.")
     private boolean foreground;
 
     UpCommand(Session session) {
@@ -95,7 +97,7 @@ final class UpCommand implements Callable<Integer> {
         ServerJvm command = ServerJvm.ofProcess(options.heap(), options.settingLines());
         Console console = session.console();
         if (foreground) {
-            // Those that run already belong to somebody else.
+            // Members that are already running were started by another command and must be left running.
             List<LocalMember> ours = cluster.notRunning();
             Runtime.getRuntime()
                     .addShutdownHook(new Thread(() -> cluster.stop(ours, DownCommand.GRACE), "stop-members"));
@@ -111,7 +113,8 @@ final class UpCommand implements Callable<Integer> {
         if (started.isEmpty()) {
             console.note("the cluster in " + cluster.directory().path() + " is already running"
                     + (heap != null || !settings.isEmpty() || !unset.isEmpty()
-                            ? "; --heap, --set and --unset are for a start: give them again after 'kvctl down'"
+                            ? "; --heap, --set and --unset apply only at startup: run 'kvctl down', then repeat this"
+                                    + " command"
                             : ""));
         }
         show(cluster);
@@ -131,21 +134,23 @@ final class UpCommand implements Callable<Integer> {
         ClusterLayout layout = found.get();
         if (nodes != null && nodes != layout.nodes()) {
             throw new UsageException("the cluster in " + place.path() + " has " + layout.nodes() + " members, not "
-                    + nodes + "; make another one with --dir, or remove this one with its data: kvctl down --wipe");
+                    + nodes + "; create another cluster with --dir, or delete this one and its data with 'kvctl down"
+                    + " --wipe'");
         }
         if (basePort != null && basePort != layout.basePort()) {
-            throw new UsageException("the cluster in " + place.path() + " was made with --base-port "
-                    + layout.basePort() + "; its addresses are part of its data");
+            throw new UsageException("the cluster in " + place.path() + " was created with --base-port "
+                    + layout.basePort() + "; its addresses are stored in its data and cannot be changed");
         }
         return new ClusterProcesses(place, secure ? secured(place, layout) : layout);
     }
 
-    /** Members get certificates when they start: all of them, or those without could not speak to the others. */
+    /** Members get certificates at startup, and all must get them together or they could not communicate. */
     private static ClusterLayout secured(ClusterDirectory place, ClusterLayout layout) {
         ClusterProcesses plain = new ClusterProcesses(place, layout);
         if (!layout.isSecured() && plain.notRunning().size() < layout.nodes()) {
-            throw new UsageException("the cluster in " + place.path() + " runs without certificates: stop it first with"
-                    + " 'kvctl down', or make another one with --dir and --base-port");
+            throw new UsageException("the cluster in " + place.path()
+                    + " is running without certificates: stop it first with 'kvctl down', or create another"
+                    + " cluster with --dir and --base-port");
         }
         return place.secure(layout);
     }
@@ -194,14 +199,14 @@ final class UpCommand implements Callable<Integer> {
         if (output.format() == Format.TABLE) {
             session.console().note("""
 
-                The cluster serves. Try:
+                The cluster is ready. Try:
                   %1$s put greeting hello
                   %1$s get greeting
                   %1$s status
                   %4$s kill leader%3$s     and then: %1$s get greeting
-                  %1$s top             how busy they are; metrics at %2$s
-                  %1$s console         all of it in a browser
-                  %4$s down%3$s            stops it; the data stays, '%4$s up%3$s' goes on\
+                  %1$s top             live load; metrics at %2$s
+                  %1$s console         the web console
+                  %4$s down%3$s            stop it; '%4$s up%3$s' restarts it with its data\
                 """.formatted(
                             System.getProperty("kvctl.name", "kvctl") + endpoints(cluster),
                             cluster.layout().metricsOf(cluster.members().get(0).place()),
@@ -214,16 +219,16 @@ final class UpCommand implements Callable<Integer> {
     private void explain(Path certificates) {
         session.console().note("""
 
-                Nobody is served without a certificate. kvctl uses one with all rights by itself; the Java client gets it by
+                Clients need a certificate. kvctl automatically uses one with full access; pass it to the Java client with
                   .certificates(Path.of("%2$s"))
-                '%1$s cert issue user NAME --directory %3$s' makes one for somebody else, '%1$s user add NAME' lets them in.\
+                '%1$s cert issue user NAME --directory %3$s' issues one for another user, '%1$s user add NAME' adds that user.\
                 """.formatted(
                         System.getProperty("kvctl.name", "kvctl"),
                         certificates,
                         session.typed(certificates.resolve("../..").normalize())));
     }
 
-    /** What a call without options needs to reach this cluster and no other. */
+    /** Returns the options that later kvctl commands need in order to reach this cluster. */
     private String endpoints(ClusterProcesses cluster) {
         List<String> ours = cluster.layout().endpoints();
         String certificates = cluster.directory()
@@ -251,8 +256,8 @@ final class UpCommand implements Callable<Integer> {
         session.console()
                 .note(
                         someStarted
-                                ? "\nCtrl-C stops the members that were started here."
-                                : "\nCtrl-C ends this; the members ran before and go on.");
+                                ? "\nCtrl-C stops the members that this command started."
+                                : "\nCtrl-C exits; the members were already running and will keep running.");
         session.console().out().flush();
         List<LocalMember> running = cluster.members();
         while (!running.isEmpty()) {
@@ -260,8 +265,8 @@ final class UpCommand implements Callable<Integer> {
             List<LocalMember> gone = running.stream()
                     .filter(member -> member.process().isEmpty())
                     .toList();
-            gone.forEach(member ->
-                    session.console().note(member.id() + " has ended; 'kvctl up' in another terminal starts it again"));
+            gone.forEach(member -> session.console()
+                    .note(member.id() + " has exited; run 'kvctl up' in another terminal to restart it"));
             running = running.stream().filter(member -> !gone.contains(member)).toList();
         }
     }

@@ -20,21 +20,21 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "user",
         description = {
-            "Users of a secured cluster, who may do what their roles allow.",
-            "They show a certificate with their name, log in with a password, or both."
+            "Manages the users of a secured cluster. A user's roles define what the user may do.",
+            "Users authenticate with a certificate that contains their name, with a password, or both."
         },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  kvctl user add ann --role orders                     known by a certificate: 'kvctl cert issue user ann'",
+            "  kvctl user add ann --role orders                     then 'kvctl cert issue user ann'",
             "  kvctl user add shop --role orders --ask-password",
-            "  kvctl user disable ann                               closes her connections, too",
+            "  kvctl user disable ann                               also closes the user's connections",
             "  kvctl user list"
         })
 final class UserCommand extends CommandGroup {
     private UserCommand() {}
 
-    /** With its own commands below it. */
+    /** Creates the command with its subcommands. */
     static CommandLine of(Session session) {
         return new CommandLine(new UserCommand())
                 .addSubcommand(new Add(session))
@@ -48,7 +48,7 @@ final class UserCommand extends CommandGroup {
                 .addSubcommand(new Show(session));
     }
 
-    /** A change of one user. */
+    /** Base class of the commands that change one user. */
     abstract static class OfOne extends ConnectedCommand {
         @Parameters(index = "0", paramLabel = "NAME", description = "The user.")
         String name = "";
@@ -57,7 +57,7 @@ final class UserCommand extends CommandGroup {
             super(session);
         }
 
-        /** Makes the change, and says what it was. */
+        /** Makes the change and returns the confirmation to print. */
         abstract String change(AccessControl access) throws IOException;
 
         @Override
@@ -70,7 +70,7 @@ final class UserCommand extends CommandGroup {
 
     @Command(
             name = "add",
-            description = "Adds a user. Without a password they need a certificate: 'kvctl cert issue user NAME'.",
+            description = "Adds a user. A user without a password needs a certificate: 'kvctl cert issue user NAME'.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  kvctl user add ann --role orders,reports",
@@ -81,10 +81,10 @@ final class UserCommand extends CommandGroup {
                 names = "--role",
                 split = ",",
                 paramLabel = "ROLE",
-                description = "What they may do; several are added up.")
+                description = "Roles of the user. Their permissions are combined.")
         private List<String> roles = List.of();
 
-        @Option(names = "--ask-password", description = "Ask for a password that they can log in with.")
+        @Option(names = "--ask-password", description = "Prompt for the user's password.")
         private boolean ask;
 
         @Mixin
@@ -109,7 +109,8 @@ final class UserCommand extends CommandGroup {
             name = "remove",
             description = {
                 "Removes a user.",
-                "Certificates for this name stay valid: revoke them with 'kvctl cert revoke', or never give the name again."
+                "Certificates for this name stay valid: revoke them with 'kvctl cert revoke', or never"
+                        + " reuse the name."
             })
     static final class Remove extends OfOne {
         Remove(Session session) {
@@ -123,7 +124,9 @@ final class UserCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "disable", description = "Closes a user's connections, and accepts no new ones until 'enable'.")
+    @Command(
+            name = "disable",
+            description = "Closes a user's connections and rejects new ones until the user is enabled again.")
     static final class Disable extends OfOne {
         Disable(Session session) {
             super(session);
@@ -136,7 +139,7 @@ final class UserCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "enable", description = "Accepts a disabled user again.")
+    @Command(name = "enable", description = "Enables a disabled user.")
     static final class Enable extends OfOne {
         Enable(Session session) {
             super(session);
@@ -151,11 +154,11 @@ final class UserCommand extends CommandGroup {
 
     @Command(
             name = "password",
-            description = "Asks for a new password of a user. Connections that are open stay open.",
+            description = "Changes the password of a user. Open connections are not affected.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl user password shop", "  kvctl user password shop --password-file shop.password"})
     static final class Password extends OfOne {
-        @Option(names = "--remove", description = "No password any more: they need a certificate.")
+        @Option(names = "--remove", description = "Remove the password, so that the user needs a certificate.")
         private boolean remove;
 
         @Mixin
@@ -168,7 +171,7 @@ final class UserCommand extends CommandGroup {
         @Override
         String change(AccessControl access) throws IOException {
             if (remove && password.isGiven()) {
-                throw new UsageException("--remove and --password-file exclude each other");
+                throw new UsageException("--remove and --password-file are mutually exclusive");
             }
             if (remove) {
                 access.removePassword(name);
@@ -179,7 +182,7 @@ final class UserCommand extends CommandGroup {
         }
     }
 
-    /** A change of what one user may do. */
+    /** Base class of the commands that change the roles of a user. */
     abstract static class OfRoles extends OfOne {
         @Parameters(index = "1..*", arity = "1..*", paramLabel = "ROLE", description = "One or more roles.")
         List<String> roles = List.of();
@@ -189,7 +192,7 @@ final class UserCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "grant-role", description = "Gives a user roles.")
+    @Command(name = "grant-role", description = "Assigns roles to a user.")
     static final class GrantRole extends OfRoles {
         GrantRole(Session session) {
             super(session);
@@ -202,7 +205,9 @@ final class UserCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "revoke-role", description = "Takes roles from a user. This acts at once, also on open watches.")
+    @Command(
+            name = "revoke-role",
+            description = "Removes roles from a user. This takes effect immediately, including on open watches.")
     static final class RevokeRole extends OfRoles {
         RevokeRole(Session session) {
             super(session);
@@ -211,7 +216,7 @@ final class UserCommand extends CommandGroup {
         @Override
         String change(AccessControl access) {
             access.removeRoles(name, roles);
-            return name + " has no longer " + String.join(", ", roles);
+            return name + " no longer has " + String.join(", ", roles);
         }
     }
 
@@ -231,13 +236,14 @@ final class UserCommand extends CommandGroup {
 
     @Command(
             name = "show",
-            description = "Users with their roles: those that are named, else all. Ends with 1 if one does not exist.",
+            description = "Shows the given users, or all users, with their roles. Exits with 1 if a user does not"
+                    + " exist.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl user show", "  kvctl user show ann -o json"})
     static final class Show implements Callable<Integer> {
         private final Session session;
 
-        @Parameters(arity = "0..*", paramLabel = "NAME", description = "Only these.")
+        @Parameters(arity = "0..*", paramLabel = "NAME", description = "Users to show. Default: all.")
         private List<String> names = List.of();
 
         Show(Session session) {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "version",
-        description = "Shows which kvctl and which Java this is; 'status' shows the members' versions.")
+        description = "Shows the versions of kvctl and Java. 'kvctl status -o json' shows the members' versions.")
 final class VersionCommand implements Callable<Integer> {
     private final Session session;
 

@@ -21,23 +21,23 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "watch",
-        description = "Shows what changes, as it changes, from any member, for as long as it is let: across lost"
-                + " connections, members and leaders, each change once, in order. Ctrl-C or SIGTERM ends it with 0, or 1 if a command of --exec has failed. With"
-                + " -o json each event is a document on a line of its own.",
+        description = "Prints changes to keys as they happen, each exactly once and in order, even across lost"
+                + " connections and leader changes. Runs until Ctrl-C or SIGTERM, then exits with 0, or"
+                + " with 1 if an --exec command failed. With -o json, prints one JSON document per line.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl watch greeting                          one key",
-            "  kvctl watch country/ --prefix                 every key that begins with country/",
-            "  kvctl watch country/ --prefix --snapshot      what is there, then what changes",
-            "  kvctl watch --all --from-revision 17          since revision 17, if that is still kept",
+            "  kvctl watch country/ --prefix                 every key that starts with country/",
+            "  kvctl watch country/ --prefix --snapshot      the current keys, then changes",
+            "  kvctl watch --all --from-revision 17          from revision 17, unless it was compacted",
             "  kvctl watch flag --events 1 -o json           wait for one change",
             "  kvctl watch conf/ --prefix --exec ./reload    run a command for each event",
             "  kvctl watch job/ --prefix --exec 'echo \"$RATISKV_EVENT_TYPE $RATISKV_EVENT_KEY\"'",
-            "  kvctl watch list                              who watches what, at which member; how far behind",
+            "  kvctl watch list                              list the watches of all members, with" + " their lag",
             "  kvctl watch -- list                           the key 'list'"
         })
 final class WatchCommand implements Callable<Integer> {
-    /** What may be typed behind --only. */
+    /** The values of {@code --only}. */
     enum Only {
         PUTS,
         DELETES
@@ -57,49 +57,52 @@ final class WatchCommand implements Callable<Integer> {
     @Option(
             names = "--from-revision",
             paramLabel = "N",
-            description = "First revision to show. Default: what comes now.")
+            description = "First revision to show. Default: only new changes.")
     private long fromRevision;
 
-    @Option(names = "--snapshot", description = "First what is there, all of one revision.")
+    @Option(names = "--snapshot", description = "First print the current keys, all at one revision.")
     private boolean snapshot;
 
-    @Option(names = "--prev", description = "Show the previous value, too.")
+    @Option(names = "--prev", description = "Also print the previous value.")
     private boolean previous;
 
-    @Option(names = "--only", paramLabel = "WHAT", description = "puts or deletes.")
+    @Option(names = "--only", paramLabel = "WHAT", description = "Show only puts or only deletes.")
     private @Nullable Only only;
 
-    @Option(names = "--coalesce", description = "When behind: the newest state of each key, not every one in between.")
+    @Option(
+            names = "--coalesce",
+            description = "If the watch falls behind, skip intermediate changes and show only the latest state of"
+                    + " each key.")
     private boolean coalesce;
 
     @Option(
             names = "--no-reset",
-            description =
-                    "End with 5 when what comes next was compacted away. Default: show the state anew, and go on.")
+            description = "Exit with 5 if the next revision has been compacted. By default, kvctl prints the"
+                    + " current state and continues.")
     private boolean noReset;
 
-    @Option(names = "--events", paramLabel = "N", description = "End after so many events.")
+    @Option(names = "--events", paramLabel = "N", description = "Exit after N events.")
     private long events;
 
-    @Option(names = "--progress", description = "Show, too, how far the watch is when nothing changes.")
+    @Option(names = "--progress", description = "Also print the watch's current revision while nothing changes.")
     private boolean progress;
 
     @Option(
             names = "--exec",
             arity = "1..*",
             paramLabel = "CMD",
-            description = "Instead of showing an event, run this for it, one after the other; a single word is given to"
-                    + " 'sh -c'. It finds RATISKV_EVENT_TYPE (PUT, DELETE, SNAPSHOT, RESET), RATISKV_EVENT_KEY,"
-                    + " RATISKV_EVENT_REVISION and, if it is text of at most 64 KiB, RATISKV_EVENT_VALUE in its"
-                    + " environment, and the value on standard input. If one fails, the watch goes on, and ends with 1"
-                    + " in the end. The last option on the line.")
+            description = "Run this command for each event, one at a time, instead of printing it; a single word is"
+                    + " passed to 'sh -c'. The command receives the value on standard input. Its environment"
+                    + " has RATISKV_EVENT_TYPE (PUT, DELETE, SNAPSHOT, RESET), RATISKV_EVENT_KEY,"
+                    + " RATISKV_EVENT_REVISION and, for text of at most 64 KiB, RATISKV_EVENT_VALUE. If a"
+                    + " command fails, the watch continues and finally exits with 1. Must be the last option.")
     private @Nullable List<String> exec;
 
     WatchCommand(Session session) {
         this.session = session;
     }
 
-    /** With its one subcommand. */
+    /** Creates the command with its {@code list} subcommand. */
     static CommandLine withList(Session session) {
         return new CommandLine(new WatchCommand(session)).addSubcommand("list", new WatchListCommand(session));
     }
@@ -117,15 +120,18 @@ final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns the exit code, also of a failure after it was asked to end: nobody else is asked for it then. */
+    /**
+     * Prints events and returns the exit code. After a signal, failures are reported here too, because the shutdown
+     * hook halts the process before picocli could report them.
+     */
     private int follow(WatchStream stream, WatchPrinter printer, Interruption interruption) throws Exception {
         try {
             showAll(stream, printer, interruption);
             printer.end();
             if (printer.revision() > 0) {
                 session.console()
-                        .note("printed everything up to revision " + printer.revision() + "; --from-revision "
-                                + (printer.revision() + 1) + " goes on");
+                        .note("printed everything up to revision " + printer.revision()
+                                + "; continue with --from-revision " + (printer.revision() + 1));
             }
             return printer.failed() ? ExitCode.NO : ExitCode.OK;
         } catch (RuntimeException failure) {
@@ -156,10 +162,10 @@ final class WatchCommand implements Callable<Integer> {
 
     private Watch watch() {
         if (fromRevision < 0 || events < 0) {
-            throw new UsageException("--from-revision and --events are not negative");
+            throw new UsageException("--from-revision and --events must not be negative");
         }
         if (snapshot && fromRevision > 0) {
-            throw new UsageException("--snapshot and --from-revision exclude each other");
+            throw new UsageException("--snapshot and --from-revision are mutually exclusive");
         }
         Watch watch = Watch.of(keys.range(encoding, true)).named("kvctl");
         watch = snapshot ? watch.fromSnapshot() : watch.from(fromRevision);

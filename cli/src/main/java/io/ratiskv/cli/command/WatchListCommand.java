@@ -19,10 +19,11 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "list",
-        description = "Shows the watches of each member: who watches which keys, how far each is, and what it costs."
-                + " 'synced' receives changes as they happen; 'reading' catches up from history; 'blocked' waits for"
-                + " its client. Those that did not fit into a member's answer are counted (leftOut in JSON)."
-                + " Ends with 1 if a member does not answer, with 3 if none does.",
+        description = "Lists the watches of each member with their clients, keys, lag and resource usage. A"
+                + " 'synced' watch receives changes as they happen, a 'reading' watch is catching up from"
+                + " history, and a 'blocked' watch is waiting for its client. Watches that do not fit into"
+                + " a member's response are only counted (leftOut in JSON). Exits with 1 if a member does"
+                + " not respond, and with 3 if none does.",
         footerHeading = "%nExamples:%n",
         footer = {"  kvctl watch list", "  kvctl watch list -o json | jq '.watches[] | select(.lag > 1000)'"})
 final class WatchListCommand implements Callable<Integer> {
@@ -46,7 +47,7 @@ final class WatchListCommand implements Callable<Integer> {
             for (MemberView member : members) {
                 if (member.status().isEmpty()) {
                     silent++;
-                    session.console().note(member.endpoint() + " does not answer: " + member.problem());
+                    session.console().note(member.endpoint() + " does not respond: " + member.problem());
                 } else {
                     WatchList list = db.admin().watches(member.endpoint());
                     list.watches().forEach(watch -> rows.add(row(member.id(), watch, encoding.encoding())));
@@ -54,7 +55,7 @@ final class WatchListCommand implements Callable<Integer> {
                     if (list.leftOut() > 0) {
                         session.console()
                                 .note(member.id() + " has " + list.leftOut()
-                                        + " more, which did not fit into its answer");
+                                        + " more watches, which did not fit into its response");
                     }
                 }
             }

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Prints the events of a watch, or runs a command for each of them. Thread: the command's. */
+/** Prints the events of a watch, or runs a program for each of them. Not thread-safe. */
 final class WatchPrinter {
     private final Format format;
     private final RowSink rows;
@@ -45,8 +45,8 @@ final class WatchPrinter {
     }
 
     /**
-     * Returns whether there may be more: so many events were not reached, and there is no wish to end. A wish to end is
-     * looked at before each command.
+     * Handles one item. Returns false when the event limit is reached or a shutdown was requested, which is checked
+     * before each run of the program.
      */
     boolean show(WatchItem item, long eventsMax, BooleanSupplier wishToEnd) throws InterruptedException {
         if (item instanceof WatchItem.Changes changes) {
@@ -76,15 +76,15 @@ final class WatchPrinter {
         return events < eventsMax;
     }
 
-    /** Rows are shown to the end of an item: that takes no time, and leaves nothing in parts. */
+    /** Only running programs stops within an item. Printing is fast, so an item is always printed completely. */
     private boolean stops(BooleanSupplier wishToEnd) {
         return command != null && wishToEnd.getAsBoolean();
     }
 
     private boolean reset(WatchItem.Reset part, BooleanSupplier wishToEnd) throws InterruptedException {
         if (stateRevision == 0) {
-            console.note("what comes next was compacted away (up to revision " + part.compactRevision()
-                    + "): here is the state at revision " + part.revision());
+            console.note("the next revisions were compacted (up to revision " + part.compactRevision()
+                    + "); showing the state at revision " + part.revision());
         }
         if (!state("RESET", part.revision(), part.entries(), wishToEnd)) {
             return false;
@@ -111,7 +111,7 @@ final class WatchPrinter {
     private boolean state(String type, long revision, List<KeyValue> entries, BooleanSupplier wishToEnd)
             throws InterruptedException {
         if (stateRevision != 0 && stateRevision != revision) {
-            console.note("the state begins anew, at revision " + revision);
+            console.note("restarting the snapshot at revision " + revision);
         }
         stateRevision = revision;
         for (KeyValue entry : entries) {
@@ -160,7 +160,7 @@ final class WatchPrinter {
         return withPrevious ? row.text("previous", "") : row;
     }
 
-    /** Everything up to here was shown. */
+    /** Returns the revision up to which all events have been handled. */
     long revision() {
         return revision;
     }
@@ -169,7 +169,7 @@ final class WatchPrinter {
         rows.end(new Row());
     }
 
-    /** A command has failed. */
+    /** Returns whether any run of the program failed. */
     boolean failed() {
         return command != null && command.failures() > 0;
     }

@@ -11,21 +11,21 @@ final class CertificateFindings {
     private static final String LIST_REMAINING = "ratiskv_certificate_revocation_list_remaining_seconds";
     private static final double DAY_SECONDS = 86_400;
 
-    /** As in the alerts. */
+    /** Matches the thresholds of the alerts. */
     private static final double WARNING_DAYS = 14;
 
     private static final double CRITICAL_DAYS = 2;
 
-    /** How the client begins to describe a member's certificate that it refuses. */
+    /** The words with which the client's error describes a rejected member certificate. */
     private static final String REFUSED = "shows a certificate";
 
     private static final String REPLACE =
-            "replace the files in its security.certificates; it reads them within ten seconds, and its log says why if it"
-                    + " cannot use them";
+            "replace the files in its security.certificates directory; it reloads them within ten"
+                    + " seconds, and logs the reason if it cannot use them";
 
     private CertificateFindings() {}
 
-    /** Present if the member runs, but cannot be examined because its certificate is refused. */
+    /** Returns a finding if the member is running but cannot be examined because its certificate is rejected. */
     static Optional<Finding> ofRefused(Exam exam) {
         int start = exam.problem().indexOf(REFUSED);
         return start < 0
@@ -33,9 +33,10 @@ final class CertificateFindings {
                 : Optional.of(new Finding(
                         Severity.CRITICAL,
                         exam.member(),
-                        "runs at " + exam.endpoint() + ", but " + exam.problem().substring(start),
-                        "check its files with 'kvctl cert show DIRECTORY', and the ca.crt that kvctl uses; replaced files"
-                                + " are read without a restart"));
+                        "is running at " + exam.endpoint() + ", but "
+                                + exam.problem().substring(start),
+                        "check its files with 'kvctl cert show DIRECTORY', and the ca.crt that kvctl uses;"
+                                + " replaced files are reloaded without a restart"));
     }
 
     static List<Finding> of(String member, MetricsText metrics) {

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What is wrong with the cluster as a whole: who leads, how many may still be lost, versions, configurations, clocks.
- * Claims no more than was seen: a member that did not answer in time may run, and lead.
+ * Finds problems of the cluster as a whole: leadership, remaining fault tolerance, versions, configurations and clocks.
+ * Findings state only what was observed, since a member that timed out may be running and may be the leader.
  */
 final class ClusterFindings {
     static final double CLOCK_SKEW_SECONDS = 1;
@@ -63,48 +63,49 @@ final class ClusterFindings {
             found(
                     Severity.WARNING,
                     lateLeader.get().member(),
-                    "leads, as far as the others know, and has not answered in time",
-                    "if clients wait, too, look at its CPU and its disk; 'kvctl member move-leader' has another one"
-                            + " lead");
+                    "is the leader according to the other members, but did not respond in time",
+                    "if clients are slow too, check its CPU and disk; 'kvctl member move-leader' transfers"
+                            + " leadership to another member");
         } else if (voters.isEmpty()) {
             found(
                     Severity.CRITICAL,
                     "",
-                    "no member answers" + (isAnyLate() ? ", which does not mean that none runs" : ""),
-                    "see whether their processes run, and whether kvctl reaches their clients' addresses from here");
+                    "no member responds" + (isAnyLate() ? ", but they may still be running" : ""),
+                    "check that their processes are running and that kvctl can reach their client addresses");
         } else if (answering() > voters.size() / 2) {
             found(
                     Severity.CRITICAL,
                     "",
-                    "nobody leads: writes and linearizable reads wait",
-                    "an election takes seconds; if it goes on, look whether the members reach each other's Raft ports");
+                    "there is no leader: writes and linearizable reads are blocked",
+                    "an election takes a few seconds; if this persists, check that the members can reach each"
+                            + " other's Raft ports");
         }
     }
 
     private void majority() {
         int majority = voters.size() / 2 + 1;
         long answering = answering();
-        String few = "only " + answering + " of " + voters.size() + " members answer: ";
+        String few = "only " + answering + " of " + voters.size() + " members respond: ";
         if (answering > 0 && answering < majority) {
             found(
                     Severity.CRITICAL,
                     "",
-                    few + (isAnyLate() ? "if the others do not run, " : "") + "nothing is written until " + majority
-                            + " do",
-                    "bring the missing ones back");
+                    few + (isAnyLate() ? "if the others are down, " : "") + "writes are blocked until " + majority
+                            + " are available",
+                    "restart or reconnect the missing members");
         } else if (voters.size() > 1 && answering == majority && answering < voters.size()) {
             found(
                     Severity.CRITICAL,
                     "",
-                    few + (isAnyLate() ? "if the others do not run, " : "") + "the loss of one more stops the cluster",
-                    "bring the missing ones back before any maintenance");
+                    few + (isAnyLate() ? "if the others are down, " : "") + "one more failure stops the cluster",
+                    "restart or reconnect the missing members before any maintenance");
         }
         if (voters.size() == 2 || voters.size() == 4) {
             found(
                     Severity.WARNING,
                     "",
-                    voters.size() + " members survive no more losses than " + (voters.size() - 1) + " would",
-                    "use an odd number: three or five");
+                    voters.size() + " members tolerate no more failures than " + (voters.size() - 1) + " would",
+                    "use an odd number of members: three or five");
         }
     }
 
@@ -127,8 +128,9 @@ final class ClusterFindings {
             found(
                     Severity.WARNING,
                     "",
-                    "members know different configurations",
-                    "wait until a change of members is through; a member that keeps an old one has lost contact");
+                    "members report different membership configurations",
+                    "wait for the membership change to finish; a member that keeps the old configuration has"
+                            + " lost contact");
         }
     }
 
@@ -146,11 +148,11 @@ final class ClusterFindings {
                     "",
                     "the cluster uses log format " + used + ", and every member reads format " + supported
                             + (used < BOUNDED_APPLY_FORMAT
-                                    ? ": until it is raised, one large request can hold up all writes for seconds, a"
-                                            + " cycle of dead-letter queues can block a group permanently, and messages"
-                                            + " that only wait can become dead letters; with security on, a topic binding"
-                                            + " outlives its user's permission, only administrators can lift a"
-                                            + " protection, and users cannot change their own passwords"
+                                    ? ": until it is raised, one large request can block all writes for seconds, a cycle of"
+                                            + " dead-letter queues can block a group permanently, and messages that are only waiting"
+                                            + " can become dead letters; with security on, a topic binding outlives its user's"
+                                            + " permission, only administrators can remove a protection, and users cannot change their"
+                                            + " own passwords"
                                     : ""),
                     "when the upgrade is final, set raft.log-format=" + supported
                             + " on every member and restart one at a"
@@ -158,7 +160,7 @@ final class ClusterFindings {
         }
     }
 
-    /** 0 if the member has not reported the metric. */
+    /** Returns the metric, or 0 if the member has not reported it. */
     private int reported(String member, String metric) {
         return exams.stream()
                 .filter(exam -> exam.member().equals(member))
@@ -184,8 +186,9 @@ final class ClusterFindings {
             found(
                     Severity.WARNING,
                     ahead.member(),
-                    String.format(Locale.ROOT, "its clock is %.1f s ahead of that of %s", apart, behind.member()),
-                    "run NTP on both; no promise rests on clocks, but logs and certificates do");
+                    String.format(Locale.ROOT, "its clock is %.1f s ahead of the clock of %s", apart, behind.member()),
+                    "run NTP on both; consistency does not depend on clocks, but log timestamps and"
+                            + " certificates do");
         }
     }
 

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/** Diagnoses members from what was found out about them. Asks nobody. */
+/** Diagnoses a cluster from the collected status and metrics of its members. Performs no I/O. */
 public final class Doctor {
     static final double FSYNC_SECONDS = 0.05;
     static final double LOG_WRITE_SECONDS = 1;
@@ -16,7 +16,7 @@ public final class Doctor {
     static final double FREE_SHARE = 0.1;
     static final double QUOTA_SHARE = 0.85;
     static final double LAG_ENTRIES = 1_000;
-    /** As the alert RatisKvSnapshotTooOld has it. */
+    /** Matches the alert RatisKvSnapshotTooOld. */
     static final double UNSNAPSHOTTED_ENTRIES = 2_000_000;
 
     private final List<Exam> exams;
@@ -26,7 +26,7 @@ public final class Doctor {
         this.exams = exams;
     }
 
-    /** What is wrong, worst first; empty if nothing is. */
+    /** Returns the findings, most severe first. */
     public static List<Finding> diagnose(List<Exam> exams) {
         Doctor doctor = new Doctor(exams);
         doctor.findings.addAll(ClusterFindings.of(exams));
@@ -45,16 +45,17 @@ public final class Doctor {
             found(
                     Severity.WARNING,
                     exam.member(),
-                    "has not answered in time at " + exam.endpoint(),
-                    "it may be busy, stopped or cut off: look at its CPU, and ask again with a longer --timeout");
+                    "did not respond in time at " + exam.endpoint(),
+                    "it may be busy, stopped or partitioned: check its CPU, and retry with a longer --timeout");
             return;
         }
         if (!exam.answers()) {
             found(
                     Severity.CRITICAL,
                     exam.member(),
-                    "does not answer at " + exam.endpoint() + ": " + exam.problem(),
-                    "is its process running? the last lines of its log say why it ended; start it again");
+                    "does not respond at " + exam.endpoint() + ": " + exam.problem(),
+                    "check that its process is running; if not, read the end of its log for the cause and"
+                            + " restart it");
             return;
         }
         exam.alarms()
@@ -62,20 +63,18 @@ public final class Doctor {
                         Severity.CRITICAL,
                         exam.member(),
                         alarm,
-                        "docs/operations.md says what to do; alarms end by themselves"));
+                        "see docs/operations.md; an alarm clears automatically once its cause is gone"));
         exam.unready()
-                .forEach(check -> found(
-                        Severity.WARNING,
-                        exam.member(),
-                        "is not ready: " + check,
-                        "docs/runbook-alerts.md says what to do"));
+                .forEach(check ->
+                        found(Severity.WARNING, exam.member(), "is not ready: " + check, "see docs/runbook-alerts.md"));
         if (exam.metrics().isEmpty()) {
             if (!exam.http().isEmpty()) {
                 found(
                         Severity.NOTE,
                         exam.member(),
-                        "reports no metrics at " + exam.http() + ": disk and clock were not looked at",
-                        "if its http.listen is another address, name that with --http; if it is busy, ask again");
+                        "serves no metrics at " + exam.http() + ": its disk and clock were not checked",
+                        "if http.listen is set to another address, specify it with --http; if the member is busy,"
+                                + " retry");
             }
             return;
         }
@@ -95,16 +94,17 @@ public final class Doctor {
                     exam.member(),
                     "its disk is full: " + left + ", less than " + mebibytes(required) + "; "
                             + (exam.leads()
-                                    ? "writes that grow the data are refused"
-                                    : "if it led, writes that grow the data would be refused"),
-                    "delete keys, which works and gives space back by itself, free some space or grow the volume; do"
-                            + " not delete files of its data directory");
+                                    ? "writes that add data are rejected"
+                                    : "as leader, it would reject writes that add data"),
+                    "delete keys (deletes still work and free space automatically), free other space, or"
+                            + " enlarge the volume; do not delete files in its data directory");
         } else if (free < 2 * required || free / total < FREE_SHARE) {
             found(
                     Severity.WARNING,
                     exam.member(),
                     "its disk is nearly full: " + left,
-                    "compact history ('kvctl compact', compaction.*), delete what is not needed, or grow the volume");
+                    "compact the history ('kvctl compact', compaction.*), delete unneeded keys, or enlarge"
+                            + " the volume");
         }
         quota(exam, metrics);
         double hanging =
@@ -113,9 +113,9 @@ public final class Doctor {
             found(
                     Severity.CRITICAL,
                     exam.member(),
-                    String.format(Locale.ROOT, "its disk has not finished a write of the log for %.0f s", hanging),
-                    "look at the disk, not at the network: the kernel's log, the storage behind the volume; if it does"
-                            + " not come back, end this member, and replace its disk");
+                    String.format(Locale.ROOT, "a write to its log has been pending for %.0f s", hanging),
+                    "check the disk rather than the network: the kernel log and the storage behind the"
+                            + " volume; if it does not recover, stop this member and replace its disk");
         }
         OptionalDouble sync = metrics.value("ratis_log_sync_seconds", "quantile", "0.99");
         if (sync.isPresent() && sync.getAsDouble() > FSYNC_SECONDS) {
@@ -124,31 +124,33 @@ public final class Doctor {
                     exam.member(),
                     String.format(
                             Locale.ROOT,
-                            "its disk is slow: one fsync in 100 takes %.0f ms or more%s",
+                            "its disk is slow: the 99th percentile of fsync is %.0f ms%s",
                             sync.getAsDouble() * 1000,
                             Predictions.ofDisk(metrics)),
-                    "move its data directory to a faster disk of its own; every write waits for a majority's");
+                    "move its data directory to a faster, dedicated disk; every write waits for the disks of"
+                            + " a majority");
         }
         if (metrics.value("ratiskv_storage_stalled_state").orElse(0) > 0) {
             found(
                     Severity.WARNING,
                     exam.member(),
-                    "its store holds up writes until compaction has caught up",
-                    "a faster disk, or less load; see storage.write-buffer-bytes");
+                    "its store is stalling writes until compaction catches up",
+                    "use a faster disk or reduce the load; see storage.write-buffer-bytes");
         }
     }
 
     private void quota(Exam exam, MetricsText metrics) {
         double quota = metrics.value("ratiskv_storage_quota_bytes").orElse(0);
         double used = metrics.value("ratiskv_storage_used_bytes").orElse(0);
-        // A quota that is reached is an alarm already.
+        // A reached quota is already reported as an alarm.
         if (quota > 0 && used >= QUOTA_SHARE * quota && used < quota) {
             found(
                     Severity.WARNING,
                     exam.member(),
-                    "its database takes " + mebibytes(used) + " of the " + mebibytes(quota) + " of storage.quota-bytes",
-                    "delete what is not needed, or raise storage.quota-bytes on every member; at the quota, writes that"
-                            + " grow the data are refused");
+                    "its database uses " + mebibytes(used) + " of the " + mebibytes(quota)
+                            + " allowed by storage.quota-bytes",
+                    "delete unneeded keys, or raise storage.quota-bytes on every member; at the quota, writes"
+                            + " that add data are rejected");
         }
     }
 
@@ -159,15 +161,15 @@ public final class Doctor {
                     Severity.WARNING,
                     exam.member(),
                     String.format(Locale.ROOT, "is %.0f entries behind", lag),
-                    "after a start this goes down by itself; else look at its CPU and disk");
+                    "after a restart it catches up automatically; otherwise check its CPU and disk");
         }
         double failed = metrics.value("ratiskv_raft_failed_snapshots_total").orElse(0);
         if (failed > 0) {
             found(
                     Severity.WARNING,
                     exam.member(),
-                    String.format(Locale.ROOT, "%.0f snapshots could not be taken since its start", failed),
-                    "its log says why; until one succeeds the log of entries grows");
+                    String.format(Locale.ROOT, "%.0f snapshots have failed since it started", failed),
+                    "see its log for the cause; the Raft log grows until a snapshot succeeds");
         }
         double toReplay = metrics.value("ratiskv_raft_unsnapshotted_entries").orElse(0);
         if (toReplay > UNSNAPSHOTTED_ENTRIES) {
@@ -183,8 +185,8 @@ public final class Doctor {
                     Severity.WARNING,
                     exam.member(),
                     String.format(
-                            Locale.ROOT, "may open only %.0f files: too few for many clients and a large store", files),
-                    "raise the limit of its process (ulimit -n, LimitNOFILE) to 65536");
+                            Locale.ROOT, "can open only %.0f files: too few for many clients and a large store", files),
+                    "raise the open file limit of its process (ulimit -n, LimitNOFILE) to 65536");
         }
         double refused = metrics.value("ratiskv_transport_refused_requests_total", "code", "OVERLOADED")
                 .orElse(0);
@@ -194,10 +196,11 @@ public final class Doctor {
                     exam.member(),
                     String.format(
                             Locale.ROOT,
-                            "has refused %.0f requests as overloaded since its start%s",
+                            "has rejected %.0f requests because of overload since it started%s",
                             refused,
                             exam.leads() ? Predictions.ofMachines(exams) : ""),
-                    "clients try again by themselves; ask again: while it goes on the number grows");
+                    "clients retry automatically; run doctor again: if the number grows, the member is still"
+                            + " overloaded");
         }
     }
 

@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What was found out about one member.
+ * The status and metrics that were collected from one member.
  *
- * @param answers whether it answers on its clients' port
- * @param problem why it does not, if so
- * @param isLate it does not answer, and may run all the same: nothing came in time
- * @param leads whether it reports to lead
- * @param leaderId who leads, as far as it knows; empty = nobody, or it does not answer
- * @param version that it runs; empty = unknown
- * @param voters members of its configuration
- * @param alarms what it complains of itself
- * @param http where its HTTP port was looked for; empty: its metrics came, or did not, from its clients' port
- * @param metrics empty if there were none
- * @param unready the negative checks of its /readyz, {@code name: detail}
- * @param clockAheadSeconds its wall clock before ours; not a number = unknown
- * @param clockErrorSeconds by how much that may be wrong
+ * @param answers whether it responds on its client port
+ * @param problem why it does not respond, if so
+ * @param isLate whether the request timed out, in which case the member may still be running
+ * @param leads whether it reports that it is the leader
+ * @param leaderId the leader it knows; empty if there is none or it does not respond
+ * @param version its version; empty if unknown
+ * @param voters the members in its configuration
+ * @param alarms the alarms it reports
+ * @param http the URL at which its metrics were requested; empty if they were requested on its client port
+ * @param metrics empty if unavailable
+ * @param unready the failed checks of its /readyz, as {@code name: detail}
+ * @param clockAheadSeconds how far its wall clock is ahead of ours; NaN if unknown
+ * @param clockErrorSeconds the uncertainty of that offset
  */
 public record Exam(
         String member,
@@ -39,7 +39,11 @@ public record Exam(
         List<String> unready,
         double clockAheadSeconds,
         double clockErrorSeconds) {
-    /** @param http see {@link #http} */
+    /**
+     * Combines a member's status and scrape.
+     *
+     * @param http see {@link #http}
+     */
     public static Exam of(MemberView view, String http, Scrape scrape) {
         Optional<MemberStatus> status = view.status();
         return new Exam(

@@ -1,20 +1,20 @@
 package io.ratiskv.cli.health;
 
 /**
- * Something that is not as it should be.
+ * A problem that the doctor found, with advice.
  *
- * @param member empty = the cluster
- * @param what is wrong
+ * @param member the affected member; empty for the whole cluster
+ * @param what the problem
  * @param advice what to do
  */
 public record Finding(Severity severity, String member, String what, String advice) {
-    /** How bad it is. */
+    /** The severity of a finding. */
     public enum Severity {
-        /** Clients notice, or will at the next failure. */
+        /** Clients are affected, or will be after the next failure. */
         CRITICAL,
-        /** It will get worse, or works worse than it could. */
+        /** The problem will get worse, or degrades performance. */
         WARNING,
-        /** Good to know. */
+        /** For information only. */
         NOTE
     }
 }

@@ -16,14 +16,14 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks members' HTTP ports: the plain one, or that with TLS, where a secured member answers in full to those who have a
- * certificate. Thread: any; blocks.
+ * Fetches pages from the members' HTTP ports. With certificates it uses the TLS port, where a secured member serves its
+ * full pages to authenticated clients. Thread-safe; calls block.
  */
 public final class MemberPages {
-    /** What a page may have; the metrics of a member have some hundred KiB. */
+    /** Size limit of a page. A member's metrics take a few hundred KiB. */
     private static final int BYTES_MAX = 8 * 1024 * 1024;
 
-    /** From a member's http.listen to its http.tls-listen, as both are by default. */
+    /** Default offset from a member's {@code http.listen} port to its {@code http.tls-listen} port. */
     private static final int SECURE_PORTS_AWAY = 100;
 
     private final Duration patience;
@@ -34,8 +34,10 @@ public final class MemberPages {
     }
 
     /**
-     * @param certificates who asks; empty: the members are not secured
-     * @throws IOException if they cannot be used
+     * Creates a fetcher.
+     *
+     * @param certificates the caller's certificates; empty if the members are not secured
+     * @throws IOException if the certificates cannot be used
      */
     public static MemberPages of(Duration patience, Optional<Path> certificates) throws IOException {
         return new MemberPages(
@@ -58,7 +60,7 @@ public final class MemberPages {
     }
 
     /**
-     * Where a page is asked for.
+     * Returns the URL of a page.
      *
      * @param address the member's http.listen, {@code host:port}
      */
@@ -71,10 +73,10 @@ public final class MemberPages {
     }
 
     /**
-     * A page's text, whatever its status.
+     * Returns the body of a page, regardless of its HTTP status.
      *
      * @param address the member's http.listen, {@code host:port}
-     * @throws IOException if there is no answer in time
+     * @throws IOException if there is no response in time
      */
     public String get(String address, String path) throws IOException {
         URI page = URI.create(url(address, path));
@@ -92,7 +94,7 @@ public final class MemberPages {
         }
     }
 
-    /** Without what the other way loads, which costs a process that ends soon more than the page. */
+    /** Avoids {@link HttpClient}, whose class loading costs a short-lived process more than the request does. */
     private String get(URI url) throws IOException {
         HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection();
         connection.setConnectTimeout((int) patience.toMillis());

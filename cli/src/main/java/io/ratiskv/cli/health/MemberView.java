@@ -23,38 +23,45 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A member as it was found: its status, or why there is none.
+ * The result of querying one member: its status, or the reason why there is none.
  *
- * @param id its name, or {@code ?} if it never answered
- * @param problem empty if it answered
- * @param isLate it was asked, and nothing came within the time: whether it runs is not known
- * @param isDenied it runs, and does not tell this user
+ * @param id its name, or {@code ?} if unknown
+ * @param problem empty if it responded
+ * @param isLate whether the request timed out, so that it is unknown whether the member is running
+ * @param isDenied whether it is running but denied this user's request
  */
 public record MemberView(
         String endpoint, String id, Optional<MemberStatus> status, String problem, boolean isLate, boolean isDenied) {
     private static final Duration FOR_EVER = Duration.ofDays(1);
 
-    /** The role of a member that does not answer. */
+    /** The role shown for a member that does not respond. */
     public static final String UNREACHABLE = "unreachable";
 
-    /** What programs select by, and how an {@link #answer} that is missing is shown to people. */
+    /**
+     * Adds the role column. JSON has a stable value for programs, while a table also shows whether the request timed
+     * out.
+     */
     public Row addRole(Row row) {
         String role = status.map(known -> known.role().name().toLowerCase(Locale.ROOT))
                 .orElse(UNREACHABLE);
         return row.text("role", role, isLate ? "no answer" : role);
     }
 
-    /** {@code yes}, {@code late} if nothing came within the time, {@code no} if nobody is at its address. */
+    /** Returns {@code yes}, {@code late} if the request timed out, or {@code no} if nothing listens at the address. */
     public String answer() {
         return status.isPresent() ? "yes" : isLate ? "late" : "no";
     }
 
-    /** Asks the members at these endpoints and all that they know of, side by side; one row each, by name. */
+    /** Concurrently queries these endpoints and all members they know. Returns one view per member, sorted by name. */
     public static List<MemberView> ask(KvClient db, List<String> endpoints) {
         return ask(db, endpoints, FOR_EVER);
     }
 
-    /** @param patience after which a member's answer is not waited for, if the client's deadline is longer */
+    /**
+     * Like {@link #ask(KvClient, List)}, with a timeout.
+     *
+     * @param patience how long to wait for a member if the client's deadline is longer
+     */
     public static List<MemberView> ask(KvClient db, List<String> endpoints, Duration patience) {
         Map<String, MemberView> views = new LinkedHashMap<>();
         Map<String, String> names = new LinkedHashMap<>();
@@ -75,7 +82,7 @@ public record MemberView(
         Set<String> seen = new LinkedHashSet<>();
         for (MemberView view : views.values()) {
             String id = view.status().map(MemberStatus::memberId).orElse(names.getOrDefault(view.endpoint(), "?"));
-            // One member may be known by two addresses.
+            // One member may have two addresses.
             if (view.status().isEmpty() || seen.add(id)) {
                 named.add(new MemberView(
                         view.endpoint(), id, view.status(), view.problem(), view.isLate(), view.isDenied()));
@@ -85,7 +92,7 @@ public record MemberView(
         return named;
     }
 
-    /** The member that leads: of those that report to lead, the one of the highest term. */
+    /** Returns the leader: of the members that report being leader, the one with the highest term. */
     public static Optional<MemberView> leader(List<MemberView> views) {
         return views.stream()
                 .filter(view -> view.status().filter(MemberView::leads).isPresent())
@@ -102,7 +109,7 @@ public record MemberView(
         Map<String, CompletableFuture<MemberView>> answers = new LinkedHashMap<>();
         for (String endpoint : endpoints) {
             MemberView late = new MemberView(
-                    endpoint, "?", Optional.empty(), "no answer in " + patience.toMillis() + " ms", true, false);
+                    endpoint, "?", Optional.empty(), "no response within " + patience.toMillis() + " ms", true, false);
             answers.put(
                     endpoint,
                     admin.status(endpoint)
@@ -136,7 +143,10 @@ public record MemberView(
         throw new IllegalStateException("asking " + endpoint + " failed", cause);
     }
 
-    /** Its address refuses at once, or there is no such host. A process that is busy or stopped accepts, and keeps silent. */
+    /**
+     * Returns whether the connection was refused or the host is unknown. A busy or stopped process accepts the
+     * connection but does not respond.
+     */
     private static boolean isNobodyThere(String failure) {
         return failure.startsWith("no such host")
                 || (failure.startsWith("cannot connect") && !failure.contains("timed out"));

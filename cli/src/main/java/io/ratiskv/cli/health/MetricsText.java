@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One scrape in Prometheus' text format. Immutable. */
+/** Parses and queries one scrape in the Prometheus text format. Immutable. */
 public final class MetricsText {
     /** One line. */
     private record Sample(Map<String, String> labels, double value) {}
@@ -22,7 +22,7 @@ public final class MetricsText {
 
     private MetricsText() {}
 
-    /** Lines that are no samples are passed over. */
+    /** Parses a scrape, ignoring lines that are not samples. */
     public static MetricsText parse(String text) {
         MetricsText metrics = new MetricsText();
         text.lines().filter(line -> !line.startsWith("#")).forEach(metrics::add);
@@ -53,7 +53,7 @@ public final class MetricsText {
         };
     }
 
-    /** Whether there was no sample in it. */
+    /** Returns whether the scrape has no samples. */
     public boolean isEmpty() {
         return samples.isEmpty();
     }
@@ -65,7 +65,7 @@ public final class MetricsText {
         return matching.isEmpty() || Double.isNaN(sum) ? OptionalDouble.empty() : OptionalDouble.of(sum);
     }
 
-    /** A label's value in the first series of this name; empty text if there is none. */
+    /** Returns a label's value in the first series of this name, or an empty string. */
     public String label(String name, String label) {
         return matching(name).stream()
                 .findFirst()
@@ -73,7 +73,7 @@ public final class MetricsText {
                 .orElse("");
     }
 
-    /** Different values of a label over all series of this name. */
+    /** Returns the distinct values of a label in all series of this name. */
     public List<String> labels(String name, String label) {
         return matching(name).stream()
                 .map(sample -> sample.labels().getOrDefault(label, ""))
@@ -82,8 +82,8 @@ public final class MetricsText {
     }
 
     /**
-     * A quantile of what a histogram counted since an earlier scrape, as the upper bound of its bucket; empty if it counted
-     * nothing.
+     * Returns a quantile of a histogram's observations since an earlier scrape, as the upper bound of its bucket. Empty
+     * if there were none.
      */
     public OptionalDouble quantileSince(
             MetricsText earlier, double quantile, String histogram, String... labelsAndValues) {

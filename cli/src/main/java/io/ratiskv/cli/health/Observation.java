@@ -12,23 +12,23 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * What a running cluster tells a {@link Plan}: its disks and network, its load, and what operations cost its processors.
- * Where the metrics have nothing, {@link Situation#USUAL} stands in.
+ * Derives the inputs of a {@link Plan} from the metrics of a running cluster: disk and network latency, load, and CPU
+ * cost per operation. Missing metrics default to {@link Situation#USUAL}.
  */
 public final class Observation {
-    /** Of a write in an entry of the log, besides key and value. */
+    /** Size of a write in a log entry, excluding its key and value. */
     private static final int WRITE_OVERHEAD_BYTES = 27;
 
-    /** With fewer cores busy, a member's own housekeeping would be taken for the cost of operations. */
+    /** Below this CPU usage, background work would be mistaken for the cost of operations. */
     private static final double BUSY_CORES_MIN = 0.1;
 
     private static final double MILLIS = 1_000;
     private static final String ROUND_TRIP = "ratis_appender_round_trip_seconds";
 
     /**
-     * A member between two scrapes.
+     * Two scrapes of one member.
      *
-     * @param host that it runs on, as its address has it
+     * @param host the host part of its address
      */
     public record Observed(String member, String host, Pulse pulse) {
         private boolean leads() {
@@ -45,7 +45,7 @@ public final class Observation {
         all.stream().filter(member -> !member.equals(leader)).forEach(members::add);
     }
 
-    /** Empty if none of them leads. */
+    /** Returns the observed situation, or empty if there is no leader. */
     public static Optional<Situation> of(List<Observed> members) {
         return members.stream()
                 .filter(Observed::leads)
@@ -68,20 +68,20 @@ public final class Observation {
         return new Situation(cluster, load, costs(cluster, load));
     }
 
-    /** Of the last minutes; the usual one if this member has synced nothing. */
+    /** Returns the recent fsync latency, or the typical one if the member has not synced anything. */
     static LogNormal sync(Observed member) {
         return sync(member.pulse().after())
                 .orElse(Situation.USUAL.cluster().syncs().get(0));
     }
 
-    /** How long fsyncs of a member's log took; empty if there were none. */
+    /** Returns the fsync latency of a member's log, or empty if there were no fsyncs. */
     static Optional<LogNormal> sync(MetricsText metrics) {
         double p50 = metrics.value("ratis_log_sync_seconds", "quantile", "0.5").orElse(0);
         double p99 = metrics.value("ratis_log_sync_seconds", "quantile", "0.99").orElse(0);
         return p50 > 0 && p99 >= p50 ? Optional.of(LogNormal.of(p50 * MILLIS, p99 * MILLIS)) : Optional.empty();
     }
 
-    /** The answer to an append request, without what the follower did for it, its fsync included. */
+    /** Returns the latency of an append request minus the follower's processing time, which includes its fsync. */
     private double roundTripMillis(Observed follower) {
         MetricsText leading = leader.pulse().after();
         // A peer is a member's name and its incarnation.
@@ -124,7 +124,7 @@ public final class Observation {
                 new Load.Data(keys, keyBytes, valueBytes));
     }
 
-    /** What the leader's process took, by what the model has it take for the same load. */
+    /** Scales the reference costs by the ratio of the leader's measured CPU usage to the predicted one. */
     private Costs costs(Cluster cluster, Load load) {
         double busy = leader.pulse().rate("process_cpu_time_ns_total") / 1e9;
         Cluster.Machines own = new Cluster.Machines(cluster.machines().cores(), 1, false);

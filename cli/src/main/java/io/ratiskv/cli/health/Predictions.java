@@ -13,28 +13,31 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What findings mean for clients, by the model of {@code kvctl plan}. Each is the end of a sentence, or empty. */
+/**
+ * Estimates the effect of a finding on clients, using the model of {@code kvctl plan}. Each method returns a clause to
+ * append to the finding, or an empty string.
+ */
 final class Predictions {
     private Predictions() {}
 
-    /** What a disk allows as long as its member leads. */
+    /** Describes the write rate that a disk allows while its member is the leader. */
     static String ofDisk(MetricsText metrics) {
         return Observation.sync(metrics).map(Predictions::ofDisk).orElse("");
     }
 
     private static String ofDisk(LogNormal sync) {
         Load load = new Load(0, 0, 0, 0, Situation.USUAL.load().data());
-        // Alone: what followers add is not this disk's.
+        // Model a single member, because the followers' latency is not caused by this disk.
         Cluster one = Cluster.of(1, sync, 0, Situation.USUAL.cluster().machines());
         double writes =
                 new Plan(new Situation(one, load, Costs.REFERENCE)).writesOf(1).perSecond();
         return String.format(
                 Locale.ROOT,
-                "; while it leads, that bounds a client that waits for each answer to %,.0f writes a second",
+                "; while it is the leader, this limits a sequential client to %,.0f writes per second",
                 rounded(Math.max(1, writes)));
     }
 
-    /** What the cluster can take, if the leader's metrics are known. */
+    /** Describes the capacity of the cluster, if the leader's metrics are known. */
     static String ofMachines(List<Exam> exams) {
         return situation(exams).map(Predictions::ofMachines).orElse("");
     }
@@ -54,10 +57,11 @@ final class Predictions {
                 ? String.format(
                         Locale.ROOT, "its %d cores", idle.cluster().machines().cores())
                 : "such a cluster";
-        return String.format(Locale.ROOT, "; %s can take some %,.0f writes a second", what, rounded(limit.times()));
+        return String.format(
+                Locale.ROOT, "; %s can handle about %,.0f writes per second", what, rounded(limit.times()));
     }
 
-    /** The model knows no more digits. */
+    /** Rounds to the precision of the model. */
     private static double rounded(double value) {
         return new BigDecimal(value).round(new MathContext(2)).doubleValue();
     }

@@ -5,24 +5,24 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * What a member's monitoring has answered.
+ * The response of a member's monitoring endpoints.
  *
- * @param metrics empty if there was no answer
- * @param unready why it is not ready, {@code name: detail}
- * @param clockAheadSeconds its wall clock before ours; not a number = unknown
- * @param clockErrorSeconds by how much that may be wrong
+ * @param metrics empty if there was no response
+ * @param unready the failed readiness checks, as {@code name: detail}
+ * @param clockAheadSeconds how far its wall clock is ahead of ours; NaN if unknown
+ * @param clockErrorSeconds the uncertainty of that offset
  */
 public record Scrape(
         Optional<MetricsText> metrics, List<String> unready, double clockAheadSeconds, double clockErrorSeconds) {
-    /** Nobody answered. */
+    /** No response. */
     public static final Scrape NONE = new Scrape(Optional.empty(), List.of(), Double.NaN, 0);
 
     /**
-     * Compares clocks, too.
+     * Parses the metrics and estimates the clock offset.
      *
-     * @param text in Prometheus' format
-     * @param askedSeconds when it was asked for, by our wall clock
-     * @param tookSeconds until it was here
+     * @param text metrics in the Prometheus text format
+     * @param askedSeconds our wall-clock time when the request was sent
+     * @param tookSeconds the duration of the request
      */
     public static Scrape of(String text, List<String> unready, double askedSeconds, double tookSeconds) {
         MetricsText metrics = MetricsText.parse(text);

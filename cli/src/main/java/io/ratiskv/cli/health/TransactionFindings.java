@@ -21,18 +21,18 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * What is not over and does not end by itself: transactions over databases, and sagas. Each finding names the reason, and the command that
- * mends it.
+ * Finds database transactions and sagas that will not finish without an operator. Each finding gives the reason and the
+ * command that resolves it.
  */
 public final class TransactionFindings {
-    /** As the alert RatisKvTransactionUnfinished has it. */
+    /** Matches the alert RatisKvTransactionUnfinished. */
     static final Duration UNFINISHED = Duration.ofMinutes(1);
 
     private final List<Finding> findings = new ArrayList<>();
 
     private final Namespace namespace;
 
-    /** What each suggested command needs at its end. */
+    /** The namespace option to append to each suggested command. */
     private final String option;
 
     private TransactionFindings(Namespace namespace) {
@@ -41,8 +41,8 @@ public final class TransactionFindings {
     }
 
     /**
-     * Examines all namespaces, which needs a leader. If the cluster does not respond or refuses this user, that is the
-     * finding.
+     * Examines all namespaces, which requires a leader. If the cluster does not respond or denies access, that is
+     * reported as a finding.
      */
     public static List<Finding> ask(KvClient db) {
         try {
@@ -52,7 +52,11 @@ public final class TransactionFindings {
         }
     }
 
-    /** @throws KvException if the cluster does not respond, or refuses this user the default namespace */
+    /**
+     * Examines all namespaces.
+     *
+     * @throws KvException if the cluster does not respond or denies access to the default namespace
+     */
     public static List<Finding> examine(KvClient db) {
         List<Finding> all = new ArrayList<>(examine(db, Namespace.DEFAULT));
         try {
@@ -62,7 +66,7 @@ public final class TransactionFindings {
                     Severity.NOTE,
                     "",
                     "transactions and sagas in named namespaces were not examined: " + denied.getMessage(),
-                    "this needs 'read' over the prefix 'tx-'"));
+                    "this requires 'read' on the prefix 'tx-'"));
         }
         return all;
     }
@@ -79,11 +83,15 @@ public final class TransactionFindings {
         return new Finding(
                 Severity.NOTE,
                 "",
-                "transactions and sagas were not looked at: " + failure.getMessage(),
-                "if this user may not, ask as one who may read 'tx/' and see queues 'saga.'");
+                "transactions and sagas were not examined: " + failure.getMessage(),
+                "if access was denied, run doctor as a user who may read 'tx/' and see the queues 'saga.'");
     }
 
-    /** @param withoutRunner definitions that no process runs */
+    /**
+     * Returns the findings for one namespace.
+     *
+     * @param withoutRunner saga definitions that no process runs
+     */
     static List<Finding> of(
             Namespace namespace,
             List<Unfinished> transactions,
@@ -111,10 +119,11 @@ public final class TransactionFindings {
         String first = entries.get(0).id();
         found(
                 Severity.CRITICAL,
-                "database " + database + " differs from what was decided about " + entries.size()
-                        + " transactions, the first " + first + ": somebody has ended them there by hand",
-                "'kvctl tx show " + first + option + "' says what was decided: repair the data, then 'kvctl tx settle "
-                        + first + option + "'; 'kvctl tx list" + option + "' has all of them");
+                "database " + database + " contradicts the decision of " + entries.size() + " transactions, the first "
+                        + first + ": their branches were completed manually",
+                "'kvctl tx show " + first + "" + option
+                        + "' shows the decision: repair the data, then run 'kvctl tx settle " + first + "" + option
+                        + "'; 'kvctl tx list" + option + "' lists all of them");
     }
 
     private void unfinished(String database, List<Unfinished> entries, Instant now) {
@@ -122,12 +131,12 @@ public final class TransactionFindings {
                 entries.stream().min(Comparator.comparing(Unfinished::since)).orElseThrow();
         found(
                 Severity.WARNING,
-                "database " + database + " has yet to end " + entries.size() + " decided transactions, the oldest, "
-                        + oldest.id() + ", for "
-                        + Duration.between(oldest.since(), now).toMinutes()
-                        + " min: it holds their locks",
+                "database " + database + " has not finished " + entries.size()
+                        + " decided transactions and still holds their locks; the oldest, " + oldest.id()
+                        + ", has waited "
+                        + Duration.between(oldest.since(), now).toMinutes() + " min",
                 "start the database and an instance of a service that uses it; 'kvctl tx list" + option
-                        + "' shows when they are over");
+                        + "' shows the remaining transactions");
     }
 
     private void stuck(String kind, List<SagaStatus> sagas) {
@@ -135,15 +144,15 @@ public final class TransactionFindings {
         found(
                 Severity.WARNING,
                 sagas.size() + " sagas '" + kind + "' are stuck, the first " + first.id() + ": " + first.reason(),
-                "'kvctl saga show " + first.id() + option
-                        + "' says what can be done; once the reason is gone, 'kvctl saga retry " + first.id() + option
-                        + "'");
+                "'kvctl saga show " + first.id() + "" + option
+                        + "' shows the options; after fixing the cause, run 'kvctl saga retry " + first.id() + ""
+                        + option + "'");
     }
 
     private void unattended(String kind) {
         found(
                 Severity.WARNING,
-                "no process runs sagas '" + kind + "', and some wait",
+                "sagas '" + kind + "' are waiting, but no process runs them",
                 "start a build of their service that has this version; 'kvctl saga list" + option + "' shows them");
     }
 

@@ -1,8 +1,8 @@
 /**
- * Health of members: asks for their status, metrics and probes, and reports what is wrong and what to do. Read {@link
- * io.ratiskv.cli.health.Doctor} first.
+ * Collects the status, metrics and probes of members, and diagnoses problems. Start with
+ * {@link io.ratiskv.cli.health.Doctor}.
  *
- * <p>Never here: output.
+ * <p>Not here: output.
  */
 @NullMarked
 package io.ratiskv.cli.health;

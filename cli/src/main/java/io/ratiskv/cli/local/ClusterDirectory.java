@@ -20,9 +20,9 @@ import java.util.Properties;
 import java.util.SplittableRandom;
 
 /**
- * The directory of a local cluster: {@code cluster.properties}, and for each member {@code NAME/data},
- * {@code NAME/server.log}, {@code NAME/pid}; what members load as files, {@code native-code}; and, if it is secured,
- * {@code certificates}, a {@link CertificateStore}.
+ * Manages the directory of a local cluster. It contains {@code cluster.properties}; {@code NAME/data},
+ * {@code NAME/server.log} and {@code NAME/pid} for each member; unpacked libraries in {@code native-code}; and, if the
+ * cluster is secured, a {@link CertificateStore} in {@code certificates}.
  */
 public final class ClusterDirectory {
     /** Default directory of the cluster, under the working directory. */
@@ -31,10 +31,10 @@ public final class ClusterDirectory {
     private static final String FILE = "cluster.properties";
     private static final String SECURED = "secured";
 
-    /** Nobody looks after certificates of a cluster on one machine. */
+    /** Long, because the certificates of a local cluster are not expected to be renewed. */
     private static final Duration CERTIFICATES_HOLD = Duration.ofDays(3_650);
 
-    /** Who made a secured cluster: its first administrator. */
+    /** Name of the first administrator of a secured cluster. */
     private static final String ADMINISTRATOR = "admin";
 
     private final Path path;
@@ -74,7 +74,7 @@ public final class ClusterDirectory {
         }
     }
 
-    /** Creates a cluster with a name of its own, so that members never connect to those of another cluster. */
+    /** Creates a cluster with a unique name, so that its members never connect to those of another cluster. */
     public ClusterLayout create(int nodes, int basePort) {
         ClusterLayout layout = new ClusterLayout(newName(), nodes, basePort, false);
         create(layout);
@@ -82,16 +82,16 @@ public final class ClusterDirectory {
     }
 
     /**
-     * Gives the cluster authorities of its own, and certificates to its members and one administrator: from their next
-     * start on the members serve nobody without one. What is there already stays.
+     * Creates CAs for the cluster and issues certificates to its members and one administrator. After their next start,
+     * the members reject clients without a certificate. Existing files are kept.
      */
     public ClusterLayout secure(ClusterLayout layout) {
         return secure(layout, !layout.isSecured());
     }
 
     /**
-     * Makes this the cluster in this directory, secured, for data that was restored from a secured cluster. The backup decides who
-     * its administrators are, so none is made up: kvctl uses a member's certificate.
+     * Creates a secured cluster for data that was restored from a secured cluster. The backup defines its
+     * administrators, so none is created, and kvctl uses a member's certificate.
      */
     public void createRestoredSecure(ClusterLayout layout) {
         secure(layout, false);
@@ -119,7 +119,10 @@ public final class ClusterDirectory {
         return secured;
     }
 
-    /** Who kvctl is to the cluster: its administrator, or a member if it was restored without one. Empty if it is not secured. */
+    /**
+     * Returns the certificates that kvctl uses: the administrator's, or a member's if the cluster was restored. Empty
+     * if the cluster is not secured.
+     */
     public Optional<Path> certificates() {
         Path administrator = store().ofUser(ADMINISTRATOR);
         return read().filter(ClusterLayout::isSecured)
@@ -128,7 +131,7 @@ public final class ClusterDirectory {
                         : certificatesOf(layout.places().get(0).id()));
     }
 
-    /** Of one member of a secured cluster. */
+    /** Returns the certificate directory of a member. */
     Path certificatesOf(String member) {
         return store().ofMember(member);
     }
@@ -137,17 +140,17 @@ public final class ClusterDirectory {
         return new CertificateStore(path.resolve("certificates"), Clock.systemUTC());
     }
 
-    /** A name that no other cluster has. */
+    /** Returns a random cluster name. */
     public static String newName() {
         return "local-" + HexFormat.of().toHexDigits((int) new SplittableRandom().nextLong());
     }
 
-    /** Where a member of a cluster in this directory has its data. */
+    /** Returns the data directory of a member. */
     public Path data(String id) {
         return member(id).resolve(LocalMember.DATA);
     }
 
-    /** Makes this the cluster in this directory. */
+    /** Writes the layout to this directory. */
     public void create(ClusterLayout layout) {
         Properties properties = new Properties();
         properties.setProperty("cluster.id", layout.clusterId());
@@ -160,7 +163,7 @@ public final class ClusterDirectory {
             Files.createDirectories(path);
             Path draft = path.resolve(FILE + ".tmp");
             try (Writer out = Files.newBufferedWriter(draft)) {
-                properties.store(out, "A local cluster, made by 'kvctl up'. Remove it with 'kvctl down --wipe'.");
+                properties.store(out, "A local cluster, created by 'kvctl up'. Remove it with 'kvctl down --wipe'.");
             }
             Files.move(draft, path.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
@@ -168,13 +171,14 @@ public final class ClusterDirectory {
         }
     }
 
-    /** How its members were started when they served last. */
+    /** Returns the options of the last successful start. */
     public StartOptions startOptions() {
         return StartOptions.read(path);
     }
 
     /**
-     * Records how members are about to be started. Options with which they end at once must not affect later starts.
+     * Records the options of a start as tentative, so that options which make the members exit do not affect later
+     * starts.
      */
     public void tryOut(StartOptions options) {
         try {
@@ -184,7 +188,7 @@ public final class ClusterDirectory {
         }
     }
 
-    /** The members serve: later starts use the same options. */
+    /** Keeps the tentative options for later starts, once the cluster is ready. */
     public void keepTried() {
         try {
             StartOptions.keepTried(path);
@@ -193,7 +197,10 @@ public final class ClusterDirectory {
         }
     }
 
-    /** Deletes the cluster with all its data. The marker goes last, so that an interrupted wipe can be repeated. */
+    /**
+     * Deletes the cluster and all its data. The marker file is deleted last, so that an interrupted wipe can be
+     * repeated.
+     */
     void wipe(ClusterLayout layout) {
         try {
             for (ClusterLayout.Place place : layout.places()) {

@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Who is in the cluster and on which ports of the loopback address: client {@code basePort + i}, Raft 100 higher, HTTP 200
- * higher, HTTPS 300 higher if it is secured.
+ * The members of a local cluster and their ports on the loopback address. The client port is {@code basePort + i}; the
+ * Raft port is 100 higher, HTTP 200 higher, and HTTPS (if secured) 300 higher.
  *
- * @param clusterId name of the cluster, made up when it was created
+ * @param clusterId name of the cluster, generated when it was created
  * @param nodes 1, 3 or 5
  * @param basePort client port of the first member
- * @param isSecured whether its members have certificates, and want them of everybody
+ * @param isSecured whether the members use TLS and require client certificates
  */
 public record ClusterLayout(String clusterId, int nodes, int basePort, boolean isSecured) {
     /** Default client port of the first member. */
@@ -30,7 +30,7 @@ public record ClusterLayout(String clusterId, int nodes, int basePort, boolean i
         }
     }
 
-    /** The same with certificates. */
+    /** Returns a secured copy of this layout. */
     ClusterLayout secured() {
         return new ClusterLayout(clusterId, nodes, basePort, true);
     }
@@ -41,7 +41,7 @@ public record ClusterLayout(String clusterId, int nodes, int basePort, boolean i
             return HOST + ":" + clientPort;
         }
 
-        /** Where it serves probes and, unless it is secured, metrics. */
+        /** Returns the address for probes and, unless the cluster is secured, metrics. */
         String http() {
             return HOST + ":" + httpPort();
         }
@@ -55,7 +55,7 @@ public record ClusterLayout(String clusterId, int nodes, int basePort, boolean i
         }
     }
 
-    /** Where a member serves its metrics. */
+    /** Returns the URL of a member's metrics. */
     public String metricsOf(Place place) {
         return isSecured
                 ? "https://" + HOST + ":" + place.httpsPort() + "/metrics"
@@ -74,7 +74,7 @@ public record ClusterLayout(String clusterId, int nodes, int basePort, boolean i
         return places().stream().map(Place::endpoint).toList();
     }
 
-    /** As the setting {@code cluster.peers} wants it. */
+    /** Returns the value for the setting {@code cluster.peers}. */
     String peers() {
         List<String> peers = new ArrayList<>();
         for (Place place : places()) {

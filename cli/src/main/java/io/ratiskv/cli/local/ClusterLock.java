@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/** Held while members are started or stopped: two kvctl at once would each start a member on the same directory. */
+/**
+ * A file lock that is held while members are started or stopped. Without it, two kvctl processes could each start a
+ * member on the same directory.
+ */
 final class ClusterLock implements AutoCloseable {
     static final String FILE = "lock";
 
@@ -27,7 +30,7 @@ final class ClusterLock implements AutoCloseable {
             if (lock == null) {
                 channel.close();
                 throw new LocalClusterException("another kvctl is starting or stopping the cluster in " + directory
-                        + "; wait until it is done");
+                        + "; wait until it has finished");
             }
             return new ClusterLock(channel);
         } catch (IOException e) {

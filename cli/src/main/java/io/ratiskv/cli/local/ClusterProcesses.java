@@ -7,13 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The members of the cluster in a directory, as processes of this machine.
- *
- * <p>Thread: the command's.
- */
+/** Starts, stops and kills the member processes of a local cluster. Not thread-safe. */
 public final class ClusterProcesses {
-    /** The kernel ends a killed process at once, unless it waits for a disk. */
+    /** A killed process exits immediately unless it is waiting for a disk. */
     private static final Duration KILL_TIME = Duration.ofSeconds(10);
 
     private final ClusterDirectory directory;
@@ -60,9 +56,10 @@ public final class ClusterProcesses {
     }
 
     /**
-     * Starts the members that do not run. Ports are checked for all of them first: all start, or none.
+     * Starts the members that are not running. All their ports are checked first, so that a port conflict starts none
+     * of them.
      *
-     * @param archive of the command's class path
+     * @param archive the class archive for the command's class path
      * @return the members that were started
      */
     public List<LocalMember> startAll(ServerJvm command, SharedClasses archive) {
@@ -76,7 +73,7 @@ public final class ClusterProcesses {
             for (LocalMember member : stopped) {
                 List<String> flags = new ArrayList<>();
                 flags.add("-Dratiskv.native-code=" + directory.nativeCode());
-                // One is enough.
+                // Only one member needs to create the archive.
                 flags.addAll(make ? archive.flagsToMake(command::javaStartsWith) : archive.flagsToUse());
                 make = false;
                 member.start(command.line(directory, layout, member, flags));
@@ -86,9 +83,9 @@ public final class ClusterProcesses {
     }
 
     /**
-     * Asks the members that run to end, and ends those that have not after {@code grace}.
+     * Sends SIGTERM to the running members, and kills those that have not exited after {@code grace}.
      *
-     * @return the members that ran, and whether each ended by itself
+     * @return the members that were running, and whether each exited without being killed
      */
     public Map<LocalMember, Boolean> stopAll(Duration grace) {
         return stop(members, grace);
@@ -124,15 +121,15 @@ public final class ClusterProcesses {
     }
 
     /**
-     * Ends one member at once, as a crash would (SIGKILL).
+     * Kills one member with SIGKILL to simulate a crash.
      *
-     * @return its process id
-     * @throws LocalClusterException if it does not run
+     * @return its process ID
+     * @throws LocalClusterException if it is not running
      */
     public long kill(LocalMember member) {
         ProcessHandle process = member.process()
-                .orElseThrow(() -> new LocalClusterException(
-                        "member " + member.id() + " does not run; 'kvctl up' starts it again"));
+                .orElseThrow(() ->
+                        new LocalClusterException("member " + member.id() + " is not running; 'kvctl up' restarts it"));
         killAndAwait(member, process);
         member.forgetProcess();
         return process.pid();
@@ -145,7 +142,7 @@ public final class ClusterProcesses {
                 .filter(member -> member.process().isPresent() || member.dataIsInUse())
                 .forEach(member -> running.add(member.id()));
         if (!running.isEmpty()) {
-            throw new LocalClusterException("members still run: " + String.join(", ", running));
+            throw new LocalClusterException("members are still running: " + String.join(", ", running));
         }
         directory.wipe(layout);
     }
@@ -154,7 +151,7 @@ public final class ClusterProcesses {
         process.destroyForcibly();
         if (!Processes.awaitExit(process, KILL_TIME)) {
             throw new LocalClusterException("member " + member.id() + " (process " + process.pid()
-                    + ") does not end even when killed; it may wait for a disk");
+                    + ") did not exit even after SIGKILL; it may be waiting for a disk");
         }
     }
 }

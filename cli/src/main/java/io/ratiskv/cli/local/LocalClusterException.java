@@ -5,7 +5,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 
-/** The cluster on this machine cannot do what was asked. The message has the reason and what to do next. */
+/** Thrown when an operation on a local cluster fails. The message gives the reason and what to do next. */
 public final class LocalClusterException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -19,10 +19,10 @@ public final class LocalClusterException extends RuntimeException {
 
     /** The cluster's directory, or one in it, cannot be written. */
     static LocalClusterException unwritable(Path directory, IOException e) {
-        // The messages of these are names of files alone.
+        // The messages of these exceptions contain only the file name.
         String reason = e instanceof AccessDeniedException
                 ? "permission denied"
-                : e instanceof FileAlreadyExistsException ? "that is a file" : e.getMessage();
+                : e instanceof FileAlreadyExistsException ? "not a directory" : e.getMessage();
         return new LocalClusterException(
                 "cannot write to " + directory + " (" + reason + "): choose another directory with --dir", e);
     }

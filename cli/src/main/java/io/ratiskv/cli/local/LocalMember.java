@@ -18,27 +18,30 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One member's process and its files. */
+/** Manages the process and files of one local member. */
 public final class LocalMember {
-    /** Kept of a log when the member is started anew. */
+    /** A larger log is rotated when the member starts. */
     private static final long LOG_BYTES_MAX = 16 * 1024 * 1024;
 
-    /** For pid files of released builds: the kernel gives a process's start in hundredths of a second since a boot time that is rounded to seconds. */
+    /**
+     * Tolerance for the pid files of earlier releases. The kernel reports a start time in hundredths of a second since
+     * boot, and the boot time is rounded to seconds.
+     */
     private static final long START_TOLERANCE_MILLIS = 2_000;
 
-    /** A member's exit code: its configuration has a problem. */
+    /** The exit code of a member whose configuration is invalid. */
     private static final int SETTINGS_REFUSED = 2;
 
-    /** Its data directory, in its own. */
+    /** Name of the data directory within the member's directory. */
     static final String DATA = "data";
 
     private final ClusterLayout.Place place;
     private final Path directory;
 
-    /** Started by this run of kvctl; null: by an earlier one, or not at all. */
+    /** The process if this run of kvctl started it; otherwise null. */
     private @Nullable Process started;
 
-    /** What the log has from earlier starts. */
+    /** Size of the log before this start. */
     private long earlierLogBytes;
 
     LocalMember(ClusterLayout.Place place, Path directory) {
@@ -63,8 +66,8 @@ public final class LocalMember {
     }
 
     /**
-     * The member's process, if it runs. A pid file that was left behind names no process, or one that began at another
-     * time: that is not the member.
+     * Returns the member's process if it is running. A stale pid file is ignored: it names no process, or one with a
+     * different start time.
      */
     public Optional<ProcessHandle> process() {
         try {
@@ -81,12 +84,15 @@ public final class LocalMember {
         } catch (IOException | NumberFormatException | ArrayIndexOutOfBoundsException unreadable) {
             throw new LocalClusterException(
                     "cannot read " + pidFile() + " (" + unreadable.getMessage()
-                            + "); if no member runs on it, delete it",
+                            + "); delete it if the member is not running",
                     unreadable);
         }
     }
 
-    /** Closes its data directory to the other users of this machine. A member does that only to one that it makes itself. */
+    /**
+     * Makes the data directory inaccessible to other users. A member does this only for a directory that it creates
+     * itself.
+     */
     void keepDataFromOthers() {
         try {
             Files.createDirectories(data());
@@ -99,7 +105,7 @@ public final class LocalMember {
         }
     }
 
-    /** Starts the process; it goes on when kvctl ends. */
+    /** Starts the process, which outlives kvctl. */
     ProcessHandle start(List<String> command) {
         try {
             Files.createDirectories(data());
@@ -111,7 +117,7 @@ public final class LocalMember {
                             ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
-            // As everywhere: one arena a thread would cost more memory than the store.
+            // As in the other launchers: one malloc arena per thread would use more memory than the store.
             builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
             Process process = builder.start();
             started = process;
@@ -131,12 +137,12 @@ public final class LocalMember {
         return started != null;
     }
 
-    /** Whether it was started here and has ended, because a setting or its heap will not do. */
+    /** Returns whether this run started the member and it exited because of an invalid setting or heap size. */
     public boolean hasRefusedItsSettings() {
         return started != null && process().isEmpty() && started.onExit().join().exitValue() == SETTINGS_REFUSED;
     }
 
-    /** The process is gone: forget it. */
+    /** Deletes the pid file of a process that has exited. */
     void forgetProcess() {
         try {
             Files.deleteIfExists(pidFile());
@@ -145,7 +151,7 @@ public final class LocalMember {
         }
     }
 
-    /** Whether some process, known here or not, has the data directory open. */
+    /** Returns whether any process has locked the data directory. */
     boolean dataIsInUse() {
         Path lock = data().resolve("lock");
         if (!Files.exists(lock)) {

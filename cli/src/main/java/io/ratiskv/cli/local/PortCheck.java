@@ -5,12 +5,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 
-/** Whether ports of the loopback address are free. */
+/** Checks that ports on the loopback address are free. */
 final class PortCheck {
     private PortCheck() {}
 
     /**
-     * Refuses to start a member on ports that somebody listens on, with a better message than the member's.
+     * Fails if one of a member's ports is in use, with a more helpful message than the member would log.
      *
      * @throws LocalClusterException naming the port
      */
@@ -25,13 +25,13 @@ final class PortCheck {
 
     private static void requireFree(int port, String use) {
         try (ServerSocket probe = new ServerSocket()) {
-            // As the member will bind: a port whose last connections are still winding down is free.
+            // Bind as the member does, so that a port with connections in TIME_WAIT counts as free.
             probe.setReuseAddress(true);
             probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         } catch (IOException taken) {
-            throw new LocalClusterException("port " + port + " (" + use + ") is taken by another process;"
-                    + " stop that one ('ss -ltnp sport = :" + port + "' shows it),"
-                    + " or give the cluster other ports with --base-port and another --dir");
+            throw new LocalClusterException("port " + port + " (" + use
+                    + ") is in use by another process; stop that process ('ss -ltnp sport = :" + port
+                    + "' shows it), or create a cluster on other ports with --base-port and another --dir");
         }
     }
 }

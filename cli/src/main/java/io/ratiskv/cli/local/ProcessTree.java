@@ -7,13 +7,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A program and the processes that it has started. A process whose parent has ended cannot be found any more, so those
- * seen once are remembered. What a program leaves running when it ends by itself is not known.
- *
- * <p>Thread: any.
+ * Tracks and signals a program and its descendants. A process cannot be found after its parent has exited, so every
+ * process seen once is remembered. Processes that a program leaves behind when it exits on its own are not tracked.
+ * Thread-safe.
  */
 public final class ProcessTree {
-    /** After SIGKILL only a process that hangs in the kernel takes longer; it will not return to its program either. */
+    /** After SIGKILL, only a process blocked in the kernel takes longer, and it will not run user code again. */
     private static final Duration KILLED = Duration.ofSeconds(2);
 
     private final ProcessHandle root;
@@ -23,17 +22,17 @@ public final class ProcessTree {
         this.root = root.toHandle();
     }
 
-    /** Asks all of them to end (SIGTERM). */
+    /** Sends SIGTERM to all processes. */
     public void terminate() {
         look().forEach(ProcessHandle::destroy);
     }
 
-    /** Ends all of them (SIGKILL). */
+    /** Sends SIGKILL to all processes. */
     public void kill() {
         look().forEach(ProcessHandle::destroyForcibly);
     }
 
-    /** Waits until those that were asked to end have ended; after {@code grace} they are ended. */
+    /** Waits for the processes to exit, and kills them after {@code grace}. */
     public void awaitEnd(Duration grace) {
         if (!awaitExit(grace)) {
             kill();

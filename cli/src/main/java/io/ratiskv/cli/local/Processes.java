@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** Whether a process that need not be a child of this one still runs. */
+/** Checks whether a process is running. The process need not be a child of this one. */
 final class Processes {
     private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
 
@@ -19,7 +19,7 @@ final class Processes {
         return process.isAlive() && !isZombie(Path.of("/proc", Long.toString(process.pid())));
     }
 
-    /** Waits for the end; answers whether it came in time. */
+    /** Waits for the process to exit and returns whether it did so in time. */
     static boolean awaitExit(ProcessHandle process, Duration time) {
         long deadline = System.nanoTime() + time.toNanos();
         while (isAlive(process)) {
@@ -32,13 +32,13 @@ final class Processes {
     }
 
     /**
-     * When the process began, in ticks since the boot, and which boot: unlike the time of day this never changes,
-     * whatever happens to the clock. Empty where the kernel does not report it.
+     * Returns the start time of a process as ticks since boot plus the boot ID, which is unaffected by changes of the
+     * wall clock. Empty if the kernel does not report it.
      */
     static Optional<String> start(long pid) {
         try {
             String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-            // Behind the command, which may hold anything, 'state' is the third field and 'starttime' the 22nd.
+            // 'state' is field 3 and 'starttime' field 22. They follow the command, which may contain any character.
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
             return Optional.of(fields[22 - 3] + "@"
                     + Files.readString(Path.of("/proc/sys/kernel/random/boot_id"))
@@ -49,15 +49,16 @@ final class Processes {
     }
 
     /**
-     * A process that has ended and that nobody has asked after, as in a container without an init process: for Java it
-     * runs for ever. While others of its threads still end, it holds its files.
+     * Returns whether a process has exited but has not been reaped, as in a container without an init process. Java
+     * considers such a process alive forever. While some of its threads are still exiting, it holds its files and is
+     * not yet a zombie.
      *
      * @param process its directory in {@code /proc}
      */
     static boolean isZombie(Path process) {
         try (Stream<Path> threads = Files.list(process.resolve("task"))) {
             String stat = Files.readString(process.resolve("stat"));
-            // pid (command) state …; the command may hold anything.
+            // The format is "pid (command) state …", and the command may contain any character.
             return stat.startsWith("Z", stat.lastIndexOf(')') + 2) && threads.count() <= 1;
         } catch (IOException | UncheckedIOException noProcFileSystemOrGone) {
             return false;

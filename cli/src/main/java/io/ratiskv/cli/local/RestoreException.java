@@ -2,7 +2,7 @@ package io.ratiskv.cli.local;
 
 import java.util.Set;
 
-/** The server's code refuses a backup, or to restore it; the message has what to do instead. */
+/** Thrown when the server's restore program rejects a backup or a restore. The message says what to do instead. */
 public final class RestoreException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -16,12 +16,14 @@ public final class RestoreException extends RuntimeException {
         this.reason = reason;
     }
 
-    /** An identifier in capitals. */
+    /** Returns an upper-case identifier of the reason. */
     public String reason() {
         return reason;
     }
 
-    /** Whether the backup, or what it is to become, is what is wrong; else it is something on this machine. */
+    /**
+     * Returns whether the problem is the backup or the requested target cluster, rather than something on this machine.
+     */
     public boolean isAboutTheFile() {
         return ABOUT_THE_FILE.contains(reason);
     }

@@ -11,9 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's own program for backups, as a process: it alone knows what a store is.
- *
- * <p>Thread: the command's, which waits.
+ * Runs the server's restore program as a process, because only the server knows the storage format. Calls block until
+ * the process exits.
  */
 public final class RestoreTool {
     private static final String MAIN_CLASS = "io.ratiskv.server.restore.RestoreMain";
@@ -21,14 +20,14 @@ public final class RestoreTool {
     private final ServerJvm server;
     private final Steps steps;
 
-    /** Notified of how far it is. */
+    /** Receives progress updates. */
     @FunctionalInterface
     public interface Steps {
         void at(String what, long done, long total);
     }
 
     /**
-     * What a restore has made.
+     * The result of a restore.
      *
      * @param isSecured whether the new cluster requires permissions, so that its members need certificates
      */
@@ -40,23 +39,24 @@ public final class RestoreTool {
     }
 
     /**
-     * Checks a backup whole.
+     * Verifies a backup completely.
      *
-     * @param work must not exist; its parent must have space for the backup's files
-     * @throws RestoreException if it is not a good one
+     * @param work a directory that must not exist; its parent must have space for the backup's files
+     * @throws RestoreException if the backup is invalid
      */
     public void verify(Path file, Path work) throws IOException, InterruptedException {
         run(List.of("verify", file.toString(), work.toString()));
     }
 
     /**
-     * Makes the data directories of a new cluster.
+     * Creates the data directories of a new cluster.
      *
-     * @param keepOwn whether a member that has its directory in that cluster already keeps it; else it is refused
-     * @param resetAccess whether the new cluster begins without the users and roles of the backup
-     * @param directories by the member's name
-     * @return null if all had theirs
-     * @throws RestoreException if it is refused; nothing was changed
+     * @param keepOwn whether to keep a directory that already belongs to that member of the new cluster, instead of
+     *     failing
+     * @param resetAccess whether to omit the users and roles of the backup
+     * @param directories the data directories by member name
+     * @return null if all directories were kept
+     * @throws RestoreException if the restore is rejected; nothing was changed
      */
     public @Nullable Restored restore(
             Path file,
@@ -85,7 +85,7 @@ public final class RestoreTool {
                         Boolean.parseBoolean(done.get(4)));
     }
 
-    /** The fields of its last line. */
+    /** Runs the program and returns the fields of its last line of output. */
     private List<String> run(List<String> words) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(server.program(MAIN_CLASS, words))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -113,8 +113,8 @@ public final class RestoreTool {
             case "refused" -> throw new RestoreException(last.get(1), last.get(2));
             case "failed" -> throw new IOException(last.get(1));
             default ->
-                throw new IOException("the server's program for backups ended with code " + code
-                        + " and without a result: are the server's jars there? 'kvctl up' needs the same");
+                throw new IOException("the server's restore program exited with code " + code
+                        + " and no result; check that the server's jars are installed ('kvctl up' needs them too)");
         };
     }
 }

@@ -13,18 +13,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * How a member is started: the same Java, the server's jars, its settings as flags.
+ * Builds the command line of a member: the same Java runtime as kvctl, the server's jars, and the settings as flags.
  *
- * @param classPath of the server
- * @param heap most memory for Java objects, as {@code -Xmx} wants it; the store's memory comes on top
- * @param javaOptions further options for the members' Java; stronger than our own
- * @param settings further settings of the members, {@code key=value}
+ * @param classPath the server's class path
+ * @param heap the value for {@code -Xmx}; the store's native memory is additional
+ * @param javaOptions additional JVM options, which override the defaults
+ * @param settings additional member settings, as {@code key=value}
  */
 public record ServerJvm(String classPath, String heap, List<String> javaOptions, List<String> settings) {
     /** Default heap of a member. */
     public static final String HEAP = "512m";
 
-    /** With the properties that the script has set that started this process. */
+    /** Uses the system properties that kvctl's launcher script has set. */
     public static ServerJvm ofProcess(String heap, List<String> settings) {
         String classPath = System.getProperty("kvctl.server.classpath", System.getProperty("java.class.path", ""));
         List<String> javaOptions = Stream.of(
@@ -42,12 +42,12 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
 
     private static final Pattern SIZE = Pattern.compile("(\\d{1,9})([kmg])");
 
-    /** Long for a start of Java that runs nothing, on any machine. */
+    /** Generous for a JVM that only prints its version. */
     private static final Duration TRIAL_TIME = Duration.ofSeconds(30);
 
     List<String> line(ClusterDirectory directory, ClusterLayout layout, LocalMember member, List<String> javaFlags) {
         List<String> line = new ArrayList<>();
-        // Out of the terminal's process group, or Ctrl-C at a later kvctl would stop the members too.
+        // Leave the terminal's process group, or Ctrl-C in a later kvctl would stop the members too.
         Path setsid = Path.of("/usr/bin/setsid");
         if (Files.isExecutable(setsid)) {
             line.add(setsid.toString());
@@ -68,7 +68,7 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         return line;
     }
 
-    /** Another program of the server's jars, with these arguments. */
+    /** Returns the command line for another main class in the server's jars. */
     List<String> program(String mainClass, List<String> words) {
         List<String> line = java(List.of());
         line.add(mainClass);
@@ -76,7 +76,7 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         return line;
     }
 
-    /** Whether the members' Java accepts these flags among the others. */
+    /** Returns whether the members' JVM starts with these additional flags. */
     boolean javaStartsWith(List<String> flags) {
         List<String> line = java(flags);
         line.add("-version");
@@ -98,24 +98,24 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         }
     }
 
-    /** All that a member's Java is given, but for its environment. */
+    /** Returns the JVM's command line up to the main class. */
     List<String> java(List<String> flags) {
         List<String> line = new ArrayList<>();
         line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         line.add("-Xmx" + heap);
-        // These are the image's (member.options). By itself it would be as much as the heap, and on top of it.
+        // The same options as in the image (member.options). By default, direct memory could grow as large as the heap.
         line.add("-XX:MaxDirectMemorySize=256m");
         line.add("-XX:+UseParallelGC");
         line.add("-XX:MaxNewSize=96m");
         line.addAll(List.of("-XX:MaxInlineLevel=6", "-XX:InlineSmallCode=1000", "-XX:FreqInlineSize=150"));
-        // As bin/ratis-kv-server of a release. Java does not start if that is more than its heap may be.
+        // As in bin/ratis-kv-server of a release. The JVM does not start if the initial heap exceeds the maximum.
         if (!isSmallerThan(heap, FIRST_HEAP_MIB) && javaOptions.stream().noneMatch(ServerJvm::boundsHeap)) {
             line.add("-Xms" + FIRST_HEAP_MIB + "m");
         }
         line.addAll(hugePages(HUGE_PAGES));
         line.add("-XX:+ExitOnOutOfMemoryError");
-        // Members look names up often by themselves; an agent may look one up before them, and Java asks for this only
-        // once.
+        // Members re-resolve names frequently. Java reads this property only once, and an agent may resolve a name
+        // before the member can set it.
         line.add("-Dsun.net.inetaddr.ttl=1");
         if (Runtime.version().feature() >= 24) {
             line.add("--enable-native-access=ALL-UNNAMED");
@@ -128,7 +128,10 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         return line;
     }
 
-    /** Asks for them where Linux gives them only to those who ask. Java of other systems does not start with that option. */
+    /**
+     * Requests transparent huge pages if Linux provides them only on request. On other systems the JVM rejects this
+     * option.
+     */
     static List<String> hugePages(Path setting) {
         try {
             return Files.readString(setting).contains("[madvise]")
@@ -143,7 +146,7 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
         return option.startsWith("-Xmx") || option.startsWith("-XX:MaxHeapSize=");
     }
 
-    /** False for text that is no size: Java says what is wrong with it. */
+    /** Returns false for an invalid size, which the JVM will report. */
     private static boolean isSmallerThan(String size, long mebibytes) {
         Matcher parts = SIZE.matcher(size.toLowerCase(Locale.ROOT));
         return parts.matches()

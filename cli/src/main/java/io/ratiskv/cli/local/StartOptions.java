@@ -13,14 +13,15 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * How the members of a local cluster are started: kept in its directory, so that each start is like the one before.
+ * The options with which the members of a local cluster are started. They are saved in its directory so that later
+ * starts use them too.
  *
- * @param heap most memory for Java objects, as {@code -Xmx} wants it
- * @param settings of the members, by name
+ * @param heap the value for {@code -Xmx}
+ * @param settings member settings by name
  */
 public record StartOptions(String heap, Map<String, String> settings) {
     static final String FILE = "start.properties";
-    /** Those of a start that has not been seen to serve. */
+    /** Holds the options of a start that has not yet succeeded. */
     static final String TRIED_FILE = "start.tried.properties";
 
     private static final String HEAP = "heap";
@@ -30,7 +31,7 @@ public record StartOptions(String heap, Map<String, String> settings) {
         settings = Map.copyOf(settings);
     }
 
-    /** Those of the last start in this directory after which the members served; the usual ones if there was none. */
+    /** Reads the options of the last successful start, or returns the defaults. */
     static StartOptions read(Path directory) {
         Properties properties = new Properties();
         Path file = directory.resolve(FILE);
@@ -48,7 +49,7 @@ public record StartOptions(String heap, Map<String, String> settings) {
         return new StartOptions(properties.getProperty(HEAP, ServerJvm.HEAP), settings);
     }
 
-    /** Notes them for a start; {@link #keepTried} makes them those of later ones. */
+    /** Saves the options tentatively; {@link #keepTried} makes them permanent. */
     void tryIn(Path directory) throws IOException {
         Properties properties = new Properties();
         properties.setProperty(HEAP, heap);
@@ -58,7 +59,7 @@ public record StartOptions(String heap, Map<String, String> settings) {
         }
     }
 
-    /** The members serve: from now on they are started as they were last. */
+    /** Makes the tentative options permanent after a successful start. */
     static void keepTried(Path directory) throws IOException {
         if (Files.exists(directory.resolve(TRIED_FILE))) {
             Files.move(directory.resolve(TRIED_FILE), directory.resolve(FILE), StandardCopyOption.REPLACE_EXISTING);

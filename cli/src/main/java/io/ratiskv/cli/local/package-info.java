@@ -1,10 +1,12 @@
 /**
- * A cluster of member processes on this machine. Read {@link ClusterProcesses} first.
+ * Runs a cluster of member processes on this machine. Start with {@link ClusterProcesses}.
  *
- * <p>Invariant: a process is only ever signalled if it is the one that was started (process id and start time).
- * <p>Never here: picocli, what is printed; faults. {@code jepsen.cluster} starts members, too, but owns its processes:
- * it kills them when it ends, and runs them on hosts, clocks and disks that fail. Members of this package outlive
- * kvctl, and are found again by their files.
+ * <p>Invariant: a process is signalled only if its process ID and start time match those of the member that was
+ * started.
+ *
+ * <p>Not here: picocli, output and fault injection. {@code jepsen.cluster} also starts members, but it owns their
+ * processes: it kills them when it exits and injects host, clock and disk faults. The members of this package outlive
+ * kvctl and are found again through their pid files.
  */
 @NullMarked
 package io.ratiskv.cli.local;

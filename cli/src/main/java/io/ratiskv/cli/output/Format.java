@@ -1,11 +1,11 @@
 package io.ratiskv.cli.output;
 
-/** How answers are shown. */
+/** The output formats. */
 public enum Format {
-    /** Aligned columns with a heading, for people. */
+    /** Aligned columns with headings, for reading. */
     TABLE,
-    /** One JSON document for each run, for programs. */
+    /** One JSON document per run, for programs. */
     JSON,
-    /** Plain lines: the value, or values parted by tabs; for shells and quick looks. */
+    /** Plain lines with one value or tab-separated values, for shell scripts. */
     SIMPLE
 }

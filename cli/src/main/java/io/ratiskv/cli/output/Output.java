@@ -4,11 +4,7 @@ import io.ratiskv.cli.text.JsonValue;
 import java.io.PrintStream;
 import java.util.List;
 
-/**
- * The answer of one run on standard output, in the format that was asked for.
- *
- * <p>Thread: the command's.
- */
+/** Writes the result of a command to standard output in the selected format. Not thread-safe. */
 public final class Output {
     private final Format format;
     private final PrintStream out;
@@ -22,7 +18,7 @@ public final class Output {
         return format;
     }
 
-    /** An answer of one row; {@code simple} is its plain line. */
+    /** Prints a single row, or {@code simple} in the simple format. */
     public void one(Row row, String simple) {
         switch (format) {
             case TABLE -> {
@@ -36,9 +32,9 @@ public final class Output {
     }
 
     /**
-     * An answer of any number of rows.
+     * Starts a result with any number of rows.
      *
-     * @param jsonName field of the JSON document that holds them
+     * @param jsonName the field of the JSON document that holds the rows
      */
     public RowSink rows(String jsonName) {
         return switch (format) {
@@ -49,8 +45,8 @@ public final class Output {
     }
 
     /**
-     * Rows that come when they come, each shown at once. In JSON each is a document on a line of its own: there is no
-     * end that could close one.
+     * Starts a stream of rows, each of which is flushed immediately. In JSON each row is a separate document on its own
+     * line, because the stream may never end.
      */
     public RowSink live() {
         RowSink rows = switch (format) {
@@ -72,14 +68,14 @@ public final class Output {
         };
     }
 
-    /** Rows that are all there already. */
+    /** Prints a complete list of rows. */
     public void all(String jsonName, List<Row> rows, Row about) {
         RowSink sink = rows(jsonName);
         rows.forEach(sink::row);
         sink.end(about);
     }
 
-    /** Bare values, parted by tabs. */
+    /** Prints tab-separated values. */
     private record SimpleSink(PrintStream out) implements RowSink {
         @Override
         public void row(Row row) {
@@ -98,7 +94,7 @@ public final class Output {
         }
     }
 
-    /** A document for each row. */
+    /** Prints one JSON document per row. */
     private record LinesSink(PrintStream out) implements RowSink {
         @Override
         public void row(Row row) {
@@ -111,7 +107,7 @@ public final class Output {
         }
     }
 
-    /** One document: the rows in an array, then the notes about all of them. */
+    /** Prints one JSON document: an array of the rows, followed by the summary fields. */
     private static final class JsonSink implements RowSink {
         private final PrintStream out;
         private String separator = "\n";

@@ -9,14 +9,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 
-/** Named values in order. Thread: its owner's. */
+/** An ordered list of named values, each with a display form and a JSON form. Not thread-safe. */
 public final class Row {
     /**
      * One value.
      *
-     * @param name heading in a table, from its camel case
-     * @param shown for tables and plain lines, on one line
-     * @param jsonName field in a JSON object
+     * @param name camel-case name, from which the table heading is derived
+     * @param shown single-line form for tables and plain lines
+     * @param jsonName field name in JSON
      */
     record Field(String name, String shown, String jsonName, JsonValue json) {
         String heading() {
@@ -30,7 +30,7 @@ public final class Row {
         return add(name, Quoting.escape(Bytes.of(value)), new JsonValue.Text(value));
     }
 
-    /** A text that people see in another form. */
+    /** Adds a string with a separate display form. */
     public Row text(String name, String value, String shown) {
         return add(name, shown, new JsonValue.Text(value));
     }
@@ -43,12 +43,12 @@ public final class Row {
         return add(name, value ? "yes" : "no", new JsonValue.Word(Boolean.toString(value)));
     }
 
-    /** A number that people see in another form, such as a size or a time. */
+    /** Adds a number with a separate display form, such as a size or a duration. */
     public Row number(String name, long value, String shown) {
         return add(name, shown, new JsonValue.Numeral(Long.toString(value)));
     }
 
-    /** A number with a fraction, which people see in another form. */
+    /** Adds a decimal number with a separate display form. */
     public Row decimal(String name, double value, String shown) {
         return add(name, shown, new JsonValue.Numeral(String.format(Locale.ROOT, "%.3f", value)));
     }
@@ -59,8 +59,8 @@ public final class Row {
     }
 
     /**
-     * A key or a value. In JSON it stands under its name if it is text and text was asked for, else under
-     * {@code nameHex} or {@code nameBase64}, so that a reader can see which.
+     * Adds a key or a value. Its JSON field is {@code name} if it is printed as text, and otherwise {@code nameHex} or
+     * {@code nameBase64}, so that a reader can tell the encoding.
      */
     public Row bytes(String name, Bytes value, Encoding encoding) {
         String shown = encoding.encode(value);

@@ -1,13 +1,13 @@
 package io.ratiskv.cli.output;
 
-/** Takes rows one by one. Rows of one answer have the same fields. */
+/** Receives the rows of a result one at a time. All rows of a result have the same fields. */
 public interface RowSink {
     void row(Row row);
 
     /**
-     * Ends the answer.
+     * Ends the result.
      *
-     * @param about what holds for all rows; shown in JSON only
+     * @param about summary fields, which appear only in JSON
      */
     void end(Row about);
 }

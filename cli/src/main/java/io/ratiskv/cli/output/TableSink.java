@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Aligned columns. Widths are those of the first {@value #MEASURED_ROWS} rows; later rows that are wider stand out
- * rather than be gathered in memory.
+ * Prints rows as aligned columns. The widths are computed from the first {@value #MEASURED_ROWS} rows so that memory
+ * stays bounded; a later row that is wider is not aligned.
  */
 final class TableSink implements RowSink {
     static final int MEASURED_ROWS = 500;
 
-    /** A wider column would push the others off any screen; its own later columns just move to the right. */
+    /** A wider column would push the others off the screen. A longer cell shifts only the rest of its own row. */
     private static final int WIDTH_MAX = 80;
 
     private final PrintStream out;
@@ -23,7 +23,11 @@ final class TableSink implements RowSink {
         this(out, MEASURED_ROWS);
     }
 
-    /** @param rowsToMeasure 1: every row is shown at once */
+    /**
+     * Creates a table.
+     *
+     * @param rowsToMeasure rows to buffer for computing the widths; with 1, every row is printed immediately
+     */
     TableSink(PrintStream out, int rowsToMeasure) {
         this.out = out;
         this.rowsToMeasure = rowsToMeasure;

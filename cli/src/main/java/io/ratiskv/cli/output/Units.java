@@ -3,7 +3,7 @@ package io.ratiskv.cli.output;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Sizes and times as people read them. */
+/** Formats sizes and durations for display. */
 public final class Units {
     private static final String[] SIZES = {"B", "KiB", "MiB", "GiB", "TiB"};
 

@@ -1,8 +1,9 @@
 /**
- * What is shown: rows of named values as a table, as JSON or as plain lines. Read {@link Output} first.
+ * Prints rows of named values as a table, JSON or plain lines, and reports progress. Start with {@link Output}.
  *
- * <p>Invariant: rows are written as they come; memory does not grow with their number.
- * <p>Never here: where the values come from, picocli.
+ * <p>Invariant: rows are streamed, so memory does not grow with their number.
+ *
+ * <p>Not here: the source of the values, and picocli.
  */
 @NullMarked
 package io.ratiskv.cli.output;

@@ -1,15 +1,15 @@
 package io.ratiskv.cli.plan;
 
-/** What is busy first when load grows. */
+/** The resource that saturates first as the load grows. */
 public enum Bound {
-    /** Of the machine that the leader is on. */
+    /** The CPUs of the leader's machine. */
     PROCESSORS,
     /** A member has two threads that serve connections. */
     CONNECTIONS,
     /** Each member has one thread that applies entries, in their order. */
     APPLYING,
-    /** Entries wait for followers; only some are under way at a time. */
+    /** The round trip to the followers, because the number of entries in flight is limited. */
     NETWORK,
-    /** Entries wait for fsyncs; only some are under way at a time. */
+    /** The fsync latency, because the number of entries in flight is limited. */
     DISKS
 }

@@ -2,11 +2,11 @@ package io.ratiskv.cli.plan;
 
 import java.util.Arrays;
 
-/** Chances of independent events. */
+/** Computes probabilities of independent events. */
 final class Chances {
     private Chances() {}
 
-    /** That at least so many of them happen. */
+    /** Returns the probability that at least {@code count} of the events occur. */
     static double atLeast(int count, double[] chances) {
         int[] once = new int[chances.length];
         Arrays.fill(once, 1);
@@ -14,9 +14,10 @@ final class Chances {
     }
 
     /**
-     * That those that happen weigh at least so much together: the Poisson binomial distribution, built up event by event.
+     * Returns the probability that the events that occur have at least the given total weight. Builds the Poisson
+     * binomial distribution one event at a time.
      *
-     * @param weights of the events, in the order of their chances
+     * @param weights the weights of the events, in the same order as their probabilities
      */
     static double atLeast(int weight, int[] weights, double[] chances) {
         double[] sums = new double[Arrays.stream(weights).sum() + 1];

@@ -5,22 +5,22 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Members and where they stand. The leader is the first.
+ * The members of a modeled cluster, starting with the leader.
  *
- * @param syncs how long an fsync takes on each member's disk
- * @param roundTripsMillis from the leader to each of the others, in the same order
- * @param machines what they run on
+ * @param syncs the fsync latency of each member
+ * @param roundTripsMillis the round-trip time from the leader to each other member, in the same order
+ * @param machines the machines that run the members
  */
 public record Cluster(List<LogNormal> syncs, List<Double> roundTripsMillis, Machines machines) {
-    /** More than any cluster has: a majority of more would only be slower. */
+    /** More than any practical cluster; a larger majority would only be slower. */
     public static final int MEMBERS_MAX = 9;
 
     /**
-     * Equal machines.
+     * A set of identical machines.
      *
-     * @param cores of each
-     * @param membersOnEach members that share one
-     * @param clientsToo whether the clients run on them, too, and take their part of the processors
+     * @param cores CPU cores per machine
+     * @param membersOnEach members per machine
+     * @param clientsToo whether the clients also run on them and share their CPUs
      */
     public record Machines(int cores, int membersOnEach, boolean clientsToo) {
         public Machines {
@@ -38,7 +38,7 @@ public record Cluster(List<LogNormal> syncs, List<Double> roundTripsMillis, Mach
         }
     }
 
-    /** Members with equal disks, equally far from each other. */
+    /** Creates a cluster with identical disks and round-trip times. */
     public static Cluster of(int members, LogNormal sync, double roundTripMillis, Machines machines) {
         return new Cluster(
                 Collections.nCopies(members, sync), Collections.nCopies(members - 1, roundTripMillis), machines);
@@ -57,7 +57,7 @@ public record Cluster(List<LogNormal> syncs, List<Double> roundTripsMillis, Mach
         return member == 0 ? 0 : roundTripsMillis.get(member - 1);
     }
 
-    /** Until a majority has answered a question that needs no disk. */
+    /** Returns the time until a majority has responded to a request that needs no disk. */
     double majorityRoundTripMillis() {
         List<Double> sorted = new ArrayList<>(roundTripsMillis);
         Collections.sort(sorted);

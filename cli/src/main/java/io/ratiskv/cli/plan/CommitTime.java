@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.function.DoubleUnaryOperator;
 
 /**
- * From when the leader has an entry until it is committed: the leader has synced it, and so many followers have that they
- * are a majority together. Each follower takes a round trip and its own fsync; the moment is an order statistic of
- * independent times. Raft could do without the leader's disk, Ratis does not.
+ * The distribution of the time from the leader's append until commit. The leader must have synced the entry, and so
+ * must enough followers to form a majority with it. Each follower takes a round trip plus its own fsync, so the commit
+ * time is an order statistic of independent times. Raft does not require the leader's own fsync, but Ratis does.
  */
 final class CommitTime {
-    /** Percentiles that stand for the whole distribution, each for an equal share. */
+    /** Number of equally weighted quantiles that approximate the distribution. */
     private static final int STEPS = 200;
 
     private static final double PRECISION = 1e-8;
@@ -33,7 +33,7 @@ final class CommitTime {
         return Arrays.stream(quantiles).average().orElseThrow();
     }
 
-    /** A percentile of this time and another, independent one together. */
+    /** Returns a quantile of the sum of this time and another, independent one. */
     double quantileWith(LogNormal other, double share) {
         double longest = quantiles[STEPS - 1] + other.medianMillis() * Math.exp(5 * other.spread());
         return quantile(
@@ -46,7 +46,7 @@ final class CommitTime {
                 longest);
     }
 
-    /** Chance that the entry is committed after so long. */
+    /** Returns the probability that the entry is committed within this time. */
     static double atMost(Cluster cluster, double millis) {
         List<LogNormal> syncs = cluster.syncs();
         double[] chances = new double[cluster.members() - 1];

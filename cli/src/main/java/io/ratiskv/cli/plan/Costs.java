@@ -1,37 +1,38 @@
 package io.ratiskv.cli.plan;
 
 /**
- * What was measured: every constant of the model that is neither an input nor a setting's default. The reference is the
- * machine of docs/performance.md, with members that had run for minutes.
+ * The measured constants of the model: all that are neither inputs nor defaults of settings. The reference is the
+ * machine of docs/performance.md, with members that had run for several minutes.
  *
- * <p>Where nothing else is said, a constant is from {@code bin/curves plan}: least squares over throughput and CPU of its
- * workloads. Clusters of one, three and five members tell what each member does and what each message costs.
+ * <p>Unless stated otherwise, a constant comes from {@code bin/peers plan}, a least-squares fit to the throughput and
+ * CPU usage of its workloads. Comparing clusters of one, three and five members separates the cost per member from the
+ * cost per message.
  *
- * @param rounds CPU of an entry of the log and of a round of reads, on the machines in question, as a multiple of the
- *     reference; members that have just started take twice as much
- * @param operations the same of each write, read and event
+ * @param rounds CPU cost of a log entry and of a read round on the modeled machines, as a multiple of the reference;
+ *     newly started members take twice as much
+ * @param operations the same factor for each write, read and event
  */
 public record Costs(double rounds, double operations) {
     /** Members that are warmed up, on processors like those of docs/performance.md. */
     public static final Costs REFERENCE = new Costs(1, 1);
 
-    /** CPU of an entry on each member, in milliseconds; and to each follower, on both sides: request, answer, commit. */
+    /** CPU milliseconds per entry on each member; and per follower, on both sides, for request, response and commit. */
     static final double ENTRY = 0.36;
 
     static final double ENTRY_SENT = 0.28;
 
-    /** CPU of a write on each member, and for each KiB of it: the slope of {@code bin/curves values} over large values. */
+    /** CPU per write on each member, and per KiB: the slope of {@code bin/peers values} for large values. */
     static final double WRITE = 0.0041;
 
     static final double WRITE_KIB = 0.0267;
 
-    /** The part of it that the leader's connections take: a request and its answer. */
+    /** The part of a write's cost on the leader's network threads: the request and its response. */
     static final double WRITE_ANSWERED = 0.0035;
 
-    /** The part of a write that one thread of a member does for all: it applies entries in order. */
+    /** The part of a write's cost on the single thread that applies entries. */
     static final double WRITE_APPLIED = 0.0034;
 
-    /** Threads of a member that serve connections: they take requests, answer reads of keys in memory, and send answers. */
+    /** A member's network threads, which read requests, serve reads of keys in memory, and send responses. */
     static final int CONNECTION_THREADS = 2;
 
     /** CPU of a read, and for each KiB of it. */
@@ -39,10 +40,13 @@ public record Costs(double rounds, double operations) {
 
     static final double READ_KIB = 0.0009;
 
-    /** CPU of threads that are woken once for many reads: by the calls, and on both sides of a question to a follower. */
+    /** CPU for waking threads once per batch of reads: by the calls, and on both sides of a request to a follower. */
     static final double READ_WOKEN = 0.033;
 
-    /** Looking for a key that is not in memory, by a read and on each member by a write. From {@code bin/curves keys}. */
+    /**
+     * CPU for looking up a key that is not in memory, paid by a read and on each member by a write. From
+     * {@code bin/peers keys}.
+     */
     static final double MISS = 0.026;
 
     /** CPU of the member that sends an event to one watcher. */
@@ -53,18 +57,21 @@ public record Costs(double rounds, double operations) {
 
     static final double CLIENT_READ = 0.0031;
 
-    /** A call and its answer through the threads of client and member: {@code get@1} of a single member. */
+    /**
+     * Latency of a request and its response through the client's and the member's threads: {@code get@1} on a single
+     * member.
+     */
     static final double CALL = 0.096;
 
-    /** What each follower that is asked adds to that: {@code get@1} of three and five members. */
+    /** Additional latency per queried follower: {@code get@1} on three and five members. */
     static final double ASKED = 0.066;
 
-    /** Part of the callers whose reads are served together; see {@link #READ_WOKEN}. */
+    /** Fraction of the callers whose reads are served in one round; see {@link #READ_WOKEN}. */
     static final double READS_IN_ROUND = 0.27;
 
     /**
-     * Spread of the times that threads and processors take, as of {@link LogNormal}: the 99th percentile is 5.7 times the
-     * median for writes and 3.9 times for reads.
+     * The {@link LogNormal} spread of processing times: the 99th percentile is 5.7 times the median for writes and 3.9
+     * times for reads.
      */
     static final double WRITE_SPREAD = 0.75;
 
@@ -76,7 +83,7 @@ public record Costs(double rounds, double operations) {
         }
     }
 
-    /** Where everything takes so many times the CPU. */
+    /** Returns the reference costs scaled by a factor. */
     public static Costs times(double factor) {
         return new Costs(factor, factor);
     }

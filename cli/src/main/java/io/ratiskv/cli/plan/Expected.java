@@ -1,19 +1,19 @@
 package io.ratiskv.cli.plan;
 
 /**
- * What callers will see.
+ * The predicted throughput and latency of one kind of operation.
  *
- * @param perSecond operations
- * @param p50Millis infinite if there are more than can be done
- * @param p99Millis of operations, not of entries
- * @param together operations that share an entry of the log, or a round of reads
- * @param cpuMillis what an operation costs the members on the leader's machine
+ * @param perSecond operations per second
+ * @param p50Millis median latency; infinite if the load exceeds the capacity
+ * @param p99Millis 99th percentile latency of operations, not of entries
+ * @param together operations per log entry or per read round
+ * @param cpuMillis CPU time per operation of the members on the leader's machine
  */
 public record Expected(double perSecond, double p50Millis, double p99Millis, double together, double cpuMillis) {
     static final Expected OVERLOAD =
             new Expected(Double.NaN, Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY, Double.NaN, Double.NaN);
 
-    /** Whether more is asked for than can be done. */
+    /** Returns whether the load exceeds the capacity. */
     public boolean overload() {
         return Double.isInfinite(p50Millis);
     }

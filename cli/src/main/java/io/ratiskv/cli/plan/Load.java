@@ -1,22 +1,22 @@
 package io.ratiskv.cli.plan;
 
 /**
- * What clients do.
+ * The load that clients generate.
  *
  * @param writesPerSecond single puts
  * @param readsPerSecond linearizable gets of one key
- * @param watchers that see every write
- * @param clientRoundTripMillis from a client to the leader
- * @param data what is stored
+ * @param watchers watchers that receive every write
+ * @param clientRoundTripMillis round-trip time from a client to the leader
+ * @param data the stored data
  */
 public record Load(
         double writesPerSecond, double readsPerSecond, int watchers, double clientRoundTripMillis, Data data) {
     private static final double KIB = 1024;
 
     /**
-     * Keys and their values.
+     * The size of the data set.
      *
-     * @param keys how many there are, all equally often used
+     * @param keys the number of keys, which are accessed uniformly
      */
     public record Data(long keys, int keyBytes, int valueBytes) {
         /** {@code storage.newest-bytes}, and about what a key takes there besides its own bytes. */
@@ -32,7 +32,7 @@ public record Load(
             return Math.max(0, inMemoryBytes() - NEWEST_BYTES);
         }
 
-        /** Share of the keys that is looked for in tables, because it is not in memory. */
+        /** Returns the fraction of keys that are not in memory and must be read from tables. */
         double missing() {
             return missingBytes() == 0 ? 0 : (double) missingBytes() / inMemoryBytes();
         }
@@ -46,12 +46,12 @@ public record Load(
         }
     }
 
-    /** So many times as much of everything that is done; as much data. */
+    /** Returns this load with all rates multiplied and the same data. */
     Load times(double factor) {
         return new Load(writesPerSecond * factor, readsPerSecond * factor, watchers, clientRoundTripMillis, data);
     }
 
-    /** The same data and clients without anything that is done beside. */
+    /** Returns the same data and clients without any requests. */
     Load idle() {
         return new Load(0, 0, 0, clientRoundTripMillis, data);
     }

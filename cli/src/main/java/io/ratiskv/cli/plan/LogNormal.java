@@ -1,17 +1,17 @@
 package io.ratiskv.cli.plan;
 
 /**
- * A time whose logarithm is normally distributed: never negative, and with a long tail, as fsyncs and answers of busy
- * processes are.
+ * A log-normally distributed duration. It is never negative and has a long tail, like the latency of fsyncs and busy
+ * processes.
  *
- * @param medianMillis half of them are shorter
- * @param spread standard deviation of the logarithm; 0 = always the same
+ * @param medianMillis the median
+ * @param spread standard deviation of the logarithm; 0 for a constant
  */
 public record LogNormal(double medianMillis, double spread) {
     /** Standard deviations from the median to the 99th percentile. */
     private static final double Z99 = 2.326348;
 
-    /** Beyond so many standard deviations nothing is left that a percentile could show. */
+    /** The probability beyond this many standard deviations is negligible. */
     private static final double Z_MAX = 8;
 
     public LogNormal {
@@ -20,7 +20,7 @@ public record LogNormal(double medianMillis, double spread) {
         }
     }
 
-    /** The one with these percentiles. */
+    /** Returns the distribution with these percentiles. */
     public static LogNormal of(double p50Millis, double p99Millis) {
         if (!(p50Millis > 0 && p99Millis >= p50Millis)) {
             throw new IllegalArgumentException("p50 " + p50Millis + " ms, p99 " + p99Millis + " ms");
@@ -28,7 +28,7 @@ public record LogNormal(double medianMillis, double spread) {
         return new LogNormal(p50Millis, Math.log(p99Millis / p50Millis) / Z99);
     }
 
-    /** The one with this mean. */
+    /** Returns the distribution with this mean. */
     static LogNormal ofMean(double meanMillis, double spread) {
         return new LogNormal(meanMillis / Math.exp(spread * spread / 2), spread);
     }
@@ -41,7 +41,7 @@ public record LogNormal(double medianMillis, double spread) {
         return medianMillis * Math.exp(Z99 * spread);
     }
 
-    /** Share of times that are at most so long. */
+    /** Returns the probability of a duration of at most {@code millis}. */
     double atMost(double millis) {
         if (spread == 0 || medianMillis == 0) {
             return millis >= medianMillis ? 1 : 0;

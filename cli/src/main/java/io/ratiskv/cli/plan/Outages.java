@@ -1,10 +1,11 @@
 package io.ratiskv.cli.plan;
 
-/** What failures do to a cluster. */
+/** Predicts the downtime that failures cause. */
 public final class Outages {
     /**
-     * From a leader's death to the next acknowledged write, besides messages and fsyncs: its host refuses connections, a
-     * follower stands at once, clients find it. Measured by {@code bin/peers --workloads=failover}.
+     * Time from a leader's crash to the next acknowledged write, excluding messages and fsyncs: its host refuses
+     * connections, a follower starts an election immediately, and clients find the new leader. Measured by
+     * {@code bin/peers --workloads=failover}.
      */
     private static final double TAKE_OVER_SECONDS = 0.5;
 
@@ -20,7 +21,7 @@ public final class Outages {
 
     Outages(Cluster cluster, CommitTime commit) {
         this.cluster = cluster;
-        // Terms and votes are synced; then the new leader commits an entry of its own, and clients ask it.
+        // Terms and votes are synced; then the new leader commits an entry of its own, and clients reconnect to it.
         this.election = TAKE_OVER_SECONDS + 2 * commit.mean() / MILLIS;
     }
 
@@ -29,12 +30,15 @@ public final class Outages {
         return cluster.members() > 2;
     }
 
-    /** Time without a leader when its process ends and its host does not. */
+    /** Returns the time without a leader when its process crashes but its host stays up. */
     public double processSeconds() {
         return survivesOne() ? election : Double.POSITIVE_INFINITY;
     }
 
-    /** When the leader falls silent: the first of the followers' random timeouts, in the mean. */
+    /**
+     * Returns the time without a leader when it stops responding, using the expected minimum of the followers' random
+     * timeouts.
+     */
     public double silenceSeconds() {
         double followers = cluster.members() - 1;
         return survivesOne()
@@ -43,9 +47,9 @@ public final class Outages {
     }
 
     /**
-     * Chance that fewer than a majority of the members run at a moment.
+     * Returns the probability that fewer than a majority of the members are running.
      *
-     * @param availability share of time that a machine and what runs on it is up, independently of the others
+     * @param availability fraction of the time that a machine and its members are up, independently of other machines
      */
     public double noQuorum(double availability) {
         int each = cluster.besideLeader();
@@ -56,7 +60,7 @@ public final class Outages {
             members[i] = Math.min(each, cluster.members() - i * each);
             down[i] = 1 - availability;
         }
-        // Summed from the side of the rare event: else nothing is left of it beside 1.
+        // Sum the rare event directly; subtracting from 1 would lose all precision.
         return Chances.atLeast(cluster.members() - cluster.majority() + 1, members, down);
     }
 }

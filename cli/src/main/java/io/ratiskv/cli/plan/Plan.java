@@ -1,11 +1,11 @@
 package io.ratiskv.cli.plan;
 
-/** What a cluster will do under a load. Start here. Thread: any. */
+/** Predicts the behavior of a cluster under a load. Thread-safe. */
 public final class Plan {
     private static final double SECOND = 1_000;
     private static final int HALVINGS = 60;
 
-    /** No load grows more than this before something is busy. */
+    /** Upper bound for the search: every load saturates some resource before it grows by this factor. */
     private static final double GROWTH_MAX = 1e12;
 
     private static final double GROWTH_MIN = 1e-12;
@@ -16,10 +16,10 @@ public final class Plan {
     private final CommitTime commit;
 
     /**
-     * The most that can be done.
+     * The maximum throughput.
      *
-     * @param times of this load
-     * @param why what is busy then
+     * @param times as a multiple of this load
+     * @param why the bottleneck
      */
     public record Limit(double times, Bound why) {}
 
@@ -35,7 +35,7 @@ public final class Plan {
         return writes(load).open(load.writesPerSecond() / SECOND);
     }
 
-    /** Reads at the load's rate, beside its writes. */
+    /** Reads at the load's rate, concurrent with its writes. */
     public Expected reads() {
         double writing = load.writesPerSecond() / SECOND;
         Writes writes = writes(load);
@@ -44,17 +44,17 @@ public final class Plan {
                 : Expected.OVERLOAD;
     }
 
-    /** Writes of so many callers who wait for each answer, with nothing beside them. */
+    /** Predicts the writes of closed-loop callers, with no other load. */
     public Expected writesOf(int callers) {
         return writes(load.idle()).closed(callers);
     }
 
-    /** The same with reads. */
+    /** Like {@link #writesOf}, for reads. */
     public Expected readsOf(int callers) {
         return new Reads(cluster, load.idle(), costs).closed(callers);
     }
 
-    /** How much more of the same mixture can be done; infinite if nothing is. */
+    /** Returns how far this load can be scaled up; infinite if there is no load. */
     public Limit limit() {
         double low = GROWTH_MIN;
         double high = GROWTH_MAX;
@@ -78,7 +78,7 @@ public final class Plan {
         return cluster.machines().cores() * writes(load).busy(load.writesPerSecond() / SECOND);
     }
 
-    /** What a lone write waits for in the mean until a majority has it on disk: fsyncs and round trips, no processors. */
+    /** Returns the mean time until a majority has a single write on disk: fsyncs and round trips, without CPU time. */
     public double commitMillis() {
         return commit.mean();
     }

@@ -1,8 +1,8 @@
 package io.ratiskv.cli.plan;
 
 /**
- * The processors of the leader's machine, which are the first to be busy: how long they take for an entry of the log, and
- * how much of them reads and events take. Everything in milliseconds.
+ * Models the CPUs of the leader's machine, which saturate first: the time per log entry, and the share used by reads
+ * and events. All times are in milliseconds.
  */
 final class Processors {
     private static final double SECOND = 1_000;
@@ -12,7 +12,11 @@ final class Processors {
     private final Costs costs;
     private final double free;
 
-    /** @param load whose reads and events take their part first */
+    /**
+     * Creates the model.
+     *
+     * @param load its reads and events take their share of the CPUs first
+     */
     Processors(Cluster cluster, Load load, Costs costs) {
         this.cluster = cluster;
         this.load = load;
@@ -20,12 +24,12 @@ final class Processors {
         this.free = Math.max(0, 1 - readsAndEvents());
     }
 
-    /** Share of the processors that is left for writes; 0 if reads and events alone are too many. */
+    /** Returns the CPU share left for writes; 0 if reads and events alone saturate the CPUs. */
     double free() {
         return free;
     }
 
-    /** How long the machine is busy with an entry of so many writes. */
+    /** Returns the machine's busy time for an entry with this many writes. */
     double entry(double writes) {
         return free == 0
                 ? Double.POSITIVE_INFINITY
@@ -42,8 +46,8 @@ final class Processors {
     }
 
     /**
-     * What an entry waits for besides disks and network, whatever is in it: the leader's part, and then one follower's, or
-     * those of all that share these processors.
+     * Returns the fixed CPU latency of an entry: the leader's part, followed by that of one follower, or of all
+     * followers that share these CPUs.
      */
     double pathOfEntry() {
         double follower = cluster.members() == 1 ? 0 : 2 * Costs.ENTRY_SENT + Costs.ENTRY;
@@ -51,7 +55,7 @@ final class Processors {
         return costs.rounds() * (Costs.ENTRY + Math.max(follower, all));
     }
 
-    /** CPU on this machine of one write more in an entry. */
+    /** Returns the CPU time on this machine for one additional write in an entry. */
     double write() {
         return writeOfMembers() + costs.operations() * (cluster.machines().clientsToo() ? Costs.CLIENT_WRITE : 0);
     }
@@ -62,19 +66,19 @@ final class Processors {
         return costs.operations() * cluster.besideLeader() * each;
     }
 
-    /** The members' part of a write's CPU here, if so many share an entry. */
+    /** Returns the members' CPU time per write on this machine, for the given number of writes per entry. */
     double membersForWrite(double inEntry) {
         return costs.rounds() * entryItself() / inEntry + writeOfMembers();
     }
 
-    /** CPU of a read on this machine if so many share a round. */
+    /** Returns the CPU time per read on this machine, for the given number of reads per round. */
     double read(double inRound) {
         double client = Costs.CLIENT_READ + Costs.READ_KIB * load.data().kibibytes();
         return membersForRead(inRound)
                 + costs.operations() * (cluster.machines().clientsToo() ? client : 0);
     }
 
-    /** The members' part of it. */
+    /** Returns the members' part of {@link #read}. */
     double membersForRead(double inRound) {
         Load.Data data = load.data();
         double each = Costs.READ + Costs.READ_KIB * data.kibibytes() + Costs.MISS * data.missing();
@@ -83,13 +87,16 @@ final class Processors {
         return costs.operations() * each + costs.rounds() * round / inRound;
     }
 
-    /** What a lone read takes, besides network to its client: as many followers are asked as a majority needs. */
+    /**
+     * Returns the latency of a single read without the client's round trip. Only as many followers are queried as a
+     * majority needs.
+     */
     double pathOfRead() {
         return costs.rounds() * (Costs.CALL + (cluster.majority() - 1) * Costs.ASKED)
                 + cluster.majorityRoundTripMillis();
     }
 
-    /** Share of time that the threads have something to do that serve the leader's connections. */
+    /** Returns the utilization of the leader's network threads. */
     double connectionThreads() {
         double each = Costs.READ + Costs.READ_KIB * load.data().kibibytes();
         return costs.operations()

@@ -1,13 +1,17 @@
 package io.ratiskv.cli.plan;
 
-/** Linearizable reads of one key: rounds confirm that the leader leads, each for all reads that wait. */
+/** Models linearizable reads of one key. Each round confirms the leadership for all waiting reads. */
 final class Reads {
     private final Cluster cluster;
     private final Load load;
     private final Processors processors;
     private final double path;
 
-    /** @param load what goes on beside */
+    /**
+     * Creates the model.
+     *
+     * @param load the concurrent load
+     */
     Reads(Cluster cluster, Load load, Costs costs) {
         this.cluster = cluster;
         this.load = load;
@@ -16,20 +20,20 @@ final class Reads {
     }
 
     /**
-     * Reads that come whenever they come.
+     * Predicts open-loop reads.
      *
-     * @param busy share of time that the processors have something to do, less than 1
+     * @param busy CPU utilization, less than 1
      */
     Expected open(double perMilli, double busy) {
         double inRound = Math.max(1, perMilli * path);
-        // Half of the round that it comes into the middle of.
+        // A read waits for half of the round in progress, on average.
         double wait = Math.min(1, perMilli * path) / 2;
         double network = cluster.majorityRoundTripMillis();
         double work = path - network;
         return expected(perMilli, work / (1 - busy) + wait * work, (1 + wait) * network, inRound);
     }
 
-    /** So many callers, each of whom reads again as soon as it has its answer. */
+    /** Predicts closed-loop reads: each caller reads again as soon as it has its response. */
     Expected closed(int callers) {
         double inRound = 1 + Costs.READS_IN_ROUND * (callers - 1);
         double each = Math.max(
@@ -43,8 +47,8 @@ final class Reads {
     }
 
     /**
-     * How long the network keeps a caller waiting who was answered at the end of one round and reads again: the next one
-     * began at that moment, and rounds follow each other.
+     * Returns how long a caller's next read waits for a round to start. The next round started when the caller's last
+     * one ended, and rounds run back to back.
      */
     private double untilNextRound() {
         double round = cluster.majorityRoundTripMillis();

@@ -1,9 +1,9 @@
 package io.ratiskv.cli.plan;
 
 /**
- * What a {@link Plan} is made from.
+ * The inputs of a {@link Plan}.
  *
- * @param costs of CPU on the cluster's machines
+ * @param costs the CPU costs on the cluster's machines
  */
 public record Situation(Cluster cluster, Load load, Costs costs) {
     /** Three machines of four cores in one region, each with a virtual SSD, and a service that reads more than it writes. */

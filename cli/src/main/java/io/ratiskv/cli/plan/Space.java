@@ -1,28 +1,28 @@
 package io.ratiskv.cli.plan;
 
 /**
- * Memory and disk of a member, by docs/sizing.md.
+ * The memory and disk space that a member needs, according to docs/sizing.md.
  *
- * @param heapBytes of its JVM
- * @param memoryBytes of its container, heap included
- * @param missingBytes what storage.newest-bytes lacks to hold all keys
- * @param liveBytes keys as they are
- * @param historyBytes what an hour of writes replaces
- * @param diskBytes of its data directory
+ * @param heapBytes JVM heap
+ * @param memoryBytes container memory, including the heap
+ * @param missingBytes how much larger storage.newest-bytes must be to hold all keys
+ * @param liveBytes size of the current keys
+ * @param historyBytes size of the history that an hour of writes creates
+ * @param diskBytes size of the data directory
  */
 public record Space(
         long heapBytes, long memoryBytes, long missingBytes, long liveBytes, long historyBytes, long diskBytes) {
     private static final long GIB = 1L << 30;
 
-    /** Of a watcher with a connection of its own: heap, and outside of it. */
+    /** Heap and native memory of a watcher with its own connection. */
     private static final long WATCHER_HEAP_BYTES = 3_100;
 
     private static final long WATCHER_BYTES = 17_000;
 
-    /** Watchers that 1 GiB of heap holds beside everything else. */
+    /** Watchers that fit into 1 GiB of heap in addition to everything else. */
     private static final int WATCHERS_INCLUDED = 10_000;
 
-    /** Beyond the bytes of key and value, as {@code bin/curves memory} counts; history keeps the key once more. */
+    /** Overhead per key, as measured by {@code bin/peers memory}. History stores the key a second time. */
     private static final long KEY_OVERHEAD_BYTES = 19;
 
     private static final long CHANGE_OVERHEAD_BYTES = 60;
@@ -41,7 +41,7 @@ public record Space(
         long change = data.bytes() + data.keyBytes() + CHANGE_OVERHEAD_BYTES;
         long history = (long) Math.min(QUOTA_BYTES, load.writesPerSecond() * HISTORY_SECONDS * change);
         long store = Math.max(live, Math.min(live + history, QUOTA_BYTES));
-        // Store, what snapshots keep of it, one that arrives from the leader; and the log.
+        // The disk holds the store, the files that snapshots retain, a snapshot from the leader, and the log.
         return new Space(
                 heap,
                 heap + GIB + watchers * WATCHER_BYTES,

@@ -1,8 +1,8 @@
 package io.ratiskv.cli.plan;
 
 /**
- * How writes go through the log: they gather into entries, of which few are under way at a time. All times in milliseconds,
- * rates per millisecond.
+ * Models writes: they are batched into log entries, of which only a few are in flight. Times are in milliseconds and
+ * rates are per millisecond.
  */
 final class Writes {
     /** {@code proposer.batches-in-flight}. */
@@ -13,13 +13,16 @@ final class Writes {
 
     private static final double BATCH_BYTES = 1 << 20;
 
-    /** Beside an entry in flight another one begins with so many writes or bytes, or after this time. */
+    /** While an entry is in flight, the next one is sent at this many writes or bytes, or after this delay. */
     private static final double COMPANY = 512;
 
     private static final double COMPANY_BYTES = 256 << 10;
     private static final double COMPANY_AFTER = 20;
 
-    /** So long the next entry waits for the callers of the last one; and no longer than this part of what that one took. */
+    /**
+     * The next entry waits this long for the callers of the previous one, and at most this fraction of the previous
+     * entry's latency.
+     */
     private static final double PATIENCE = 5;
 
     private static final double PATIENCE_PART = 0.25;
@@ -45,29 +48,29 @@ final class Writes {
     /**
      * Entries at a steady rate.
      *
-     * @param writes in each
-     * @param interval from the beginning of one to that of the next
-     * @param work until it is answered, without disks and network
+     * @param writes writes per entry
+     * @param interval time between the starts of two entries
+     * @param work latency of an entry without disks and network
      */
     private record Flow(double writes, double interval, double work) {}
 
-    /** Most writes that fit into an entry. */
+    /** Returns the maximum number of writes per entry. */
     private double batchMax() {
         return Math.max(1, Math.min(BATCH, BATCH_BYTES / load.data().bytes()));
     }
 
-    /** How long an entry occupies what is there once: the processors, or the thread that applies. */
+    /** Returns how long an entry occupies the shared resource: the CPUs or the apply thread. */
     private double occupied(double writes) {
         return Math.max(processors.entry(writes), writes * costs.operations() * Costs.WRITE_APPLIED);
     }
 
-    /** More than this cannot be had, however many callers there are. */
+    /** Returns the maximum throughput for any number of callers. */
     double perMilliMax() {
         double writes = batchMax();
         return writes / Math.max(occupied(writes), (work(writes) + commit.mean()) / IN_FLIGHT);
     }
 
-    /** What is busy when this load cannot grow. */
+    /** Returns the bottleneck of this load. */
     Bound bound() {
         if (processors.connectionThreads()
                 > Math.max(1 - processors.free(), load.writesPerSecond() / 1_000 / perMilliMax())) {
@@ -86,8 +89,9 @@ final class Writes {
     }
 
     /**
-     * Entries grow with the rate and take longer for it, which makes them grow. Where both fit is one point, because below
-     * {@link #perMilliMax} a write more in an entry takes less time than passes until the next write comes.
+     * Finds the steady state. Entries grow with the rate, larger entries take longer, and that makes them grow further.
+     * The fixed point is unique, because below {@link #perMilliMax} an additional write adds less time than the
+     * interval between two writes.
      */
     private Flow flow(double perMilli) {
         double low = 1;
@@ -111,17 +115,17 @@ final class Writes {
                 Math.max(occupied(writes), latency / IN_FLIGHT), Math.min(latency, Math.min(company, COMPANY_AFTER)));
     }
 
-    /** Whether so many can be done beside the reads. */
+    /** Returns whether this write rate can be sustained together with the reads. */
     boolean fits(double perMilli) {
         return perMilli < perMilliMax() && processors.free() > 0 && processors.connectionThreads() < 1;
     }
 
-    /** Share of time that the processors have something to do. */
+    /** Returns the CPU utilization. */
     double busy(double perMilli) {
         return perMilli == 0 ? 1 - processors.free() : busy(perMilli, flow(perMilli).writes);
     }
 
-    /** The same if entries were as full as can be: what is left is there for reads. */
+    /** Returns the CPU utilization with full entries; the rest is available for reads. */
     double busyAtLeast(double perMilli) {
         return busy(perMilli, batchMax());
     }
@@ -130,7 +134,7 @@ final class Writes {
         return 1 - processors.free() + processors.free() * perMilli / writes * processors.entry(writes);
     }
 
-    /** Writes that come whenever they come. */
+    /** Predicts open-loop writes. */
     Expected open(double perMilli) {
         if (!fits(perMilli)) {
             return Expected.OVERLOAD;
@@ -141,12 +145,12 @@ final class Writes {
         Flow flow = flow(perMilli);
         double latency = flow.work + commit.mean();
         double busy = Math.min(1, perMilli / flow.writes * latency);
-        // Half of what it comes into the middle of: another entry's time, and another entry's fsync.
+        // On average, a write waits for half of the entry and half of the fsync in progress.
         double syncing = flow.interval < latency ? cluster.syncs().get(0).mean() : 0;
         return expected(perMilli, flow.writes, flow.work + (busy * flow.interval + syncing) / 2);
     }
 
-    /** So many callers, each of whom writes again as soon as it has its answer. */
+    /** Predicts closed-loop writes: each caller writes again as soon as it has its response. */
     Expected closed(int callers) {
         double low = 0;
         double high = perMilliMax();
@@ -164,8 +168,8 @@ final class Writes {
     }
 
     /**
-     * From an answer until the same caller's next write is in an entry. Callers who were answered together are waited for,
-     * but not for long: the longer they take to come back, the more often they find that an entry has begun without them.
+     * Returns the time from a response until the same caller's next write is in an entry. The leader briefly waits for
+     * the callers of the previous entry; the longer they take, the more often the next entry has left without them.
      */
     private double away(int callers, Flow flow) {
         double network = load.clientRoundTripMillis();

@@ -1,10 +1,12 @@
 /**
- * Predicts what a cluster will do, from a few numbers: latencies, the bound of throughput and what sets it, memory, disk,
- * time without a leader, chance of losing the quorum. Read {@link io.ratiskv.cli.plan.Plan} first; docs/planning.md has the
- * formulas in words, {@link io.ratiskv.cli.plan.Costs} every constant that was measured.
+ * Predicts a cluster's latency, maximum throughput and bottleneck, memory and disk usage, failover time, and
+ * probability of losing the quorum. Start with {@link io.ratiskv.cli.plan.Plan}. docs/planning.md explains the
+ * formulas, and {@link io.ratiskv.cli.plan.Costs} has all measured constants.
  *
- * <p>Invariant: pure functions. Times are milliseconds, rates are per second at the border and per millisecond inside.
- * <p>Never here: where the numbers come from, output.
+ * <p>Invariant: all functions are pure. Times are in milliseconds; rates are per second in the public API and per
+ * millisecond internally.
+ *
+ * <p>Not here: the source of the inputs, and output.
  */
 @NullMarked
 package io.ratiskv.cli.plan;

@@ -6,14 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a cluster is reached, and as whom. Commands may share a client only if all of it is the same.
+ * The connection settings and credentials for a cluster. Commands share a client only if these are equal.
  *
  * @param endpoints client addresses of some or all members
- * @param timeout of one call, retries included
- * @param clusterId name that the cluster must have, if one was given
- * @param certificates directory with the user's key and certificate, or file with the members' authorities; empty: without
- *     TLS
- * @param login empty: the certificate says who this is
+ * @param timeout timeout of one call, including retries
+ * @param clusterId the expected cluster name, if one was given
+ * @param certificates a directory with the user's key and certificate, or a file with the member CAs; empty for no TLS
+ * @param login empty if the certificate identifies the user
  */
 public record Access(
         List<String> endpoints,

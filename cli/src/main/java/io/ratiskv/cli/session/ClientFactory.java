@@ -4,23 +4,26 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvClientBuilder;
 import java.time.Duration;
 
-/** Makes the client of a run. Tests put a store in memory in its place. */
+/** Creates the clients that commands use. Tests substitute an in-memory store. */
 @FunctionalInterface
 public interface ClientFactory {
-    /** Most time for a member to answer a connection: on a busy machine that takes seconds; one that is gone refuses at once. */
+    /**
+     * Maximum connect timeout. A busy member can take seconds to respond, while a stopped one refuses the connection
+     * immediately.
+     */
     Duration GREETING_TIME_MAX = Duration.ofSeconds(10);
 
-    /** Over the network. */
+    /** Creates real clients. */
     ClientFactory OVER_NETWORK = new OverNetwork();
 
     KvClient connect(Access access);
 
-    /** A client that may have very many calls open at a time. */
+    /** Creates a client that allows a large number of calls in flight. */
     default KvClient connectBusy(Access access, int inFlightMax) {
         return connect(access);
     }
 
-    /** The real ones. */
+    /** Connects over the network. */
     final class OverNetwork implements ClientFactory {
         private OverNetwork() {}
 

@@ -1,6 +1,6 @@
 package io.ratiskv.cli.session;
 
-/** Runs one command line with a given console, as the process itself would. Returns its exit code. */
+/** Runs one kvctl command line with a given console and returns its exit code. */
 @FunctionalInterface
 public interface CommandRunner {
     int run(Console console, ClientFactory clients, String... arguments);

@@ -16,11 +16,13 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 
-/** Where the options of a run come from: flags, then the environment, then the config file, then defaults. */
+/**
+ * Resolves the global options from flags, the environment, the config file and defaults, in that order of precedence.
+ */
 final class Configuration {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** With the slow hash of a password, which takes seconds on a busy machine. */
+    /** Allows for password hashing, which takes seconds on a busy machine. */
     private static final Duration TIMEOUT_WITH_PASSWORD = Duration.ofSeconds(20);
 
     private static final Set<String> KEYS =
@@ -39,9 +41,9 @@ final class Configuration {
     }
 
     /**
-     * Reads the config file, if there is one.
+     * Reads the config file if there is one.
      *
-     * @throws UsageException if it was asked for and is not there, or holds what nobody knows
+     * @throws UsageException if an explicitly given file is missing, or the file has an unknown key
      */
     static Configuration read(GlobalOptions options, Console console) {
         Optional<Path> asked = Optional.ofNullable(options.config)
@@ -54,9 +56,9 @@ final class Configuration {
     }
 
     /**
-     * Client addresses of the members.
+     * Returns the client addresses of the members.
      *
-     * @throws UsageException if nobody named any
+     * @throws UsageException if none are configured
      */
     List<String> endpoints() {
         if (options.endpoints != null) {
@@ -68,16 +70,17 @@ final class Configuration {
         }
         String filed = file.getProperty("endpoints");
         if (filed != null) {
-            return checked(Arrays.asList(filed.split(",")), "endpoints of the config file");
+            return checked(Arrays.asList(filed.split(",")), "endpoints in the config file");
         }
         return localCluster()
                 .map(ClusterLayout::endpoints)
-                .orElseThrow(() -> new UsageException("no cluster is named and there is none in "
-                        + clusterDirectory().path() + ": start one with 'kvctl up', or name one with --endpoints"
-                        + " HOST:PORT or the environment variable KVCTL_ENDPOINTS"));
+                .orElseThrow(() -> new UsageException("no cluster was specified, and there is none in "
+                        + clusterDirectory().path()
+                        + ": start one with 'kvctl up', or specify one with --endpoints HOST:PORT or the"
+                        + " environment variable KVCTL_ENDPOINTS"));
     }
 
-    /** The name that the cluster must have. */
+    /** Returns the expected cluster name. */
     Optional<String> clusterId() {
         return Optional.ofNullable(options.clusterId)
                 .or(() -> variable(console, "KVCTL_CLUSTER_ID"))
@@ -85,8 +88,8 @@ final class Configuration {
     }
 
     /**
-     * The directory that says who this user is to these members; empty: without TLS. A cluster of 'kvctl up --secure' is
-     * known here with its own; what the config file names is for the clusters of that file.
+     * Returns the certificates for these members, or empty for no TLS. The certificates of a local secured cluster take
+     * precedence over those in the config file, which are meant for that file's cluster.
      */
     Optional<Path> certificates(List<String> endpoints) {
         return certificatesOutsideOfFile(endpoints)
@@ -101,8 +104,9 @@ final class Configuration {
     }
 
     /**
-     * Who this user is by password; empty: by certificate. Whatever names a certificate outranks a user who is named farther
-     * away: a file's user is no user of another cluster. Authorities alone say nothing of the user.
+     * Returns the password login, or empty for certificate authentication. A client certificate overrides a user from a
+     * source of lower precedence, since the config file's user may belong to another cluster. CA certificates alone do
+     * not identify a user.
      */
     Optional<PasswordLogin> login(List<String> endpoints) {
         if (options.user != null) {
@@ -119,7 +123,7 @@ final class Configuration {
                 .map(this::login);
     }
 
-    /** Whether there is more than the members' authorities: a file has nothing else. */
+    /** Returns whether the path holds a client certificate. A plain file holds only the member CAs. */
     private static boolean saysWho(Path certificates) {
         boolean onlyTrusts =
                 Files.exists(certificates.resolve("ca.crt")) && !Files.exists(certificates.resolve("tls.crt"));
@@ -174,10 +178,10 @@ final class Configuration {
                 .filter(format -> format.name().equalsIgnoreCase(named))
                 .findFirst()
                 .orElseThrow(() ->
-                        new UsageException("output of the config file: '" + named + "' is not table, json or simple"));
+                        new UsageException("output in the config file: '" + named + "' is not table, json or simple"));
     }
 
-    /** Where the cluster of 'kvctl up' is, unless a command names another place. */
+    /** Returns the default directory of the local cluster. */
     ClusterDirectory clusterDirectory() {
         Path path = variable(console, "KVCTL_DIR").map(Path::of).orElse(Path.of(ClusterDirectory.DEFAULT_NAME));
         return new ClusterDirectory(console.directory().resolve(path));
@@ -188,7 +192,7 @@ final class Configuration {
     }
 
     private static List<String> checked(List<String> endpoints, String source) {
-        // Other stores' tools want an address with its protocol.
+        // Accept a URL scheme, which the tools of other stores require.
         List<String> trimmed = endpoints.stream()
                 .map(endpoint -> endpoint.strip().replaceFirst("^(?:http|tcp)://([^/]+)/?$", "$1"))
                 .toList();
@@ -213,7 +217,7 @@ final class Configuration {
         }
         for (String key : properties.stringPropertyNames()) {
             if (!KEYS.contains(key)) {
-                throw new UsageException("config file " + path + ": '" + key + "' is not known; known are "
+                throw new UsageException("config file " + path + ": unknown key '" + key + "'; expected one of "
                         + String.join(", ", KEYS.stream().sorted().toList()));
             }
         }

@@ -10,10 +10,11 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * The environment of a run: streams, variables, working directory. UTF-8 everywhere, whatever the locale is.
+ * The environment of a run: standard streams, variables and working directory. Text is always UTF-8, regardless of the
+ * locale.
  *
- * @param outIsTerminal somebody looks at standard output
- * @param errIsTerminal somebody looks at standard error, so that a line there may be drawn over
+ * @param outIsTerminal whether standard output is a terminal
+ * @param errIsTerminal whether standard error is a terminal, where a progress line can be overwritten
  */
 public record Console(
         InputStream in,
@@ -24,7 +25,10 @@ public record Console(
         boolean outIsTerminal,
         boolean errIsTerminal) {
 
-    /** This process's. Whether there are terminals comes from the wrapper script: Java cannot ask of one stream. */
+    /**
+     * Returns the console of this process. The launcher script reports which streams are terminals, because Java cannot
+     * test a single stream.
+     */
     public static Console ofProcess() {
         return new Console(
                 System.in,
@@ -41,7 +45,10 @@ public record Console(
                 new BufferedOutputStream(new FileOutputStream(descriptor), 1 << 13), false, StandardCharsets.UTF_8);
     }
 
-    /** A line for the user, next to the answer. What it quotes of a file or a key cannot steer the terminal. */
+    /**
+     * Prints a line on standard error. Control characters are replaced, so that quoted input cannot control the
+     * terminal.
+     */
     public void note(String line) {
         out.flush();
         err.println(line.replaceAll("[\\p{Cntrl}&&[^\\n\\t]]", "?"));

@@ -4,13 +4,17 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Times as they are typed: {@code 500ms}, {@code 5s}, {@code 2m}, {@code 1h}, {@code 14d}. */
+/** Parses durations such as {@code 500ms}, {@code 5s}, {@code 2m}, {@code 1h} and {@code 14d}. */
 public final class Durations {
     private static final Pattern FORM = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 
     private Durations() {}
 
-    /** @throws IllegalArgumentException with a sentence, if it is none */
+    /**
+     * Parses a duration.
+     *
+     * @throws IllegalArgumentException with a message for the user if it is invalid
+     */
     public static Duration parse(String typed) {
         Matcher form = FORM.matcher(typed.strip());
         if (!form.matches()) {

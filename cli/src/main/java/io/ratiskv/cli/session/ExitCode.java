@@ -1,23 +1,29 @@
 package io.ratiskv.cli.session;
 
-/** How a run of kvctl ends. Scripts rely on these numbers. */
+/** The exit codes of kvctl. Scripts rely on these numbers. */
 public final class ExitCode {
     public static final int OK = 0;
-    /** The answer is no: no such key, compares failed, members differ, a member is down. */
+    /** Negative result: no such key, a comparison failed, members differ, or a member is down. */
     public static final int NO = 1;
-    /** The command line, a file or a value is wrong; nothing was done. */
+    /** The command line, a file or a value is invalid; nothing was done. */
     public static final int USAGE = 2;
-    /** The cluster did not answer in time, or refused for now; nothing was done. Trying again is safe. */
+    /**
+     * The cluster did not respond in time or temporarily rejected the request. Nothing was done, and it is safe to
+     * retry.
+     */
     public static final int UNAVAILABLE = 3;
-    /** The cluster was lost after a write was sent, which may have happened or not; or a part of what was asked is done. */
+    /**
+     * The connection was lost after a write was sent, so it may or may not have been applied; or the command was partly
+     * completed.
+     */
     public static final int UNKNOWN = 4;
-    /** The store decided against the request, or it is too large; trying it again as it is will not help. */
+    /** The store rejected the request, or it is too large. Retrying it unchanged will not help. */
     public static final int REJECTED = 5;
-    /** Something on this machine: a port, a file, a process. */
+    /** A problem with a port, file or process on this machine. */
     public static final int LOCAL = 6;
-    /** What was held, a lock, a leadership or a lease, was lost while it was needed. */
+    /** A lock, leadership or lease was lost while it was needed. */
     public static final int LOST = 7;
-    /** A fault of kvctl or of a member. */
+    /** An internal error in kvctl or a member. */
     public static final int FAULT = 70;
 
     private ExitCode() {}

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** Options of every command; they may stand before or behind its name. */
+/** The options that every command accepts, before or after its name. */
 public final class GlobalOptions {
     @Option(
             names = "--endpoints",
             scope = ScopeType.INHERIT,
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "Client addresses of some or all members. Else $KVCTL_ENDPOINTS, else 'endpoints' of the"
-                    + " config file, else the cluster that 'kvctl up' made in the working directory.")
+            description = "Client addresses of some or all members. Default: $KVCTL_ENDPOINTS, then 'endpoints' in"
+                    + " the config file, then the cluster that 'kvctl up' created in the working directory.")
     @Nullable
     List<String> endpoints;
 
@@ -26,7 +26,8 @@ public final class GlobalOptions {
             names = "--timeout",
             scope = ScopeType.INHERIT,
             paramLabel = "TIME",
-            description = "Time for one call, retries included: 500ms, 5s, 1m. Default: 5s, with a password 20s.")
+            description = "Timeout of one call, including retries, such as 500ms or 1m. Default: 5s, or 20s with a"
+                    + " password.")
     @Nullable
     Duration timeout;
 
@@ -34,11 +35,11 @@ public final class GlobalOptions {
             names = {"-o", "--output"},
             scope = ScopeType.INHERIT,
             paramLabel = "FORMAT",
-            description = "table, json or simple. Default: what suits the command.")
+            description = "Output format: table, json or simple. The default depends on the command.")
     @Nullable
     Format format;
 
-    /** As etcd's tools call it. */
+    /** The name that etcd's tools use. */
     @Option(
             names = {"-w", "--write-out"},
             scope = ScopeType.INHERIT,
@@ -50,9 +51,9 @@ public final class GlobalOptions {
             names = "--config",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description =
-                    "Properties file with endpoints, timeout, output, cluster.id, certificates, user, user.password-file."
-                            + " Else $KVCTL_CONFIG, else ~/.config/ratis-kv/kvctl.properties if there is one.")
+            description = "Properties file with the keys endpoints, timeout, output, cluster.id, certificates, user"
+                    + " and user.password-file. Default: $KVCTL_CONFIG, then"
+                    + " ~/.config/ratis-kv/kvctl.properties if it exists.")
     @Nullable
     Path config;
 
@@ -60,7 +61,7 @@ public final class GlobalOptions {
             names = "--cluster-id",
             scope = ScopeType.INHERIT,
             paramLabel = "NAME",
-            description = "Refuse to talk to members of another cluster.")
+            description = "Connect only to members of the cluster with this name.")
     @Nullable
     String clusterId;
 
@@ -68,10 +69,10 @@ public final class GlobalOptions {
             names = "--certificates",
             scope = ScopeType.INHERIT,
             paramLabel = "DIRECTORY",
-            description =
-                    "Who you are to a secured cluster: a directory with tls.crt, tls.key and ca.crt, as 'kvctl cert"
-                            + " issue user' makes it. Else $KVCTL_CERTIFICATES, else what 'kvctl up --secure' made for the cluster"
-                            + " in the working directory, else 'certificates' of the config file.")
+            description = "Certificates for a secured cluster: a directory with tls.crt, tls.key and ca.crt, as"
+                    + " created by 'kvctl cert issue user'. Default: $KVCTL_CERTIFICATES, then those that"
+                    + " 'kvctl up --secure' created for the cluster in the working directory, then"
+                    + " 'certificates' in the config file.")
     @Nullable
     Path certificates;
 
@@ -79,9 +80,9 @@ public final class GlobalOptions {
             names = "--user",
             scope = ScopeType.INHERIT,
             paramLabel = "NAME",
-            description =
-                    "Log in by password as this user; --certificates is the members' ca.crt then. Else $KVCTL_USER, else"
-                            + " 'user' of the config file, else the certificate says who you are.")
+            description = "Log in as this user with a password; --certificates is then the members' ca.crt."
+                    + " Default: $KVCTL_USER, then 'user' in the config file. Without a user, the certificate"
+                    + " identifies you.")
     @Nullable
     String user;
 
@@ -89,12 +90,12 @@ public final class GlobalOptions {
             names = PasswordLogin.FILE_OPTION,
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description = "Its one line is the password of --user. Else $KVCTL_USER_PASSWORD_FILE, else"
-                    + " 'user.password-file' of the config file, else it is asked for.")
+            description = "File with the password of --user on a single line. Default: $KVCTL_USER_PASSWORD_FILE,"
+                    + " then 'user.password-file' in the config file, then a prompt.")
     @Nullable
     Path userPasswordFile;
 
-    @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Show where an error comes from.")
+    @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Print stack traces of errors.")
     boolean verbose;
 
     @Option(
@@ -109,7 +110,7 @@ public final class GlobalOptions {
         return format != null ? format : writeOut;
     }
 
-    /** Those that were given and make sense for another command, too. */
+    /** Returns the options that were given and can be passed on to another command. */
     Map<String, String> given() {
         Map<String, String> given = new LinkedHashMap<>();
         if (endpoints != null) {

@@ -1,6 +1,6 @@
 package io.ratiskv.cli.session;
 
-/** A command of many steps failed after some of them; the message has how far it came. */
+/** Thrown when a multi-step command fails after completing some steps. The message says how far it got. */
 public final class PartlyDoneException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -7,25 +7,25 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Who this run is by password. Has no password itself, so that equal ones are the same user.
+ * Identifies a password login. It does not contain the password, so equal instances denote the same user.
  *
- * @param file whose one line is the password; empty: it is asked for
+ * @param file a file with the password on a single line; if empty, the user is prompted
  */
 public record PasswordLogin(String user, Optional<Path> file) {
     static final String FILE_OPTION = "--user-password-file";
 
     /**
-     * Asks or looks at once, since the deadlines of calls do not wait for somebody who types. A file is read again at each
-     * login, so that its password may be changed during a long run.
+     * Prompts or checks the file immediately, so that typing does not count against a call's deadline. A file is read
+     * again at each login, so that the password can be changed during a long run.
      */
     Supplier<String> password() {
         if (file.isPresent()) {
             read(file.get());
             return () -> read(file.get());
         }
-        char[] typed = Passwords.typed("Password of " + user + ": ", FILE_OPTION);
+        char[] typed = Passwords.typed("Password for " + user + ": ", FILE_OPTION);
         if (typed == null || typed.length == 0) {
-            throw new UsageException("no password was typed; nothing was done");
+            throw new UsageException("no password was entered; nothing was done");
         }
         String password = new String(typed);
         return () -> password;

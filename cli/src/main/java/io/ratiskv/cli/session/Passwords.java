@@ -8,14 +8,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Reads passwords: from files, or typed. Never from the command line, which other users of the machine and its history can see. */
+/**
+ * Reads passwords from files or the terminal. They are never taken from the command line, which is visible to other
+ * users and in the shell history.
+ */
 public final class Passwords {
-    /** A file of this size holds something else. */
+    /** A larger file is not a password file. */
     private static final int FILE_BYTES_MAX = 4_096;
 
     private Passwords() {}
 
-    /** @param option for messages: what has named the file */
+    /**
+     * Reads a password file.
+     *
+     * @param option the option that named the file, for error messages
+     */
     public static String ofFile(String option, Path file) throws IOException {
         if (!Files.exists(file)) {
             throw new UsageException("there is no file " + file);
@@ -26,9 +33,9 @@ public final class Passwords {
     }
 
     /**
-     * The one line that there is.
+     * Reads a password, which must be the only line.
      *
-     * @param name of what is read, for messages
+     * @param name the name of the input, for error messages
      */
     public static String of(String option, String name, InputStream in) throws IOException {
         byte[] content = in.readNBytes(FILE_BYTES_MAX + 1);
@@ -36,19 +43,19 @@ public final class Passwords {
         if (text.indexOf('\uFFFD') >= 0) {
             throw new UsageException(option + ": " + name + " is not UTF-8 text");
         }
-        // Some editors begin a file with a mark that nobody sees.
+        // Some editors start a file with a byte order mark.
         String[] lines = (text.startsWith("\uFEFF") ? text.substring(1) : text).split("\r?\n", -1);
         boolean isOneLine = lines.length == 1 || (lines.length == 2 && lines[1].isEmpty());
         if (content.length > FILE_BYTES_MAX || !isOneLine || lines[0].isEmpty()) {
-            throw new UsageException(option + ": " + name + " must hold one line, the password");
+            throw new UsageException(option + ": " + name + " must contain only the password, on one line");
         }
         return lines[0];
     }
 
     /**
-     * Asks at the terminal; null: nothing was typed.
+     * Prompts at the terminal. Returns null if nothing was entered.
      *
-     * @param option that is used where there is no terminal
+     * @param option the option to suggest if there is no terminal
      */
     public static char @Nullable [] typed(String prompt, String option) {
         return typed(System.console(), prompt, option);
@@ -56,7 +63,7 @@ public final class Passwords {
 
     private static char @Nullable [] typed(@Nullable Console terminal, String prompt, String option) {
         if (terminal == null) {
-            throw new UsageException("there is no terminal to ask for the password at: use " + option);
+            throw new UsageException("cannot prompt for the password without a terminal: use " + option);
         }
         return terminal.readPassword("%s", prompt);
     }

@@ -12,11 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * What commands work with: console, global options, a client of the named cluster.
- *
- * <p>Thread: the command's.
- */
+/** Gives commands access to the console, the global options and clients for the selected cluster. Not thread-safe. */
 public final class Session {
     private final Console console;
     private final GlobalOptions options;
@@ -32,7 +28,7 @@ public final class Session {
         return console;
     }
 
-    /** The answer's format: as asked for, else what suits the command. */
+    /** Returns the output in the requested format, or in {@code natural} if none was requested. */
     public Output output(Format natural) {
         return new Output(configuration().format(natural), console.out());
     }
@@ -45,22 +41,22 @@ public final class Session {
         return configuration().timeout();
     }
 
-    /** A client of the cluster that was named; the caller closes it. */
+    /** Connects to the selected cluster. The caller closes the client. */
     public KvClient connect() {
         return clients.connect(access());
     }
 
-    /** A client of these members. */
+    /** Connects to these members. */
     public KvClient connect(List<String> endpoints, Duration timeout) {
         return clients.connect(access(endpoints, timeout));
     }
 
-    /** A client of the cluster in this directory, whichever one is named otherwise. */
+    /** Connects to a local cluster, regardless of the configured endpoints. */
     public KvClient connect(ClusterProcesses cluster, Duration timeout) {
         return clients.connect(access(cluster, timeout, configuration().clusterId()));
     }
 
-    /** As {@link #connectBusy(int)}, of a second cluster in this directory. */
+    /** Like {@link #connectBusy(int)}, for a second, local cluster. */
     public KvClient connectBusy(ClusterProcesses other, int inFlightMax) {
         return clients.connectBusy(access(other, timeout(), Optional.empty()), inFlightMax);
     }
@@ -74,12 +70,12 @@ public final class Session {
                 Optional.empty());
     }
 
-    /** A client of the cluster that was named that may have so many calls open at a time; the caller closes it. */
+    /** Connects to the selected cluster with the given limit on calls in flight. The caller closes the client. */
     public KvClient connectBusy(int inFlightMax) {
         return clients.connectBusy(access(), inFlightMax);
     }
 
-    /** How this run reaches its cluster. */
+    /** Returns the connection settings of the selected cluster. */
     public Access access() {
         return access(endpoints(), timeout());
     }
@@ -96,41 +92,44 @@ public final class Session {
                 login);
     }
 
-    /** Whom a user without certificate trusts: its own would outrank the password. */
+    /**
+     * Returns only the CA file for a password login, because a client certificate would take precedence over the
+     * password.
+     */
     private static Path authorities(PasswordLogin login, Optional<Path> certificates) {
         Path place = certificates.orElseThrow(() -> new UsageException("user " + login.user()
-                + " can log in over TLS only: name the file with the members' authorities, --certificates ca.crt"));
+                + " can log in only over TLS: specify the members' CA file with --certificates ca.crt"));
         return Files.isDirectory(place) ? place.resolve("ca.crt") : place;
     }
 
-    /** Makes the clients of this run. */
+    /** Returns the client factory of this run. */
     public ClientFactory clients() {
         return clients;
     }
 
-    /** The options of every command that were given to this one, by name. */
+    /** Returns the global options that were given, by name. */
     public Map<String, String> givenOptions() {
         return options.given();
     }
 
-    /** The directory that {@code --dir} named, else the usual one. */
+    /** Returns the directory given by {@code --dir}, or the default one. */
     public ClusterDirectory clusterDirectory(@org.jspecify.annotations.Nullable Path named) {
         return named == null
                 ? configuration().clusterDirectory()
                 : new ClusterDirectory(console.directory().resolve(named));
     }
 
-    /** A path as the user meant it. */
+    /** Resolves a path against the working directory. */
     public Path resolve(Path path) {
         return console.directory().resolve(path);
     }
 
-    /** A path as the user would type it here. */
+    /** Returns a path for display, relative to the working directory if it is inside it. */
     public Path typed(Path path) {
         return path.startsWith(console.directory()) ? console.directory().relativize(path) : path;
     }
 
-    /** Whether errors shall show where they come from. */
+    /** Returns whether to print stack traces. */
     public boolean verbose() {
         return options.verbose;
     }

@@ -7,9 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * One client for many commands: each gets the same one, and closing it does nothing until all are done.
- *
- * <p>Thread: the commands', one after the other.
+ * Shares one client among consecutive commands. A command's {@code close()} has no effect; the client is closed with
+ * this factory. Not thread-safe.
  */
 public final class SharedClient implements ClientFactory, AutoCloseable {
     private final ClientFactory clients;

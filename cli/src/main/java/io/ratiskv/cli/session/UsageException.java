@@ -1,6 +1,6 @@
 package io.ratiskv.cli.session;
 
-/** What was asked makes no sense as it stands; nothing was done. The message is for the user. */
+/** Thrown when the command line or input is invalid. Nothing was done, and the message is meant for the user. */
 public final class UsageException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

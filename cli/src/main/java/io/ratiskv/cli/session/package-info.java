@@ -1,8 +1,9 @@
 /**
- * What every command works with: the console, the global options, a client. Read {@link Session} first.
+ * The context of every command: console, global options and clients. Start with {@link Session}.
  *
- * <p>Invariant: flags outrank the environment, the environment the config file, the file the defaults.
- * <p>Never here: what a single command does.
+ * <p>Invariant: flags override the environment, which overrides the config file, which overrides the defaults.
+ *
+ * <p>Not here: the logic of individual commands.
  */
 @NullMarked
 package io.ratiskv.cli.session;

@@ -4,7 +4,7 @@ import io.ratiskv.client.Bytes;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** How keys and values are typed on the command line and shown again. */
+/** The encodings of keys and values in arguments and output. */
 public enum Encoding {
     /** UTF-8; what is not printable is shown as escapes (see {@link Quoting#escape}). */
     TEXT,
@@ -12,9 +12,9 @@ public enum Encoding {
     BASE64;
 
     /**
-     * Reads what the user typed.
+     * Decodes an argument.
      *
-     * @throws MalformedTextException with a sentence, if it is not of this encoding
+     * @throws MalformedTextException if it is not valid in this encoding
      */
     public Bytes decode(String typed) {
         return switch (this) {
@@ -24,7 +24,7 @@ public enum Encoding {
         };
     }
 
-    /** One line of text that stands for the bytes. */
+    /** Encodes the bytes as one line of text. */
     public String encode(Bytes bytes) {
         return switch (this) {
             case TEXT -> Quoting.escape(bytes);

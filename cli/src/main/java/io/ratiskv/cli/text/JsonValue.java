@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A JSON value. Numbers keep the digits they were written with; objects keep the order of their fields. */
+/** A JSON value. Numbers keep their original digits, and objects keep the order of their fields. */
 public sealed interface JsonValue {
     /** The value on one line, without spaces. */
     default String compact() {

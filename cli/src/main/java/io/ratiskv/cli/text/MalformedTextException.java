@@ -1,6 +1,6 @@
 package io.ratiskv.cli.text;
 
-/** The typed text does not encode any bytes. */
+/** Thrown when text entered by the user cannot be decoded. */
 public final class MalformedTextException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 

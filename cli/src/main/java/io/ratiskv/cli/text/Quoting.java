@@ -9,8 +9,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * The escapes of quoted words: {@code \n \r \t \\ \"}, and {@code \xHH} for any byte that is not part of printable
- * UTF-8. {@link #unescape} undoes {@link #escape} for all bytes.
+ * Escapes and unescapes quoted words. The escapes are {@code \n \r \t \\ \"}, and {@code \xHH} for any byte that is not
+ * part of printable UTF-8. {@link #unescape} reverses {@link #escape} for all bytes.
  */
 public final class Quoting {
     private static final HexFormat HEX = HexFormat.of();
@@ -26,7 +26,7 @@ public final class Quoting {
         }
     }
 
-    /** One line of printable text for any bytes, without quotes around it. */
+    /** Returns one line of printable text for any bytes, without enclosing quotes. */
     public static String escape(Bytes bytes) {
         return asText(bytes).map(Quoting::escapeText).orElseGet(() -> escapeBytes(bytes.toArray()));
     }
@@ -37,10 +37,10 @@ public final class Quoting {
     }
 
     /**
-     * Undoes {@link #escape}.
+     * Reverses {@link #escape}.
      *
-     * @param escaped text between quotes, without them
-     * @throws MalformedTextException with a sentence, if an escape is unknown or cut short
+     * @param escaped the text without its enclosing quotes
+     * @throws MalformedTextException if an escape is unknown or incomplete
      */
     public static Bytes unescape(String escaped) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(escaped.length());
@@ -54,7 +54,7 @@ public final class Quoting {
         return Bytes.of(out.toByteArray());
     }
 
-    /** Writes the byte that the escape after the backslash stands for; answers where the text goes on. */
+    /** Writes the byte for the escape after a backslash and returns the index after the escape. */
     private static int unescapeOne(String escaped, int at, ByteArrayOutputStream out) {
         char kind = at < escaped.length() ? escaped.charAt(at) : '\0';
         switch (kind) {
@@ -66,14 +66,14 @@ public final class Quoting {
                 if (at + 3 > escaped.length()
                         || !HexFormat.isHexDigit(escaped.charAt(at + 1))
                         || !HexFormat.isHexDigit(escaped.charAt(at + 2))) {
-                    throw new MalformedTextException("\\x wants two hexadecimal digits");
+                    throw new MalformedTextException("\\x must be followed by two hexadecimal digits");
                 }
                 out.write(HexFormat.fromHexDigits(escaped, at + 1, at + 3));
                 return at + 3;
             }
             default ->
                 throw new MalformedTextException("unknown escape \\" + (kind == '\0' ? "(end of text)" : kind)
-                        + "; known are \\n \\r \\t \\\\ \\\" \\xHH");
+                        + "; expected one of \\n \\r \\t \\\\ \\\" \\xHH");
         }
         return at + 1;
     }

@@ -16,11 +16,9 @@ import java.nio.charset.CoderResult;
 import java.util.Optional;
 
 /**
- * The text of a file as people save it: in UTF-8, in the encoding that a byte order mark names, or in UTF-16 without a
- * mark, which its zero bytes give away. Anything else has to be named. What cannot be decoded is refused with its line,
- * never replaced.
- *
- * <p>Thread: its owner's.
+ * Decodes a text file in UTF-8, in the encoding of its byte order mark, or in UTF-16 without a mark, which is detected
+ * by its zero bytes. Any other encoding must be specified. Undecodable input causes an error with the line number and
+ * is never replaced. Not thread-safe.
  */
 public final class TextInput extends Reader {
     private static final int BUFFER_CHARS = 1 << 14;
@@ -45,17 +43,21 @@ public final class TextInput extends Reader {
         this.decoder = charset.newDecoder();
     }
 
-    /** What the text is not text for, with its line. */
+    /** Thrown when the input cannot be decoded. The message gives the line. */
     public static final class UndecodableException extends IOException {
         private static final long serialVersionUID = 1;
 
         UndecodableException(long line, Charset charset) {
             super("line " + line + ": this is not " + charset.name()
-                    + " text; spreadsheets and older programs of Windows save in other encodings: save it as UTF-8");
+                    + " text (spreadsheets and older Windows programs use other encodings): save it as UTF-8");
         }
     }
 
-    /** @param named the encoding, if the user knows it */
+    /**
+     * Opens the input as text.
+     *
+     * @param named the encoding, if the user specified it
+     */
     public static Reader open(InputStream in, Optional<Charset> named) throws IOException {
         BufferedReader reader = new BufferedReader(new TextInput(in, named), BUFFER_CHARS);
         reader.mark(1);
@@ -121,7 +123,7 @@ public final class TextInput extends Reader {
                 return -1;
             }
             if (result.isOverflow()) {
-                // One char is wanted, and the character has two.
+                // The caller asked for one char, but the next character is a surrogate pair.
                 decoder.decode(bytes, rest.clear(), ended);
                 target[offset] = rest.flip().get();
                 return 1;

@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts a line into words as a shell does: white space parts them, {@code '...'} holds anything, {@code "..."} and a
- * backslash keep the next character; {@code #} at the start of a word begins a comment. Nothing is ever expanded.
+ * Splits a line into words like a shell. White space separates words, {@code '...'} quotes any text, {@code "..."} and
+ * a backslash protect the following characters, and {@code #} at the start of a word starts a comment. Nothing is
+ * expanded.
  */
 public final class Words {
     private final String line;
@@ -16,7 +17,11 @@ public final class Words {
         this.line = line;
     }
 
-    /** @throws MalformedTextException if a quote is not closed */
+    /**
+     * Splits the line.
+     *
+     * @throws MalformedTextException if a quote is not closed
+     */
     public static List<String> of(String line) {
         Words cut = new Words(line);
         while (cut.skipSpace()) {
@@ -61,7 +66,7 @@ public final class Words {
 
     private void quoted(StringBuilder word) {
         while (at < line.length() && line.charAt(at) != '"') {
-            // As in a shell, a backslash in quotes is one, unless it keeps a quote or a backslash.
+            // As in a shell, a backslash within quotes is literal unless it precedes a quote or a backslash.
             if (line.startsWith("\\\"", at) || line.startsWith("\\\\", at)) {
                 at++;
             }

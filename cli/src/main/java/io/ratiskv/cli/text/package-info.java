@@ -1,8 +1,9 @@
 /**
- * Conversion between bytes and text: what a user types and sees, and what the store holds.
+ * Converts between the text that users enter and see and the bytes that the store holds.
  *
- * <p>Invariant: whatever is shown can be typed again and means the same bytes.
- * <p>Never here: requests to a cluster, picocli.
+ * <p>Invariant: any printed key or value can be entered again and denotes the same bytes.
+ *
+ * <p>Not here: requests to a cluster, and picocli.
  */
 @NullMarked
 package io.ratiskv.cli.text;

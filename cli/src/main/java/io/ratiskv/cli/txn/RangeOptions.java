@@ -3,7 +3,7 @@ package io.ratiskv.cli.txn;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Range;
 
-/** What may stand behind the keys of a {@code get}. */
+/** Parses the options that follow the keys of a {@code get}. */
 final class RangeOptions {
     private RangeOptions() {}
 

@@ -3,17 +3,17 @@ package io.ratiskv.cli.txn;
 import io.ratiskv.client.Bytes;
 
 /**
- * One word of the language.
+ * One token of the transaction language.
  *
- * @param text as typed, without quotes; empty for a quoted word
- * @param bytes what it means as a key or value
- * @param line where it stands, from 1
+ * @param text the token as entered; empty for a quoted word
+ * @param bytes its meaning as a key or value
+ * @param line its line, starting at 1
  */
 record Token(Kind kind, String text, Bytes bytes, int line) {
     enum Kind {
         /** A bare word: a keyword, an operator, a number, a key or a value. */
         WORD,
-        /** An argument of a command line: a keyword where one may stand, and what was handed over, in one piece, as a key or value. */
+        /** A command-line argument: a keyword where one is allowed, and otherwise a literal key or value. */
         ARGUMENT,
         /** A word in quotes, or {@code hex:} or {@code base64:}: never a keyword. */
         LITERAL,
@@ -26,7 +26,7 @@ record Token(Kind kind, String text, Bytes bytes, int line) {
         return (kind == Kind.WORD || kind == Kind.ARGUMENT) && text.equals(keyword);
     }
 
-    /** For messages. */
+    /** Describes the token for error messages. */
     String shown() {
         return switch (kind) {
             case WORD, ARGUMENT -> "'" + text + "'";

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts text into words. Words are parted by white space; {@code ;} and the end of a line end a statement; {@code #}
- * at the start of a word begins a comment.
+ * Splits a transaction into tokens. White space separates words, {@code ;} or a line break ends a statement, and
+ * {@code #} at the start of a word starts a comment.
  */
 final class TxnLexer {
     private final String text;
@@ -31,9 +31,9 @@ final class TxnLexer {
     }
 
     /**
-     * The words of a command line, one token each, so that no value that a script hands over can become a command: it is
-     * not cut at spaces, has no comments and no quotes. {@code ;} alone ends a statement. What begins with {@code hex:} or
-     * {@code base64:} is decoded here, too.
+     * Turns each command-line argument into one token, so that a value passed by a script cannot inject a step.
+     * Arguments are not split at spaces and have no comments or quotes. A lone {@code ;} ends a statement. The prefixes
+     * {@code hex:} and {@code base64:} are still decoded.
      */
     static List<Token> tokens(List<String> arguments) throws TxnSyntaxException {
         TxnLexer lexer = new TxnLexer("");
@@ -105,7 +105,7 @@ final class TxnLexer {
                 add(kind, word, Bytes.of(word));
             }
         } catch (MalformedTextException malformed) {
-            throw new TxnSyntaxException(line, malformed.problem() + "; a key that begins so must be quoted");
+            throw new TxnSyntaxException(line, malformed.problem() + "; quote a key that starts with this prefix");
         }
     }
 

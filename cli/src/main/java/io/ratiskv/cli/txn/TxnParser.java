@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads a transaction:
+ * Parses the transaction language of {@code kvctl txn}:
  *
  * <pre>{@code
  * if   CHECK ; CHECK …          all must hold; left out: always
@@ -25,11 +25,11 @@ import java.util.List;
  *        · modified MIN MAX · created MIN MAX
  * }</pre>
  *
- * A line's end is as good as a semicolon. Words with spaces, keywords meant as keys and binary go in quotes (escapes
- * of {@link io.ratiskv.cli.text.Quoting}), or as {@code hex:…}, {@code base64:…}.
+ * <p>A line break is equivalent to a semicolon. Words with spaces, keys that look like keywords, and binary data are
+ * written in quotes (with the escapes of {@link io.ratiskv.cli.text.Quoting}) or as {@code hex:…} or {@code base64:…}.
  */
 public final class TxnParser {
-    /** Deeper nesting is refused, as members do by the number of operations. */
+    /** Deeper nesting is rejected. Members limit it indirectly, through the number of operations. */
     private static final int DEPTH_MAX = 32;
 
     private final List<Token> tokens;
@@ -40,18 +40,18 @@ public final class TxnParser {
     }
 
     /**
-     * Reads one transaction.
+     * Parses one transaction.
      *
-     * @throws TxnSyntaxException if the text is none; the message is for the user
+     * @throws TxnSyntaxException if the text is invalid; the message is meant for the user
      */
     public static Txn parse(String text) throws TxnSyntaxException {
         return read(TxnLexer.tokens(text));
     }
 
     /**
-     * Reads one transaction from the arguments of a command line, each of which is one word of the language.
+     * Parses one transaction from command-line arguments, each of which is one token.
      *
-     * @throws TxnSyntaxException if they are none; the message is for the user
+     * @throws TxnSyntaxException if they are invalid; the message is meant for the user
      */
     public static Txn parse(List<String> arguments) throws TxnSyntaxException {
         return read(TxnLexer.tokens(arguments));
@@ -166,15 +166,16 @@ public final class TxnParser {
         Token range = peek();
         KeyRange keys = keys();
         if (keys.equals(KeyRange.all()) && !range.is("all")) {
-            throw new TxnSyntaxException(range.line(), "an empty key would delete every key; 'del all' does that");
+            throw new TxnSyntaxException(
+                    range.line(), "an empty key would delete every key; use 'del all' if that is intended");
         }
         if (range.kind() == Token.Kind.ARGUMENT && (range.is("all") || (isOpenRange(range) && isKeyMissing()))) {
-            // A script's del "$KEY" [prev], with a keyword in KEY.
+            // A script may have run del "$KEY" [prev] with a keyword in KEY.
             throw new TxnSyntaxException(
                     range.line(),
-                    "in several arguments 'del " + range.text() + "' may mean a key that is called so: give the whole"
-                            + " transaction as one argument, with 'del all' for every key, or 'del \"" + range.text()
-                            + "\"' for that one");
+                    "as separate arguments, 'del " + range.text()
+                            + "' is ambiguous: pass the whole transaction as one argument, with 'del all' for every"
+                            + " key, or 'del \"" + range.text() + "\"' for the key with that name");
         }
         Delete delete = Delete.of(keys);
         return take("prev") ? delete.returningPrevious() : delete;
@@ -184,7 +185,7 @@ public final class TxnParser {
         return token.is("prefix") || token.is("from");
     }
 
-    /** What was read last is 'prev', which is no key here but belongs to the step. */
+    /** Returns whether the last token read is 'prev', which belongs to the step and is not a key. */
     private boolean isKeyMissing() {
         return tokens.get(at - 1).is("prev");
     }
@@ -202,7 +203,7 @@ public final class TxnParser {
         if (take("between")) {
             Token start = peek();
             Bytes low = word("the first key");
-            Bytes high = word("the key to end before");
+            Bytes high = word("the end of the range");
             if (low.compareTo(high) >= 0) {
                 throw new TxnSyntaxException(start.line(), "the range is inverted: " + high + " is not after " + low);
             }

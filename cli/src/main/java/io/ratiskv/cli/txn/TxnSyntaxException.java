@@ -1,6 +1,6 @@
 package io.ratiskv.cli.txn;
 
-/** The text is no transaction. The message names the line and what was expected there. */
+/** Thrown when a transaction has a syntax error. The message gives the line and what was expected. */
 public final class TxnSyntaxException extends Exception {
     private static final long serialVersionUID = 1;
 

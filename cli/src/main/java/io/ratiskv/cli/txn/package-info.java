@@ -1,8 +1,9 @@
 /**
- * The language of {@code kvctl txn}. Read {@link TxnParser} first.
+ * Parses and prints the language of {@code kvctl txn}. Start with {@link TxnParser}.
  *
- * <p>Invariant: {@code parse(format(txn))} equals {@code txn}, for every valid transaction.
- * <p>Never here: requests to a cluster, picocli.
+ * <p>Invariant: {@code parse(format(txn))} equals {@code txn} for every valid transaction.
+ *
+ * <p>Not here: requests to a cluster, and picocli.
  */
 @NullMarked
 package io.ratiskv.cli.txn;

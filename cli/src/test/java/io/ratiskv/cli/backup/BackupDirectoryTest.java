@@ -35,7 +35,7 @@ class BackupDirectoryTest {
         try (Closeable alone = backups.prepare()) {
             assertThat(alone).isNotNull();
             assertThatThrownBy(() -> new BackupDirectory(directory).prepare())
-                    .hasMessageContaining("another schedule works in");
+                    .hasMessageContaining("another backup schedule is using");
         }
         backups.prepare().close();
     }

@@ -174,7 +174,7 @@ final class LoaderTest {
         LoadPlan other = new LoadPlan("L", "another file", 2, 10, 1_000, Duration.ZERO);
         assertThatThrownBy(() -> new Loader(db, other).run(source(rows(5))))
                 .isInstanceOf(LoadException.class)
-                .hasMessageContaining("was begun with another file");
+                .hasMessageContaining("was started with a different file");
     }
 
     @Test
@@ -202,7 +202,7 @@ final class LoaderTest {
         LoadPlan plan = plan(1);
         assertThatThrownBy(() -> new Loader(db, plan).run(disturbed))
                 .isInstanceOf(LoadException.class)
-                .hasMessageContaining("is running elsewhere too");
+                .hasMessageContaining("is also running in another process");
         load(db, rows(ROWS), 1);
         assertEveryRowWrittenOnce(db, ROWS);
     }

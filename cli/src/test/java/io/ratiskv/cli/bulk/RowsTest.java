@@ -40,20 +40,20 @@ final class RowsTest {
 
     @Test
     void csv_mistakes_are_reported_with_their_line() {
-        refused(SourceFormat.CSV, "code,name\nCH\n", "line 2: has 1 fields, but the header names 2");
+        refused(SourceFormat.CSV, "code,name\nCH\n", "line 2: has 1 fields, but the header has 2");
         refused(SourceFormat.CSV, "code\n\"CH\n", "line 2: a quoted field is not closed before the end of the file");
-        refused(SourceFormat.CSV, "code\n\"CH\"x\n", "line 2: after a closing quote comes 'x', not ','");
+        refused(SourceFormat.CSV, "code\n\"CH\"x\n", "line 2: a closing quote is followed by 'x' instead of ','");
         refused(
                 SourceFormat.CSV,
                 "",
-                "line 1: the file is empty; it has to begin with a line of field names (or --no-header)");
+                "line 1: the file is empty; it must start with a line of field names (or use --no-header)");
         refused(
                 SourceFormat.CSV,
                 "name\nx\n",
-                "line 1: none of the first 20 lines names the fields code (case counts), with commas, semicolons, tabs or | as"
-                        + " separator. The first one reads: name (--separator, --no-header)");
-        refused(SourceFormat.CSV, "code,n,n\nCH,1,2\n", "line 1: several columns are called 'n': rename all but one");
-        refused(SourceFormat.CSV, "code\nCH,x\n", "line 2: field 2 has no name: the header names 1 fields");
+                "line 1: none of the first 20 lines has the fields code (case-sensitive), separated by commas, semicolons, tabs or |."
+                        + " The first line is: name (--separator, --no-header)");
+        refused(SourceFormat.CSV, "code,n,n\nCH,1,2\n", "line 1: several columns are named 'n': rename all but one");
+        refused(SourceFormat.CSV, "code\nCH,x\n", "line 2: field 2 has no name: the header has 1 fields");
     }
 
     @Test
@@ -79,7 +79,7 @@ final class RowsTest {
                 .containsExactly(
                         "c/CH={\"\":\"0\",\"code\":\"CH\",\"name\":\"Bern\"}",
                         "c/LI={\"\":\"1\",\"code\":\"LI\",\"name\":\"Vaduz\"}");
-        refused(SourceFormat.CSV, ",,code\n0,0,CH\n", "line 2: field 2 has no name: the header names 1 fields");
+        refused(SourceFormat.CSV, ",,code\n0,0,CH\n", "line 2: field 2 has no name: the header has 1 fields");
     }
 
     @Test
@@ -96,7 +96,7 @@ final class RowsTest {
         refused(
                 SourceFormat.CSV,
                 "code,note,note\nCH,a,b\n",
-                "line 1: several columns are called 'note': rename all but one");
+                "line 1: several columns are named 'note': rename all but one");
     }
 
     @Test
@@ -143,7 +143,7 @@ final class RowsTest {
         assertThat(rows(SourceFormat.ENV, "A=\"x \\\" y\" # it's\nB='' \n", "", settings))
                 .containsExactly("app/A=x \" y", "app/B=");
         String afterQuote =
-                "line 1: a value that begins with a quote has to end with it; behind it may stand a # comment only";
+                "line 1: a quoted value must end with its closing quote, optionally followed by a # comment";
         refused(SourceFormat.ENV, "NAME=\"John\" Smith\n", afterQuote);
         refused(SourceFormat.ENV, "NAME='John\n", afterQuote);
         assertThat(rows(
@@ -241,7 +241,7 @@ final class RowsTest {
         refused(
                 SourceFormat.ETCD,
                 "{\"header\":{\"revision\":7}}",
-                "line 1: this is not what 'etcdctl get --prefix KEY -w json' writes, or it found no key");
+                "line 1: this is not the output of 'etcdctl get --prefix KEY -w json', or that command found no keys");
         refused(SourceFormat.ETCD, etcd + etcd, "line 1: nothing more was expected, but found '{'");
     }
 
@@ -283,7 +283,10 @@ final class RowsTest {
                 SourceFormat.JSONL,
                 "{\"code\":\"CH\"}\n5",
                 "line 2: a row must be a JSON object with named fields, is 5");
-        refused(SourceFormat.JSONL, "{\"code\":null}", "line 1: field 'code' is to be part of the key but is null");
+        refused(
+                SourceFormat.JSONL,
+                "{\"code\":null}",
+                "line 1: field 'code' must be a non-empty string or a number to be part of the key, but is null");
         refused(
                 SourceFormat.JSON,
                 "[{\"code\":\"CH\"}]\n[{\"code\":\"LI\"}]",
@@ -322,11 +325,11 @@ final class RowsTest {
         refused(
                 SourceFormat.DUMP,
                 line,
-                "line 2: the dump is cut short: its last line, which counts the keys, is missing");
+                "line 2: the dump is truncated: its last line, which holds the key count, is missing");
         refused(
                 SourceFormat.DUMP,
                 line + Dump.trailer(2, 9),
-                "line 2: the dump is not whole: it holds 1 keys, but its end states {\"keys\":2,\"revision\":9}");
+                "line 2: the dump is incomplete: it has 1 keys, but its last line states {\"keys\":2,\"revision\":9}");
         refused(SourceFormat.DUMP, "{\"x\":1}", "line 1: not a line of a dump: there is neither 'key' nor 'keyBase64'");
     }
 

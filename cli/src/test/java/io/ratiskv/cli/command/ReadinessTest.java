@@ -12,6 +12,7 @@ final class ReadinessTest {
                 .isEqualTo("n2, n3 still run; 'kvctl up' starts it again, 'kvctl down' stops all");
         assertThat(Readiness.next(List.of("n1", "n2"), List.of("n3")))
                 .isEqualTo("n3 still runs; 'kvctl up' starts n1, n2 again, 'kvctl down' stops all");
-        assertThat(Readiness.next(List.of("n1"), List.of())).isEqualTo("no member runs; 'kvctl up' starts it again");
+        assertThat(Readiness.next(List.of("n1"), List.of()))
+                .isEqualTo("no member is running; 'kvctl up' starts it again");
     }
 }

@@ -88,7 +88,8 @@ final class SagaCommandIT {
                 Sagas sagas = Sagas.of(db)) {
             sagas.start(buy, "a-waits", "");
             assertThat(kvctl("saga", "list")).contains("a-waits", "no process runs buy 1");
-            assertThat(kvctl("--endpoints", endpoint, "doctor")).contains("no process runs sagas 'buy 1'", "= 1");
+            assertThat(kvctl("--endpoints", endpoint, "doctor"))
+                    .contains("sagas 'buy 1' are waiting, but no process runs them", "= 1");
             sagas.run(buy);
             sagas.start(buy, "z-stuck", "");
             assertThat(kvctl("saga", "signal", "z-stuck", "approved", "Ann")).contains("signalled z-stuck");

@@ -98,7 +98,7 @@ final class TxRecoverCommandIT {
         assertThat(one("orders", "SELECT string_agg(id::text, ' ' ORDER BY id) FROM item"))
                 .isEqualTo("1 4");
         assertThat(recover("--database", orders))
-                .contains("no branch is unfinished")
+                .contains("there are no unfinished branches")
                 .endsWith("= 0");
     }
 
@@ -114,7 +114,7 @@ final class TxRecoverCommandIT {
         environment.put("PGPASSWORD", "wrong");
 
         assertThat(recover("--database", stock, "--database", bank, "--database-password-file", "bank=password"))
-                .contains("database 'stock' is not recovered", "password authentication failed")
+                .contains("recovery of database 'stock' failed", "password authentication failed")
                 .containsPattern("bank .* commit +finished")
                 .endsWith("= 4");
 

@@ -13,19 +13,19 @@ final class ClusterFindingsTest {
     @Test
     void with_a_bare_majority_one_more_loss_stops_it_and_below_it_has_stopped() {
         assertThat(findings(up("n1", true), up("n2", false), gone("n3")))
-                .containsExactly("only 2 of 3 members answer: the loss of one more stops the cluster");
+                .containsExactly("only 2 of 3 members respond: one more failure stops the cluster");
         assertThat(findings(up("n1", false), gone("n2"), gone("n3")))
-                .containsExactly("only 1 of 3 members answer: nothing is written until 2 do");
-        assertThat(findings(gone("n1"), gone("n2"), gone("n3"))).containsExactly("no member answers");
+                .containsExactly("only 1 of 3 members respond: writes are blocked until 2 are available");
+        assertThat(findings(gone("n1"), gone("n2"), gone("n3"))).containsExactly("no member responds");
     }
 
     @Test
     void who_is_only_late_is_not_counted_as_lost() {
         assertThat(findings(up("n1", true), up("n2", false), late("n3")))
                 .containsExactly(
-                        "only 2 of 3 members answer: if the others do not run, the loss of one more stops the cluster");
+                        "only 2 of 3 members respond: if the others are down, one more failure stops the cluster");
         assertThat(findings(late("n1"), late("n2"), late("n3")))
-                .containsExactly("no member answers, which does not mean that none runs");
+                .containsExactly("no member responds, but they may still be running");
     }
 
     @Test
@@ -34,7 +34,7 @@ final class ClusterFindingsTest {
                 .first()
                 .satisfies(finding -> {
                     assertThat(finding.member()).isEqualTo("n1");
-                    assertThat(finding.what()).startsWith("leads, as far as the others know");
+                    assertThat(finding.what()).startsWith("is the leader according to the other members");
                 });
     }
 
@@ -43,7 +43,7 @@ final class ClusterFindingsTest {
         assertThat(findings(up("n1", true), up("n2", false), up("n3", false), gone("?")))
                 .isEmpty();
         assertThat(findings(up("n1", true), up("n2", false), gone("n3"), up("n4", false)))
-                .containsExactly("only 2 of 3 members answer: the loss of one more stops the cluster");
+                .containsExactly("only 2 of 3 members respond: one more failure stops the cluster");
     }
 
     private static List<String> findings(Exam... exams) {

@@ -37,15 +37,15 @@ class DoctorTest {
         List<Finding> findings = Doctor.diagnose(List.of(member("n1", true), member("n2", false), gone));
         assertThat(sentences(findings))
                 .containsExactly(
-                        "CRITICAL : only 2 of 3 members answer: the loss of one more stops the cluster",
-                        "CRITICAL n3: does not answer at h:7103: connection refused");
+                        "CRITICAL : only 2 of 3 members respond: one more failure stops the cluster",
+                        "CRITICAL n3: does not respond at h:7103: connection refused");
     }
 
     @Test
     void a_member_whose_certificate_has_expired_is_not_reported_as_stopped() {
         Exam refused = silent("h:7103 shows a certificate that has expired", false);
         assertThat(sentences(Doctor.diagnose(List.of(member("n1", true), member("n2", false), refused))))
-                .contains("CRITICAL n3: runs at h:7103, but shows a certificate that has expired");
+                .contains("CRITICAL n3: is running at h:7103, but shows a certificate that has expired");
     }
 
     @Test
@@ -66,14 +66,14 @@ class DoctorTest {
     @Test
     void nobody_leading_is_critical() {
         assertThat(sentences(Doctor.diagnose(List.of(member("n1", false), member("n2", false), member("n3", false)))))
-                .containsExactly("CRITICAL : nobody leads: writes and linearizable reads wait");
+                .containsExactly("CRITICAL : there is no leader: writes and linearizable reads are blocked");
     }
 
     @Test
     void clocks_that_differ_by_more_than_the_looking_took_are_noticed() {
         assertThat(sentences(Doctor.diagnose(List.of(
                         clock("n1", true, 0.1, 0.05), clock("n2", false, -4.2, 0.05), clock("n3", false, 0, 0.05)))))
-                .containsExactly("WARNING n1: its clock is 4.3 s ahead of that of n2");
+                .containsExactly("WARNING n1: its clock is 4.3 s ahead of the clock of n2");
         assertThat(Doctor.diagnose(
                         List.of(clock("n1", true, 0.1, 2), clock("n2", false, -1.2, 2), clock("n3", false, 0, 2))))
                 .isEmpty();
@@ -82,11 +82,11 @@ class DoctorTest {
     @Test
     void slow_and_full_disks_are_distinguished() {
         assertThat(findingsWith("ratis_log_sync_seconds{quantile=\"0.99\"} 0.12"))
-                .containsExactly("WARNING n1: its disk is slow: one fsync in 100 takes 120 ms or more");
+                .containsExactly("WARNING n1: its disk is slow: the 99th percentile of fsync is 120 ms");
         assertThat(findingsWith("ratiskv_storage_free_disk_bytes " + GIB / 2))
                 .containsExactly(
                         "CRITICAL n1: its disk is full: 512 MiB of 102400 MiB are free, less than 1024 MiB; writes that"
-                                + " grow the data are refused");
+                                + " add data are rejected");
         assertThat(findingsWith("ratiskv_storage_free_disk_bytes " + 5 * GIB))
                 .containsExactly("WARNING n1: its disk is nearly full: 5120 MiB of 102400 MiB are free");
     }
@@ -98,8 +98,8 @@ class DoctorTest {
                         "ratis_log_sync_seconds{quantile=\"0.5\"} 0.0501",
                         "ratis_log_sync_seconds{quantile=\"0.99\"} 0.0501"))
                 .containsExactly(
-                        "WARNING n1: its disk is slow: one fsync in 100 takes 50 ms or more; while it leads, that"
-                                + " bounds a client that waits for each answer to 20 writes a second");
+                        "WARNING n1: its disk is slow: the 99th percentile of fsync is 50 ms; while it is the leader, this"
+                                + " limits a sequential client to 20 writes per second");
     }
 
     @Test
@@ -110,8 +110,9 @@ class DoctorTest {
                         "ratiskv_raft_ready_leader_state 1.0"))
                 .singleElement()
                 .asString()
-                .matches("NOTE n1: has refused 7 requests as overloaded since its start; its 2 cores can take some"
-                        + " [0-9]{2,3},000 writes a second");
+                .matches(
+                        "NOTE n1: has rejected 7 requests because of overload since it started; its 2 cores can handle about"
+                                + " [0-9]{2,3},000 writes per second");
     }
 
     @Test
@@ -120,7 +121,7 @@ class DoctorTest {
         assertThat(sentences(Doctor.diagnose(List.of(member("n1", true), full, member("n3", false)))))
                 .singleElement()
                 .asString()
-                .endsWith("; if it led, writes that grow the data would be refused");
+                .endsWith("; as leader, it would reject writes that add data");
     }
 
     @Test
@@ -141,7 +142,7 @@ class DoctorTest {
                 .last()
                 .satisfies(finding -> {
                     assertThat(finding.severity()).isEqualTo(Severity.WARNING);
-                    assertThat(finding.what()).isEqualTo("has not answered in time at h:7103");
+                    assertThat(finding.what()).isEqualTo("did not respond in time at h:7103");
                     assertThat(finding.advice()).doesNotContain("start it");
                 });
     }
@@ -151,14 +152,15 @@ class DoctorTest {
         assertThat(findingsWith("ratiskv_raft_unfinished_log_write_seconds 0.3"))
                 .isEmpty();
         assertThat(findingsWith("ratiskv_raft_unfinished_log_write_seconds 12.4"))
-                .containsExactly("CRITICAL n1: its disk has not finished a write of the log for 12 s");
+                .containsExactly("CRITICAL n1: a write to its log has been pending for 12 s");
     }
 
     @Test
     void a_quota_is_reported_before_it_is_reached() {
         assertThat(findingsWith("ratiskv_storage_used_bytes " + 7 * GIB)).isEmpty();
         assertThat(findingsWith("ratiskv_storage_used_bytes " + 9 * GIB))
-                .containsExactly("WARNING n1: its database takes 9216 MiB of the 10240 MiB of storage.quota-bytes");
+                .containsExactly(
+                        "WARNING n1: its database uses 9216 MiB of the 10240 MiB allowed by storage.quota-bytes");
     }
 
     @Test
@@ -186,12 +188,12 @@ class DoctorTest {
     @Test
     void settings_that_will_not_do_are_noticed() {
         assertThat(findingsWith("process_files_max_files 1024.0"))
-                .containsExactly("WARNING n1: may open only 1024 files: too few for many clients and a large store");
+                .containsExactly("WARNING n1: can open only 1024 files: too few for many clients and a large store");
         List<String> two = List.of("n1", "n2");
         assertThat(sentences(Doctor.diagnose(List.of(
                         exam("n1", true, two, HEALTHY, List.of(), 0, 0),
                         exam("n2", false, two, HEALTHY, List.of(), 0, 0)))))
-                .containsExactly("WARNING : 2 members survive no more losses than 1 would");
+                .containsExactly("WARNING : 2 members tolerate no more failures than 1 would");
     }
 
     @Test

@@ -44,7 +44,8 @@ final class TransactionFindingsTest {
         assertThat(findings).extracting(Finding::severity).containsExactly(Severity.CRITICAL, Severity.WARNING);
         assertThat(findings.get(0).what()).contains("database stock", "1f-3");
         assertThat(findings.get(0).advice()).contains("'kvctl tx settle 1f-3'");
-        assertThat(findings.get(1).what()).contains("database orders", "2 decided transactions", "1f-2, for 7 min");
+        assertThat(findings.get(1).what())
+                .contains("database orders", "2 decided transactions", "1f-2, has waited 7 min");
         assertThat(findings.get(1).advice()).contains("an instance of a service that uses it");
     }
 
@@ -58,7 +59,7 @@ final class TransactionFindingsTest {
                 .containsExactly(
                         "2 sagas 'buy 1' are stuck, the first a: ship refused: no address",
                         "1 sagas 'trip 1' are stuck, the first c: full",
-                        "no process runs sagas 'buy 2', and some wait");
+                        "sagas 'buy 2' are waiting, but no process runs them");
         assertThat(findings.get(0).advice()).contains("'kvctl saga show a'", "'kvctl saga retry a'");
     }
 }

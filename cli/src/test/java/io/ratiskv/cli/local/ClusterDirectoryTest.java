@@ -16,7 +16,7 @@ class ClusterDirectoryTest {
             throws IOException {
         Path file = Files.writeString(directory.resolve("notes"), "mine");
         assertThatThrownBy(() -> new ClusterDirectory(file).create(3, 7101))
-                .hasMessage("cannot write to " + file + " (that is a file): choose another directory with --dir");
+                .hasMessage("cannot write to " + file + " (not a directory): choose another directory with --dir");
         // Nothing is denied to the root of a build machine.
         AccessDeniedException denied = new AccessDeniedException("/srv/.ratis-kv");
         assertThat(LocalClusterException.unwritable(Path.of("/srv/.ratis-kv"), denied))

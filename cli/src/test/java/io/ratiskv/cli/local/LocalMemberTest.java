@@ -99,7 +99,7 @@ final class LocalMemberTest {
                 .start();
         try {
             assertThat(holder.inputReader().readLine()).isEqualTo("held");
-            assertThatThrownBy(cluster::wipe).hasMessage("members still run: n1");
+            assertThatThrownBy(cluster::wipe).hasMessage("members are still running: n1");
         } finally {
             holder.destroyForcibly().waitFor();
         }
@@ -134,7 +134,7 @@ final class LocalMemberTest {
             free.close();
             assertThatThrownBy(() -> PortCheck.requireFree(place, false))
                     .isInstanceOf(LocalClusterException.class)
-                    .hasMessageStartingWith("port " + taken.getLocalPort() + " (Raft port of n2) is taken");
+                    .hasMessageStartingWith("port " + taken.getLocalPort() + " (Raft port of n2) is in use");
         }
     }
 

@@ -23,7 +23,7 @@ final class PasswordsTest {
         for (String file : new String[] {"", "\n", "\uFEFF", "\uFEFF\r\n", "one\ntwo\n"}) {
             assertThatExceptionOfType(UsageException.class)
                     .isThrownBy(() -> read(file))
-                    .withMessageContaining("must hold one line");
+                    .withMessageContaining("must contain only the password");
         }
     }
 

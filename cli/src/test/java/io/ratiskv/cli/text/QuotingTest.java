@@ -47,7 +47,7 @@ final class QuotingTest {
     void an_unknown_escape_names_those_that_are_known() {
         assertThatThrownBy(() -> Quoting.unescape("a\\q"))
                 .isInstanceOf(MalformedTextException.class)
-                .hasMessage("unknown escape \\q; known are \\n \\r \\t \\\\ \\\" \\xHH");
+                .hasMessage("unknown escape \\q; expected one of \\n \\r \\t \\\\ \\\" \\xHH");
         assertThatThrownBy(() -> Quoting.unescape("a\\x1")).hasMessageContaining("two hexadecimal digits");
         assertThatThrownBy(() -> Quoting.unescape("a\\")).hasMessageContaining("end of text");
     }

@@ -92,7 +92,8 @@ final class TxnParserTest {
         refused("then put \"a", "line 1: a quoted word is not closed on its line");
         refused(
                 "then put hex:zz 1",
-                "line 1: 'zz' is not hexadecimal (two digits for each byte);" + " a key that begins so must be quoted");
+                "line 1: 'zz' is not hexadecimal (two digits for each byte);"
+                        + " quote a key that starts with this prefix");
         refused("then get a end", "line 1: expected 'else' or the end but found 'end'");
         refused("", "line 1: the transaction is empty; try: if exists a then put a 1 else get a");
         refused("then " + "if exists a then ".repeat(40), "line 1: nested deeper than 32 levels");
@@ -117,9 +118,9 @@ final class TxnParserTest {
         for (String range : List.of("prefix", "from")) {
             assertThatThrownBy(() -> TxnParser.parse(List.of("del", range, "")))
                     .isInstanceOf(TxnSyntaxException.class)
-                    .hasMessage("line 1: an empty key would delete every key; 'del all' does that");
+                    .hasMessage("line 1: an empty key would delete every key; use 'del all' if that is intended");
         }
-        refused("del prefix \"\"", "line 1: an empty key would delete every key; 'del all' does that");
+        refused("del prefix \"\"", "line 1: an empty key would delete every key; use 'del all' if that is intended");
     }
 
     private static void refused(String text, String problem) {

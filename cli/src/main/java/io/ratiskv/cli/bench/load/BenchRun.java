@@ -4,12 +4,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs workloads against a target: {@link #load} once, then {@link #run} for each.
- *
- * <p>Thread: one at a time; both wait until they are done.
+ * Runs workloads against a target: call {@link #load} once, then {@link #run} for each workload. Both block until they
+ * are done, and must not run concurrently.
  */
 public final class BenchRun {
-    /** How an operation that never ended is counted. */
+    /** The error type of an operation that never completed. */
     public static final String NO_ANSWER = "no answer";
 
     private static final long POLL_MILLIS = 5;
@@ -27,25 +26,25 @@ public final class BenchRun {
     }
 
     /**
-     * Writes the keys if they are not there already, or have values of another length.
+     * Writes the keys unless they already exist with values of the right length.
      *
-     * @return how many were written: none or all
-     * @throws java.util.concurrent.CompletionException with the target's failure, if it does not take them
+     * @return the number of keys written: none or all
+     * @throws java.util.concurrent.CompletionException with the target's failure if a write fails
      */
     public static long load(Target target, Settings settings, Progress progress) throws InterruptedException {
         return new Loader(target, settings, progress).load();
     }
 
-    /** Warms up, measures, waits for what is outstanding. */
+    /** Warms up, measures, and waits for the operations in flight. */
     public static Result run(Target target, Workload workload, Settings settings) throws InterruptedException {
         return run(target, workload, settings, Progress.NONE);
     }
 
     /**
-     * As {@link #run(Target, Workload, Settings)}, reporting progress.
+     * Like {@link #run(Target, Workload, Settings)}, with progress reports.
      *
-     * @throws IllegalArgumentException with a sentence, if workload and settings do not fit: see {@link #check}
-     * @throws java.util.concurrent.CompletionException with the target's failure, if it could not even be prepared
+     * @throws IllegalArgumentException if {@link #check} rejects the workload and settings
+     * @throws java.util.concurrent.CompletionException with the target's failure if the workload could not be prepared
      */
     public static Result run(Target target, Workload workload, Settings settings, Progress progress)
             throws InterruptedException {
@@ -53,12 +52,16 @@ public final class BenchRun {
         return new BenchRun(target, workload, settings, progress).run();
     }
 
-    /** Most operations that the workload may have outstanding. */
+    /** Returns the maximum number of operations that the workload has in flight. */
     public static int lanes(Workload workload, Settings.Mix mix) {
         return workload.offer() instanceof Workload.Closed closed ? closed.outstanding() : mix.outstandingMax();
     }
 
-    /** @throws IllegalArgumentException with a sentence that names the option, if workload and settings do not fit */
+    /**
+     * Checks that a workload can run with these settings.
+     *
+     * @throws IllegalArgumentException with a message that names the offending option
+     */
     public static void check(Workload workload, Settings settings) {
         int keys = settings.data().keys();
         switch (workload.kind()) {
@@ -69,7 +72,7 @@ public final class BenchRun {
                         SwapOperation.keys(settings),
                         lanes(workload, settings.mix()),
                         workload,
-                        "operations outstanding (no two on a key)");
+                        "operations in flight (at most one per key)");
             default -> {}
         }
     }
@@ -145,7 +148,11 @@ public final class BenchRun {
         long lost = offering.awaitIdle(settings.window().drain());
         if (lost > 0) {
             phases.window()
-                    .failed(NO_ANSWER, "no answer " + settings.window().drain().toSeconds() + " s after the end", lost);
+                    .failed(
+                            NO_ANSWER,
+                            "no response " + settings.window().drain().toSeconds()
+                                    + " s after the end of the measurement",
+                            lost);
         }
     }
 

@@ -7,12 +7,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * So many lanes, each with one operation outstanding: the callback that ends one issues the next.
+ * Generates closed-loop load with a fixed number of lanes. Each lane has one operation in flight, and its completion
+ * callback issues the next.
  *
- * <p>Thread: {@link #start} and {@link #stop} by the run's; else those that complete operations.
+ * <p>Threads: the run's thread calls {@link #start} and {@link #stop}; everything else runs on the threads that
+ * complete operations.
  */
 final class ClosedLoop implements Offering, Lane.Loop {
-    /** A lane whose operation failed waits so long, else a store that refuses at once would only make errors. */
+    /**
+     * Pause after a failed operation. Without it, a store that rejects requests immediately would cause a flood of
+     * errors.
+     */
     private static final Duration PAUSE_AFTER_ERROR = Duration.ofMillis(10);
 
     private final Work work;
@@ -39,7 +44,7 @@ final class ClosedLoop implements Offering, Lane.Loop {
 
     @Override
     public void beginWindow(long fromNanos, long lengthNanos) {
-        // What ends in it belongs to it.
+        // An operation counts in the window in which it completes.
     }
 
     @Override
@@ -58,7 +63,7 @@ final class ClosedLoop implements Offering, Lane.Loop {
         return 0;
     }
 
-    /** Issues the lane's next operation; what is over at once does not deepen the stack. */
+    /** Issues the lane's next operation. It loops instead of recursing when an operation completes immediately. */
     private void next(Lane lane) {
         while (!stopped) {
             CompletableFuture<?> future = lane.issue(System.nanoTime());

@@ -7,14 +7,15 @@ import java.util.OptionalDouble;
 import java.util.SplittableRandom;
 
 /**
- * One workload on two targets, in many short turns. A machine's speed changes by more than a tenth from minute to minute,
- * and a new load generator is slow: smaller differences show only if both targets meet the same of it.
+ * Compares two targets by running one workload on them in many short, alternating rounds. A machine's speed varies by
+ * more than 10 % from minute to minute, and a new load generator is slow, so smaller differences show only if both
+ * targets run under the same conditions.
  *
- * @param first its results, round by round
- * @param second as many
+ * @param first the results of the first target, by round
+ * @param second the results of the second target, by round
  */
 public record Comparison(List<Result> first, List<Result> second) {
-    /** Before each later turn: queues fill, and what the other target's turn has left to do ends. */
+    /** Warm-up before each later round, in which queues fill and the other target finishes its background work. */
     private static final Duration SETTLE_MAX = Duration.ofMillis(500);
 
     public Comparison {
@@ -22,7 +23,7 @@ public record Comparison(List<Result> first, List<Result> second) {
         second = List.copyOf(second);
     }
 
-    /** A target, and how it is measured. */
+    /** A target with its settings. */
     public record Side(Target target, Settings settings) {
         private Result turn(Workload workload, long seed, boolean isWarm, Progress progress)
                 throws InterruptedException {
@@ -37,12 +38,13 @@ public record Comparison(List<Result> first, List<Result> second) {
         }
     }
 
-    /** Warms both up, then gives each a turn in every round; who begins changes. */
+    /** Warms up both targets, then measures each once per round, alternating which goes first. */
     public static Comparison run(Workload workload, Side one, Side other, int rounds, Progress progress)
             throws InterruptedException {
         one.turn(workload, one.settings().seed(), false, progress);
         other.turn(workload, one.settings().seed(), false, progress);
-        // Other keys in each round, the same for both: those of the turn before would still be cached.
+        // Each round uses different keys, the same for both targets, because the previous round's keys would still be
+        // cached.
         SplittableRandom seeds = new SplittableRandom(one.settings().seed());
         List<Result> first = new ArrayList<>();
         List<Result> second = new ArrayList<>();
@@ -63,12 +65,16 @@ public record Comparison(List<Result> first, List<Result> second) {
         return turns.stream().mapToDouble(Result::perSecond).average().orElseThrow();
     }
 
-    /** Throughput of the second target to that of the first; empty if the first has done nothing. */
+    /**
+     * Returns the throughput of the second target divided by that of the first; empty if the first completed nothing.
+     */
     public OptionalDouble ratio() {
         return perSecond(first) == 0 ? OptionalDouble.empty() : OptionalDouble.of(perSecond(second) / perSecond(first));
     }
 
-    /** Of {@link #ratio}, as a ratio of the means of paired samples has it; empty with a single round. */
+    /**
+     * Returns the standard error of {@link #ratio} as a ratio of the means of paired samples; empty for a single round.
+     */
     public OptionalDouble standardError() {
         int rounds = first.size();
         if (rounds < 2 || ratio().isEmpty()) {

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
- * The keys and values of a run, by number. Keys are the prefix and their number in base 36, so that they sort by number;
- * values are random bytes from a pool, which compress no better than real ones that are already compressed. Immutable.
+ * The numbered keys and values of a run. A key is the prefix followed by its number in base 36, so keys sort by number.
+ * Values are random bytes from a pool, and are as incompressible as already compressed data. Immutable.
  */
 public final class Data {
     public static final String PREFIX = "b/";
@@ -25,9 +25,11 @@ public final class Data {
     private final byte[][] values;
 
     /**
-     * @param prefix of all keys; no other keys should begin so
-     * @param keySize bytes of a key, prefix included
-     * @throws IllegalArgumentException with a sentence that names the option that is wrong
+     * Generates the data.
+     *
+     * @param prefix prefix of all keys, which no other data should use
+     * @param keySize length of a key in bytes, including the prefix
+     * @throws IllegalArgumentException with a message that names the invalid option
      */
     public Data(String prefix, int keys, int keySize, int valueSize, long seed) {
         this.prefix = prefix.getBytes(UTF_8);
@@ -40,11 +42,11 @@ public final class Data {
             throw new IllegalArgumentException("--prefix must not be empty");
         }
         int digits = keySize - this.prefix.length;
-        // Lease workloads write keys behind the last.
+        // Lease workloads write keys after the last one.
         long numbers = (long) keys + Workload.OFFER_MAX;
         if (digits < 1 || (digits < 7 && Math.pow(BASE, digits) < numbers)) {
             throw new IllegalArgumentException(
-                    "--key-size " + keySize + " is too small for " + keys + " keys behind the prefix '" + prefix + "'");
+                    "--key-size " + keySize + " is too small for " + keys + " keys with the prefix '" + prefix + "'");
         }
         int pool = (int) Math.max(1, Math.min(POOL_MAX, POOL_BYTES_MAX / Math.max(1, valueSize)));
         SplittableRandom random = new SplittableRandom(seed);
@@ -75,7 +77,7 @@ public final class Data {
         return values.length;
     }
 
-    /** A new array for each call; the number may lie behind the last key. */
+    /** Returns a new array for each call. The number may exceed that of the last key. */
     public byte[] key(int number) {
         byte[] key = Arrays.copyOf(prefix, keySize);
         int rest = number;
@@ -86,7 +88,7 @@ public final class Data {
         return key;
     }
 
-    /** The number of a key of these; -1 if it is none. */
+    /** Returns the number of a key, or -1 if it is not one of these keys. */
     public int number(byte[] key) {
         if (key.length != keySize || !Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length)) {
             return -1;
@@ -102,7 +104,7 @@ public final class Data {
         return (int) number;
     }
 
-    /** The pool's own array: not to be written to. */
+    /** Returns the pool's own array, which must not be modified. */
     public byte[] value(int number) {
         return values[number];
     }

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a step for each of many numbers, so many at a time; ends with the first failure. */
+/** Runs an asynchronous step for each number in a range with bounded concurrency, and stops at the first failure. */
 final class ForEach {
     private final int outstanding;
     private final AtomicLong next = new AtomicLong();
@@ -24,7 +24,7 @@ final class ForEach {
         this.running = new CountDownLatch(outstanding);
     }
 
-    /** How many were begun. Any thread. */
+    /** Returns the number of steps started. Thread-safe. */
     long begun() {
         return next.get();
     }

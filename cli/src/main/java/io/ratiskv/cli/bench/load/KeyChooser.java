@@ -3,7 +3,7 @@ package io.ratiskv.cli.bench.load;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Chooses the next key. Any thread; the random numbers are the caller's. */
+/** Chooses the next key according to a distribution. Thread-safe; the caller supplies the random numbers. */
 interface KeyChooser {
     int next(SplittableRandom random);
 
@@ -20,14 +20,14 @@ interface KeyChooser {
         return random -> (int) (next.getAndIncrement() % keys);
     }
 
-    /** After Gray and others, "Quickly generating billion-record synthetic databases" (1994). */
+    /** Zipf distribution, following Gray et al., "Quickly generating billion-record synthetic databases" (1994). */
     final class Zipf implements KeyChooser {
         static final double THETA = 0.99;
 
-        /** Beyond so many terms the sum is the integral, to seven digits. */
+        /** Beyond this many terms, the integral approximates the sum to seven digits. */
         private static final int TERMS_MAX = 1_000_000;
 
-        /** Prime, and larger than any number of keys: ranks become other keys, each once. */
+        /** A prime larger than any key count, so that multiplying by it permutes the ranks. */
         private static final long SCATTER = 2_654_435_761L;
 
         private final int keys;

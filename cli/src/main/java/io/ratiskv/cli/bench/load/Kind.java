@@ -4,18 +4,18 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a workload does over and over. */
+/** The operation that a workload repeats. */
 public enum Kind {
     PUT("writes one key"),
     GET("reads one key, linearizable"),
-    LOCAL_GET("reads one key from whatever the member that is asked holds"),
-    MIXED("reads, linearizable, and writes, as many of each as the mix says"),
-    RANGE("reads some keys in a row, linearizable"),
-    CAS("writes one key if it has the version that was last seen; no two at a time on a key"),
-    TXN("writes some keys in one transaction"),
-    WATCH("writes keys in turn, and counts and times what the watchers receive"),
-    LEASE("grants a lease, writes a key on it, revokes it"),
-    QUEUE("sends a message, and waits until a consumer has got and acknowledged it");
+    LOCAL_GET("reads one key from a member's local state"),
+    MIXED("mixes linearizable reads and writes in the configured ratio"),
+    RANGE("reads consecutive keys, linearizable"),
+    CAS("writes one key if its version is unchanged; at most one operation per key at a time"),
+    TXN("writes several keys in one transaction"),
+    WATCH("writes keys in sequence, and measures the events that watchers receive"),
+    LEASE("grants a lease, attaches a key to it, and revokes it"),
+    QUEUE("sends a message and waits until a consumer has received and acknowledged it");
 
     private final String sentence;
 
@@ -27,7 +27,7 @@ public enum Kind {
         return sentence;
     }
 
-    /** As it is typed: {@code local-get}. */
+    /** Returns the command-line name, such as {@code local-get}. */
     public String typed() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -38,7 +38,7 @@ public enum Kind {
                 .findFirst();
     }
 
-    /** Whether keys must be there for it to mean anything. */
+    /** Returns whether the keys must be loaded first. */
     public boolean needsKeys() {
         return this != LEASE && this != QUEUE;
     }

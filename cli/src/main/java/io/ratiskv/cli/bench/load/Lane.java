@@ -8,17 +8,17 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of one outstanding operation, used over and over: it is the callback itself, so that an operation allocates
- * nothing here.
+ * A reusable slot for one operation in flight. The lane is also the completion callback, so that it allocates nothing
+ * per operation.
  *
- * <p>Thread: one at a time; handed over by the future that completes.
+ * <p>Used by one thread at a time; the operation's future hands it over.
  */
 final class Lane implements BiConsumer<@Nullable Object, @Nullable Throwable> {
-    /** What offers operations: decides what comes after one. */
+    /** The load generator that owns the lane and decides what follows each operation. */
     interface Loop {
         Work work();
 
-        /** Where the time and the outcome of the lane's operation belong. */
+        /** Returns the meter that records the latency and outcome of the lane's operation. */
         Meter meterOf(Lane lane);
 
         /** The lane is free. */
@@ -35,7 +35,7 @@ final class Lane implements BiConsumer<@Nullable Object, @Nullable Throwable> {
     Lane(Loop loop, int number, long seed) {
         this.loop = loop;
         this.number = number;
-        // Mixed: of two beginnings that are near each other the numbers are the same, one lane a step behind the other.
+        // Mix the seed: adjacent seeds would produce the same sequence, shifted by one step.
         this.random = new SplittableRandom(new SplittableRandom(seed + number).nextLong());
     }
 
@@ -52,13 +52,13 @@ final class Lane implements BiConsumer<@Nullable Object, @Nullable Throwable> {
         return begunNanos;
     }
 
-    /** The phase in which its operation was due, of an open loop. */
+    /** In an open loop, the phase in which the operation was due. */
     @Nullable
     Meter dueIn() {
         return dueIn;
     }
 
-    /** The key that its operation is about, if the operation wants to remember it. */
+    /** The key of the current operation, for operations that need to remember it. */
     int key() {
         return key;
     }
@@ -88,7 +88,7 @@ final class Lane implements BiConsumer<@Nullable Object, @Nullable Throwable> {
         loop.ended(this, note(answer, failure));
     }
 
-    /** Counts the end of an operation that is over already; answers whether it was a good one. */
+    /** Records an operation that has already completed, and returns whether it succeeded. */
     boolean note(CompletableFuture<?> over) {
         try {
             return note(over.join(), null);

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The lanes of an open loop, made when first needed; the one that was free last is taken first. Any thread. */
+/** Pools the lanes of an open loop. Lanes are created on demand and reused in LIFO order. Thread-safe. */
 final class LanePool {
     private final int max;
     private final IntFunction<Lane> maker;
@@ -57,7 +57,7 @@ final class LanePool {
         }
     }
 
-    /** Waits until all are free; answers those that were not in time. */
+    /** Waits until all lanes are free, and returns those that are still busy after the timeout. */
     List<Lane> awaitAll(Duration patience) throws InterruptedException {
         long until = System.nanoTime() + patience.toNanos();
         lock.lock();

@@ -5,14 +5,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** Writes the keys of a run, unless they are there. */
+/** Writes the keys of a run unless they already exist. */
 final class Loader {
     private static final int OUTSTANDING = 256;
 
-    /** Of values on their way: members refuse more than they can do while its callers wait. */
+    /** Limit on the value bytes in flight, because members reject requests beyond their capacity. */
     private static final int OUTSTANDING_BYTES = 4 << 20;
 
-    /** Of each write, with twice the pause before each: a load may take an hour, and a store may refuse for seconds. */
+    /**
+     * Attempts per write, with exponential backoff. A load may take an hour, and a store may reject writes for seconds.
+     */
     private static final int TRIES = 7;
 
     private static final long FIRST_PAUSE_MILLIS = 100;
@@ -67,7 +69,7 @@ final class Loader {
         });
     }
 
-    /** As many keys as there should be, and a sample of them with values as long as they should be. */
+    /** Checks the number of keys, and the value length of a sample. */
     private boolean isLoaded(Data data) throws InterruptedException {
         if (target.count().join() < data.keys()) {
             return false;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
-/** What the members, the generator and the machine had used at a moment. */
+/** A sample of the resource usage of the members, the load generator and the machine. */
 final class MachineUse {
     private final OptionalDouble serverCpu;
     private final OptionalLong serverWritten;
@@ -32,14 +32,14 @@ final class MachineUse {
         return new Result.Usage(
                 server,
                 minus(serverWritten, before.serverWritten),
-                // Whose it is can only be known if the members are here.
+                // Disk writes can be attributed only if the members run on this machine.
                 server.isPresent() ? minus(diskWritten, before.diskWritten) : OptionalLong.empty(),
                 serverResident,
                 generator,
                 otherBusy(before, server, generator));
     }
 
-    /** Only if it is known what the members used: they would be the others else. */
+    /** Requires the members' usage; otherwise it would be attributed to other processes. */
     private OptionalDouble otherBusy(MachineUse before, OptionalDouble server, OptionalDouble generator) {
         double all = processors.allSeconds() - before.processors.allSeconds();
         if (all <= 0 || server.isEmpty() || generator.isEmpty()) {

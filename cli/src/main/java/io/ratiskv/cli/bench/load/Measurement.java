@@ -9,9 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * One pass through warm-up, window and drain: looks at the clock and the meters while others do the work.
- *
- * <p>Thread: the run's.
+ * Drives one run through warm-up, measurement window and drain. It watches the clock and reads the meters on the run's
+ * thread, while other threads do the work.
  */
 final class Measurement {
     private static final int SLICES = 60;
@@ -20,9 +19,9 @@ final class Measurement {
 
     private final Settings settings;
     private final Offering offering;
-    /** What is offered. */
+    /** The operations that are issued. */
     private final Phases operations;
-    /** What is reported: the operations, or the events that they make. */
+    /** The reported measurements: the operations, or the watch events they cause. */
     private final Phases reported;
 
     private final Progress progress;
@@ -65,7 +64,7 @@ final class Measurement {
         usage = MachineUse.now(settings.serverPids()).since(before);
     }
 
-    /** Times that came after the window and belong to it: those of operations that were due in it. */
+    /** Adds the latencies of operations that were due in the window but completed after it. */
     void addLateTimes() {
         times.add(reported.window().timesSinceLast());
     }

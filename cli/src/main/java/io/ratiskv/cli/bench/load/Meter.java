@@ -11,9 +11,9 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
-/** What happened in one phase of a run: how many, how long, what failed. Any thread may add. */
+/** Records the count, latencies and errors of one phase of a run. Any thread may record. */
 final class Meter {
-    /** Longer ones count as this long: no call waits so long. */
+    /** Longer latencies are clamped to this value, which exceeds every timeout. */
     private static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
     private static final int DIGITS = 3;
@@ -82,7 +82,7 @@ final class Meter {
         return Optional.ofNullable(firstError.get());
     }
 
-    /** The times since this was last asked. Thread: one. */
+    /** Returns the latencies since the previous call. Only one thread may call it. */
     Histogram timesSinceLast() {
         return recorder.getIntervalHistogram();
     }

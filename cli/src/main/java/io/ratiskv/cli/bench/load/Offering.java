@@ -2,18 +2,18 @@ package io.ratiskv.cli.bench.load;
 
 import java.time.Duration;
 
-/** Offers operations to the target: a closed loop or an open one. */
+/** Issues operations to the target, as a closed loop or an open loop. */
 interface Offering {
-    /** Begins with the warm-up. */
+    /** Starts the warm-up. */
     void start();
 
-    /** The window begins now, at {@code fromNanos} of {@link System#nanoTime}. */
+    /** Starts the measurement window at {@code fromNanos}, a {@link System#nanoTime} value. */
     void beginWindow(long fromNanos, long lengthNanos);
 
-    /** Issues nothing more. */
+    /** Stops issuing operations. */
     void stop();
 
-    /** Waits for what is outstanding; answers how many operations that belong to the window never ended. */
+    /** Waits for the operations in flight, and returns how many of the window's operations never completed. */
     long awaitIdle(Duration patience) throws InterruptedException;
 
     /** How many operations were due in the window and not sent. */

@@ -7,10 +7,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * So many operations are due each second, evenly. The schedule never waits for the store: an operation that is sent late,
- * because too many were outstanding or this machine was busy, counts from when it was due.
+ * Generates open-loop load at a fixed, even rate. The schedule never waits for the store. If an operation is sent late,
+ * because too many were in flight or this machine was busy, its latency still counts from when it was due, which avoids
+ * coordinated omission.
  *
- * <p>Thread: one of its own issues; the others complete.
+ * <p>Threads: a dedicated thread issues operations; the target's threads complete them.
  */
 final class OpenLoop implements Offering, Lane.Loop {
     /** How late after the window's end an operation that was due in it is still sent. */
@@ -25,7 +26,7 @@ final class OpenLoop implements Offering, Lane.Loop {
     private final LanePool lanes;
     private final Thread thread = new Thread(this::pace, "bench-pace");
     private long beginNanos;
-    /** From the beginning; not known yet: never. */
+    /** Start of the window relative to the start of the loop; the maximum until it is known. */
     private volatile long windowAt = Long.MAX_VALUE;
 
     private volatile long windowEnd = Long.MAX_VALUE;
@@ -86,7 +87,7 @@ final class OpenLoop implements Offering, Lane.Loop {
         }
     }
 
-    /** A free lane when the time has come; null if the window is over before there is one. */
+    /** Waits until the due time and returns a free lane, or null if the window ends first. */
     private @Nullable Lane lane(long due) throws InterruptedException {
         for (long early = due - sinceBegin(); early > 0; early = due - sinceBegin()) {
             LockSupport.parkNanos(Math.min(early, LOOK_NANOS));
@@ -108,8 +109,7 @@ final class OpenLoop implements Offering, Lane.Loop {
         CompletableFuture<?> future = lane.issue(
                 beginNanos + due,
                 due < windowAt ? work.phases().warmup() : work.phases().window());
-        // Not whenComplete, whose own future would wrap each refusal in an exception with a stack: of these there may
-        // be many.
+        // Not whenComplete: its future would wrap each of many rejections in an exception with a stack trace.
         future.handle((answer, failure) -> {
             lane.accept(answer, failure);
             return true;
@@ -120,7 +120,7 @@ final class OpenLoop implements Offering, Lane.Loop {
         return System.nanoTime() - beginNanos;
     }
 
-    /** From the beginning, in nanoseconds. */
+    /** Returns the due time in nanoseconds since the start. */
     private long dueAt(long number) {
         long group = number / together;
         return (long) (group * groupNanos);

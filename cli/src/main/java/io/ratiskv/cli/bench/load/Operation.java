@@ -3,14 +3,14 @@ package io.ratiskv.cli.bench.load;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What a workload does over and over. Any thread. */
+/** The operation that a workload repeats. Thread-safe. */
 interface Operation {
-    /** Starts one; it reports to the lane when it began, and the lane is its own until it ends. */
+    /** Starts one operation, which reports its start time to the lane and owns the lane until it completes. */
     CompletableFuture<?> issue(Lane lane);
 
-    /** It ended well, with this answer. */
+    /** Called when the operation has succeeded. */
     default void answered(Lane lane, @Nullable Object answer, Meter meter) {}
 
-    /** It failed. */
+    /** Called when the operation has failed. */
     default void failed(Lane lane) {}
 }

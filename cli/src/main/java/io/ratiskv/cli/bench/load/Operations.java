@@ -4,7 +4,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The operations of the workloads that need no memory; {@link SwapOperation}, {@link WatchLoad} and {@link QueueLoad} have theirs. */
+/**
+ * The operations of the stateless workloads. {@link SwapOperation}, {@link WatchLoad} and {@link QueueLoad} implement
+ * the stateful ones.
+ */
 final class Operations {
     private final Target target;
     private final Data data;
@@ -27,7 +30,7 @@ final class Operations {
             case RANGE -> new RangeRead();
             case TXN -> this::txn;
             case LEASE -> lane -> target.leaseCycle(lane.number(), data.keys() + lane.number(), value(lane));
-            case CAS, WATCH, QUEUE -> throw new IllegalArgumentException(kind + " has a memory");
+            case CAS, WATCH, QUEUE -> throw new IllegalArgumentException(kind + " is not stateless");
         };
     }
 
@@ -35,7 +38,7 @@ final class Operations {
         return target.put(lane.number(), keys.next(lane.random()), value(lane));
     }
 
-    /** Different keys: one that was chosen already makes way for its neighbour. */
+    /** Writes distinct keys: a key that is chosen twice is replaced by its neighbor. */
     private CompletableFuture<?> txn(Lane lane) {
         int[] chosen = new int[mix.txnKeys()];
         int[] values = new int[chosen.length];

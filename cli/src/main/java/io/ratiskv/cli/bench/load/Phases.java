@@ -1,6 +1,6 @@
 package io.ratiskv.cli.bench.load;
 
-/** The phases of a run, each with a meter of its own, so that nothing has to be set back when one ends. Any thread. */
+/** The phases of a run. Each has its own meter, so that nothing must be reset between phases. Thread-safe. */
 final class Phases {
     private final Meter warmup = new Meter();
     private final Meter window = new Meter();

@@ -7,7 +7,10 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
-/** Reads {@code /proc} of Linux; nothing of a process that is gone or not ours, or on another system. */
+/**
+ * Reads resource usage from Linux's {@code /proc}. Results are empty on other systems, and for processes that have
+ * exited or are not accessible.
+ */
 final class ProcFiles {
     /** USER_HZ: the unit of times in these files, on every architecture that Java runs on. */
     private static final double TICKS_PER_SECOND = 100;
@@ -17,7 +20,7 @@ final class ProcFiles {
     private static final Pattern LAYER = Pattern.compile("(loop|ram|zram|dm-|md).*");
     private static final Path PROC = Path.of("/proc");
 
-    /** Of all processors since the boot; waiting for a disk is not busy. */
+    /** CPU time of all processors since boot. I/O wait does not count as busy. */
     record Processors(double busySeconds, double allSeconds) {}
 
     private ProcFiles() {}
@@ -35,19 +38,20 @@ final class ProcFiles {
     }
 
     /**
-     * Bytes that a process caused to be written to the disk, in whole pieces of the page cache: where those are large, as
-     * with ext4 since Linux 6.16, a few bytes that are appended and synced count as up to two megabytes.
+     * Returns the bytes that a process has written to disk, in whole page cache units. Where these are large, as with
+     * ext4 since Linux 6.16, appending and syncing a few bytes counts as up to two megabytes.
      */
     static OptionalLong writtenBytes(long pid) {
         return field(pid, "io", "write_bytes:", 1);
     }
 
-    /** Bytes written to all disks of this machine, by whomever. */
+    /** Returns the bytes that all processes have written to the disks of this machine. */
     static OptionalLong diskWrittenBytes() {
         try {
             long sectors = 0;
             for (String line : Files.readAllLines(PROC.resolve("diskstats"))) {
-                // major minor name reads … ; sectors written is field 10. Parts and layers would count twice.
+                // major minor name reads … ; sectors written is field 10. Partitions and stacked devices would be
+                // counted twice.
                 String[] fields = line.strip().split("\\s+");
                 boolean whole = Files.isDirectory(BLOCK_DEVICES.resolve(fields[2]));
                 if (whole && !LAYER.matcher(fields[2]).matches()) {

@@ -1,14 +1,14 @@
 package io.ratiskv.cli.bench.load;
 
-/** Notified of how a run goes, a few times a second at most. Thread: the one that called {@link BenchRun}. */
+/** Receives the progress of a run a few times per second at most, on the thread that called {@link BenchRun}. */
 @FunctionalInterface
 public interface Progress {
-    /** Nobody wants to know. */
+    /** Ignores all progress. */
     Progress NONE = moment -> {};
 
     void at(Moment moment);
 
-    /** What is being done. */
+    /** The phase of a run. */
     enum Phase {
         LOADING,
         WARMING_UP,
@@ -17,12 +17,12 @@ public interface Progress {
     }
 
     /**
-     * A moment of a run.
+     * One progress report.
      *
-     * @param seconds since the phase began
-     * @param perSecond operations in each second since the last moment
-     * @param operations since the phase began
-     * @param errors since the phase began
+     * @param seconds time since the phase started
+     * @param perSecond throughput since the previous report
+     * @param operations operations since the phase started
+     * @param errors errors since the phase started
      */
     record Moment(Phase phase, double seconds, double perSecond, long operations, long errors) {}
 }

@@ -10,22 +10,22 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages; each has ended when the store has confirmed it and a consumer has acknowledged it. A message carries its
- * lane and a number, so that a duplicate, or a message that arrives after its lane gave it up, is not taken for the
+ * The queue workload. An operation completes when the store has confirmed the message and a consumer has acknowledged
+ * it. Each message carries its lane and a sequence number, so that a duplicate or late message is not mistaken for the
  * lane's next one.
  */
 final class QueueLoad implements Operation, AutoCloseable {
-    /** More consumers do not carry more: each may have several messages at a time. */
+    /** More consumers add no throughput, because each can hold several messages. */
     private static final int CONSUMERS_MAX = 16;
 
     private static final int PREFETCH_MAX = 1_000;
 
-    /** Lane and number, before the rest of the body. */
+    /** The body starts with the lane and the sequence number. */
     private static final int HEAD_BYTES = Integer.BYTES + Long.BYTES;
 
     private final Data data;
     private final AtomicLong numbers = new AtomicLong();
-    /** The message that is under way in each lane. */
+    /** The message in flight in each lane. */
     private final AtomicReferenceArray<@Nullable Message> underWay;
 
     private @Nullable MessageQueue queue;
@@ -37,7 +37,7 @@ final class QueueLoad implements Operation, AutoCloseable {
         this.underWay = new AtomicReferenceArray<>(outstanding);
     }
 
-    /** Returns when consumers wait for messages. Together they may have as many as are outstanding. */
+    /** Returns when the consumers are ready. Their combined prefetch covers all messages in flight. */
     static QueueLoad open(Target target, Data data, int outstanding) {
         QueueLoad load = new QueueLoad(data, outstanding);
         load.queue = target.openQueue(consumers(outstanding), load::settled).join();
@@ -70,7 +70,7 @@ final class QueueLoad implements Operation, AutoCloseable {
         byte[] body =
                 Arrays.copyOf(data.value(lane.random().nextInt(data.values())), Math.max(HEAD_BYTES, data.valueSize()));
         ByteBuffer.wrap(body).putInt(lane.number()).putLong(message.number);
-        // What could not be sent is not waited for.
+        // A message that could not be sent is not awaited.
         return open.send(lane.number(), body).thenCompose(sent -> message.settled);
     }
 
@@ -81,7 +81,7 @@ final class QueueLoad implements Operation, AutoCloseable {
             try {
                 open.close();
             } catch (Exception late) {
-                throw new IllegalStateException("the queue does not close", late);
+                throw new IllegalStateException("closing the queue failed", late);
             }
         }
     }

@@ -8,13 +8,13 @@ import java.util.OptionalLong;
 import org.HdrHistogram.Histogram;
 
 /**
- * What one workload did in its window.
+ * The measurements of one workload.
  *
  * @param target name of the store
- * @param seconds length of the window as it was
- * @param latency in nanoseconds; of a closed loop, of the operations that ended in the window; of an open loop, of those
- *     that were due in it; of a watch, from the put to the event, of the events that came in the window
- * @param timeline the window in slices
+ * @param seconds actual length of the window
+ * @param latency in nanoseconds: for a closed loop, of the operations that completed in the window; for an open loop,
+ *     of those that were due in it; for a watch, from put to event, of the events received in the window
+ * @param timeline the window divided into slices
  */
 public record Result(
         String target,
@@ -28,32 +28,32 @@ public record Result(
         timeline = List.copyOf(timeline);
     }
 
-    /** Operations that ended in the window, per second; of a watch, events. */
+    /** Returns the operations, or watch events, completed per second in the window. */
     public double perSecond() {
         return counts.operations() / seconds;
     }
 
-    /** At this percentile, in microseconds; 0 if nothing was measured. */
+    /** Returns the latency at this percentile in microseconds, or 0 if nothing was measured. */
     public double micros(double percentile) {
         return latency.getTotalCount() == 0 ? 0 : latency.getValueAtPercentile(percentile) / 1e3;
     }
 
-    /** Nothing ended well: the figures mean nothing. */
+    /** Returns whether no operation succeeded, in which case the measurements are meaningless. */
     public boolean everythingFailed() {
         return counts.operations() == 0;
     }
 
     /**
-     * How many of each.
+     * The counters of a window.
      *
-     * @param operations ended well in the window; of a watch, events received
-     * @param notFound gets that found no key, and ranges that found fewer than they asked for
-     * @param refused compare-and-sets that another write had overtaken; they are operations too
-     * @param unsent of an open loop: due in the window, and never sent because too many were outstanding
-     * @param writes of a watch: puts acknowledged in the window
-     * @param missing of a watch: events not received by the end of the drain
-     * @param errors by type
-     * @param firstError message of the first one
+     * @param operations successful operations, or received watch events
+     * @param notFound gets that found no key, and ranges that found fewer keys than requested
+     * @param refused compare-and-sets that lost to another write; they also count as operations
+     * @param unsent in an open loop, operations that were due but never sent because too many were in flight
+     * @param writes for a watch, the acknowledged puts
+     * @param missing for a watch, the events not received by the end of the drain
+     * @param errors error counts by type
+     * @param firstError message of the first error
      */
     public record Counts(
             long operations,
@@ -74,15 +74,15 @@ public record Result(
     }
 
     /**
-     * What it cost this machine in the window; empty where it is not known.
+     * Resource usage on this machine during the window. Unknown values are empty.
      *
-     * @param serverCpuSeconds of all members, user and system
-     * @param serverWrittenBytes by all members, as the kernel accounts them: in whole pieces of its page cache, which can
-     *     be many times what reaches the disk
-     * @param diskWrittenBytes to all disks of this machine, by whomever; known if the members run here
-     * @param serverResidentBytes of all members at the end of the window
-     * @param generatorCpuSeconds of this process
-     * @param otherBusy share of all processors' time that was neither the members' nor the generator's
+     * @param serverCpuSeconds user and system time of all members
+     * @param serverWrittenBytes bytes written by all members, as the kernel accounts them: in whole page cache units,
+     *     which can be many times what reaches the disk
+     * @param diskWrittenBytes bytes written to all disks by any process; known only if the members run here
+     * @param serverResidentBytes resident memory of all members at the end of the window
+     * @param generatorCpuSeconds CPU time of this process
+     * @param otherBusy fraction of all CPU time used by neither the members nor the generator
      */
     public record Usage(
             OptionalDouble serverCpuSeconds,
@@ -101,9 +101,9 @@ public record Result(
     }
 
     /**
-     * A part of the window.
+     * A slice of the window.
      *
-     * @param atSeconds its end, from the window's beginning
+     * @param atSeconds its end, relative to the start of the window
      */
     public record Slice(double atSeconds, double perSecond, double p50Micros, double p99Micros, long errors) {}
 }

@@ -6,31 +6,31 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How workloads are run.
+ * The settings of a benchmark run.
  *
- * @param data must be the one that the target was opened over
- * @param serverPids processes of the store on this machine, whose use of it is reported; empty: not reported
- * @param seed of all that is random: equal seeds ask for equal keys in each lane
+ * @param data must be the data that the target was opened with
+ * @param serverPids process IDs of the store on this machine, whose resource usage is reported; may be empty
+ * @param seed random seed; with equal seeds, each lane requests the same keys
  */
 public record Settings(Data data, Window window, Mix mix, List<Long> serverPids, long seed) {
     public Settings {
         serverPids = List.copyOf(serverPids);
     }
 
-    /** Which keys are asked for. */
+    /** The distribution of the requested keys. */
     public enum Distribution {
         UNIFORM,
-        /** Few keys get most: the k-th most popular as often as 1/k^0.99. They do not lie side by side. */
+        /** The k-th most popular key is requested in proportion to 1/k^0.99. Popular keys are not adjacent. */
         ZIPF,
-        /** All keys in turn. */
+        /** All keys in order. */
         SEQUENTIAL
     }
 
     /**
-     * When is measured.
+     * The durations of a run's phases.
      *
-     * @param warmup runs first and counts for nothing
-     * @param drain how long to wait for what is outstanding at the end
+     * @param warmup runs first and is not measured
+     * @param drain how long to wait for the operations in flight at the end
      */
     public record Window(Duration warmup, Duration measured, Duration drain) {
         public static final Duration DRAIN = Duration.ofSeconds(10);
@@ -49,10 +49,11 @@ public record Settings(Data data, Window window, Mix mix, List<Long> serverPids,
     }
 
     /**
-     * What operations are like.
+     * The parameters of the operations.
      *
-     * @param readPercent of {@link Kind#MIXED}
-     * @param outstandingMax in an open loop; when so many are outstanding, those that are due wait, and their time runs
+     * @param readPercent percentage of reads in {@link Kind#MIXED}
+     * @param outstandingMax limit on the operations in flight in an open loop; further operations wait, and the wait
+     *     counts toward their latency
      */
     public record Mix(
             Distribution distribution, int readPercent, int txnKeys, int rangeKeys, int watchers, int outstandingMax) {

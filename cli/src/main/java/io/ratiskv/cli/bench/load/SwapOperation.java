@@ -7,11 +7,11 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compare-and-sets that should succeed: each expects the version that the one before it made, and no two are outstanding
- * on a key.
+ * The compare-and-set workload. Each operation expects the version that the previous one wrote, and at most one is in
+ * flight per key, so all should succeed.
  */
 final class SwapOperation implements Operation {
-    /** Versions are read before: of so many keys at most. */
+    /** Limit on the keys used, because their versions are read in advance. */
     private static final int KEYS_MAX = 100_000;
 
     private static final int READS_OUTSTANDING = 256;
@@ -57,7 +57,7 @@ final class SwapOperation implements Operation {
     @Override
     public void answered(Lane lane, @Nullable Object answer, Meter meter) {
         if (!(answer instanceof Target.Swap swap)) {
-            throw new IllegalStateException("a compare-and-set answered " + answer);
+            throw new IllegalStateException("a compare-and-set returned " + answer);
         }
         if (!swap.swapped()) {
             meter.refused();
@@ -75,7 +75,10 @@ final class SwapOperation implements Operation {
         readAgain(lane);
     }
 
-    /** Whatever comes of it, the key is free then: with a wrong version the next one is refused and reads again. */
+    /**
+     * Frees the key whether or not the read succeeds. If the version is wrong, the next operation fails its comparison
+     * and reads it again.
+     */
     private void readAgain(Lane lane) {
         int key = lane.key();
         target.version(lane.number(), key).whenComplete((version, failure) -> {

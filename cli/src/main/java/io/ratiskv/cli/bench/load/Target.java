@@ -5,37 +5,37 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
- * A store that can be measured. It is opened over a {@link Data}, whose keys and values are named by number, so that it
- * can make its own form of them once instead of for each operation.
+ * A store that can be benchmarked. A target is opened with a {@link Data} and addresses keys and values by number, so
+ * that it can convert them to its own representation once instead of per operation.
  *
- * <p>{@code lane} is the place of an operation among those outstanding, from 0: one operation per lane at a time. A target
- * with several connections spreads lanes over them.
+ * <p>{@code lane} is the zero-based slot of an operation among those in flight; each lane has one operation at a time.
+ * A target with several connections spreads the lanes over them.
  *
- * <p>Thread: every method may be called from any thread, above all from the one that completed an earlier future, so
- * none may block, except {@link #prepare} and {@link #close}. A future that fails is counted under {@link #errorType};
- * a method that throws is counted the same. Futures are completed by another thread than the caller's: one that always is
- * complete already would keep the thread that begins a closed loop for ever.
+ * <p>Threads: any method may be called from any thread, typically the one that completed an earlier future, so none may
+ * block except {@link #prepare} and {@link #close}. A failed future or a thrown exception is counted under
+ * {@link #errorType}. Futures must be completed by a thread other than the caller's: futures that are always complete
+ * would trap the thread that starts a closed loop.
  */
 public interface Target extends AutoCloseable {
-    /** What a compare-and-set that was refused may answer if the key's version was not in the answer. */
+    /** The version of a failed compare-and-set whose response does not include the key's version. */
     long VERSION_NOT_TOLD = Long.MIN_VALUE;
 
     /**
-     * Answer to a compare-and-set.
+     * The result of a compare-and-set.
      *
-     * @param version the key's version now, as the next compare-and-set wants it, or {@link #VERSION_NOT_TOLD}
+     * @param version the key's current version, for the next compare-and-set, or {@link #VERSION_NOT_TOLD}
      */
     record Swap(boolean swapped, long version) {}
 
     /** Short name for reports, such as {@code ratis-kv}. */
     String name();
 
-    /** Whether the store can do it at all; what it cannot do is left out of a comparison. */
+    /** Returns whether the store supports the workload. Unsupported workloads are omitted from comparisons. */
     default boolean supports(Kind kind) {
         return true;
     }
 
-    /** Called once before anything else; makes what all keys need, such as a parent node. May block. */
+    /** Called once before all other methods to create prerequisites, such as a parent node. May block. */
     default void prepare() throws Exception {}
 
     /** How many keys there are from key 0 to the last of the data. */
@@ -47,22 +47,22 @@ public interface Target extends AutoCloseable {
     /** Writes a key that exists. */
     CompletableFuture<?> put(int lane, int key, int value);
 
-    /** A linearizable read. Answers the length of the value in bytes; -1 if there is no such key. */
+    /** A linearizable read. Returns the length of the value in bytes, or -1 if the key does not exist. */
     CompletableFuture<Integer> get(int lane, int key);
 
-    /** A read of whatever the member that is asked holds. Answers as {@link #get}. */
+    /** A read of one member's local state, with the same result as {@link #get}. */
     CompletableFuture<Integer> localGet(int lane, int key);
 
-    /** A linearizable read of {@code count} keys from {@code key} on. Answers how many were found. */
+    /** A linearizable read of {@code count} keys starting at {@code key}. Returns the number found. */
     CompletableFuture<Integer> range(int lane, int key, int count);
 
-    /** The key's version as {@link #compareAndSet} wants it. */
+    /** Returns the key's version for {@link #compareAndSet}. */
     CompletableFuture<Long> version(int lane, int key);
 
     /** Writes if the key still has that version. */
     CompletableFuture<Swap> compareAndSet(int lane, int key, long version, int value);
 
-    /** Writes all of the keys, which are different, or none. */
+    /** Atomically writes several distinct keys. */
     CompletableFuture<?> txn(int lane, int[] keys, int[] values);
 
     /** Grants a lease, writes {@code key} on it, revokes it: three requests, one after the other. */
@@ -78,15 +78,15 @@ public interface Target extends AutoCloseable {
 
     /** A queue whose messages are taken and settled while it is open. */
     interface MessageQueue extends AutoCloseable {
-        /** Sends a message; completes when the store has it for good. */
+        /** Sends a message. The future completes when the message is durable. */
         CompletableFuture<?> send(int lane, byte[] body);
     }
 
     /**
-     * Who takes messages.
+     * The consumers of a queue.
      *
-     * @param count how many there are
-     * @param prefetch messages that each of them may have at a time
+     * @param count number of consumers
+     * @param prefetch maximum number of unacknowledged messages per consumer
      */
     record Consumers(int count, int prefetch) {}
 
@@ -99,7 +99,7 @@ public interface Target extends AutoCloseable {
         return CompletableFuture.failedFuture(new UnsupportedOperationException(name() + " has no queues"));
     }
 
-    /** What kind of failure this is, in a short text that is the same for all of a kind. */
+    /** Classifies a failure, as a short text that is the same for all failures of its kind. */
     default String errorType(Throwable failure) {
         return failure.getClass().getSimpleName();
     }

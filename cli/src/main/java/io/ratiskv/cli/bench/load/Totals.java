@@ -12,7 +12,10 @@ import org.HdrHistogram.Histogram;
 public final class Totals {
     private Totals() {}
 
-    /** As if they were one window, without a time line. Of the usage it has the members' CPU time and that of others. */
+    /**
+     * Merges the results into one window without a timeline. Of the usage, only the CPU time of the members and of
+     * other processes is kept.
+     */
     public static Result of(List<Result> turns) {
         Histogram latency = new Histogram(turns.get(0).latency().getNumberOfSignificantValueDigits());
         turns.forEach(turn -> latency.add(turn.latency()));

@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes keys in turn while watchers of all of them listen. An event's key names its put: a key comes round again long
- * after its event was received, or the events are so late that it does not matter any more.
+ * The watch workload: writes keys in sequence while watchers watch all of them. An event's key identifies its put,
+ * because a key is rewritten only long after its event has arrived, unless events are so late that the error no longer
+ * matters.
  */
 final class WatchLoad implements Operation, AutoCloseable {
     private final Target target;
@@ -23,7 +24,11 @@ final class WatchLoad implements Operation, AutoCloseable {
     private final LongAdder acknowledged = new LongAdder();
     private final List<AutoCloseable> watches = new ArrayList<>();
 
-    /** @param events where the events that watchers receive are counted */
+    /**
+     * Creates the workload.
+     *
+     * @param events records the events that watchers receive
+     */
     WatchLoad(Target target, Data data, Phases events) {
         this.target = target;
         this.data = data;
@@ -32,7 +37,7 @@ final class WatchLoad implements Operation, AutoCloseable {
         this.putNanos = new AtomicLongArray(data.keys());
     }
 
-    /** Returns when all watches are there. */
+    /** Returns when all watches are registered. */
     void open(int watchers) {
         List<CompletableFuture<AutoCloseable>> opening = new ArrayList<>();
         for (int i = 0; i < watchers; i++) {
@@ -43,7 +48,7 @@ final class WatchLoad implements Operation, AutoCloseable {
 
     private void received(int key) {
         long put = key >= 0 && key < putNanos.length() ? putNanos.get(key) : 0;
-        // A key that this run has not written: somebody else's.
+        // Ignore keys that another client wrote.
         if (put != 0) {
             received.increment();
             Meter meter = events.current();
@@ -75,7 +80,7 @@ final class WatchLoad implements Operation, AutoCloseable {
             try {
                 watch.close();
             } catch (Exception late) {
-                throw new IllegalStateException("a watch does not close", late);
+                throw new IllegalStateException("closing a watch failed", late);
             }
         }
     }

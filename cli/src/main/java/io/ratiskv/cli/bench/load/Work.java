@@ -1,8 +1,8 @@
 package io.ratiskv.cli.bench.load;
 
 /**
- * What a loop has to do.
+ * The inputs of a load generator.
  *
- * @param phases where it is counted
+ * @param phases records the results
  */
 record Work(Target target, Operation operation, Phases phases) {}

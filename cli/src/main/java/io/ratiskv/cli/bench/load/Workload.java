@@ -6,29 +6,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What is done, and how it is offered: {@code put@64} is a closed loop with 64 operations outstanding, {@code put:5000/s}
- * an open loop in which 5,000 are due each second; {@code put} alone is {@code put@64}.
+ * A kind of operation and a load pattern. {@code put@64} is a closed loop with 64 operations in flight,
+ * {@code put:5000/s} is an open loop with 5,000 operations per second, and {@code put} alone means {@code put@64}.
  */
 public record Workload(Kind kind, Offer offer) {
-    /** Most operations outstanding, or due in a second. */
+    /** Maximum number of operations in flight or per second. */
     public static final int OFFER_MAX = 1_000_000;
 
     private static final int OUTSTANDING = 64;
     private static final Pattern FORM = Pattern.compile("([^@:]*)(?:@([^@:]*)|:([^@:/]*)(/s)?)?");
 
-    /** How operations are offered to the store. */
+    /** The load pattern: a closed loop or an open loop. */
     public sealed interface Offer {
-        /** As it is typed behind the name. */
+        /** Returns the suffix that follows the workload's name. */
         String typed();
     }
 
     /**
-     * So many are outstanding at any time: each that completes is followed by the next. A store that stalls is offered
-     * less, so what is measured is service and queueing at this depth.
+     * A closed loop: a fixed number of operations is in flight, and each completion starts the next. A stalled store
+     * receives less load, so this measures service and queueing time at that concurrency.
      */
     public record Closed(int outstanding) implements Offer {
         public Closed {
-            within("outstanding operations behind '@'", outstanding);
+            within("the concurrency after '@'", outstanding);
         }
 
         @Override
@@ -38,18 +38,19 @@ public record Workload(Kind kind, Offer offer) {
     }
 
     /**
-     * So many are due each second, evenly, whatever the store does; an operation's time begins when it is due.
+     * An open loop: operations are due at a fixed, even rate regardless of the store, and latency counts from the due
+     * time.
      *
-     * @param together so many are due at one moment, and the next ones as much later: a generator that shares its processors
-     *     with the store then wakes up once for all of them
+     * @param together the number of operations that are due at the same moment, with proportionally longer intervals. A
+     *     generator that shares its CPUs with the store then wakes up once for all of them
      */
     public record Open(int perSecond, int together) implements Offer {
         public Open {
-            within("rate behind ':'", perSecond);
+            within("the rate after ':'", perSecond);
             within("operations due together", together);
         }
 
-        /** One after the other. */
+        /** Creates an open loop without bursts. */
         public Open(int perSecond) {
             this(perSecond, 1);
         }
@@ -60,15 +61,15 @@ public record Workload(Kind kind, Offer offer) {
         }
     }
 
-    /** As it is typed. */
+    /** Returns the command-line form. */
     public String typed() {
         return kind.typed() + offer.typed();
     }
 
     /**
-     * A list, parted by commas.
+     * Parses a comma-separated list.
      *
-     * @throws IllegalArgumentException with a sentence that names what is wrong
+     * @throws IllegalArgumentException with a message for the user if it is invalid
      */
     public static List<Workload> parseAll(String typed) {
         return Arrays.stream(typed.split(",", -1))
@@ -77,7 +78,11 @@ public record Workload(Kind kind, Offer offer) {
                 .toList();
     }
 
-    /** @throws IllegalArgumentException with a sentence that names what is wrong */
+    /**
+     * Parses one workload.
+     *
+     * @throws IllegalArgumentException with a message for the user if it is invalid
+     */
     public static Workload parse(String typed) {
         Matcher form = FORM.matcher(typed);
         if (!form.matches()) {
@@ -87,15 +92,15 @@ public record Workload(Kind kind, Offer offer) {
         try {
             Kind kind = Kind.of(form.group(1))
                     .orElseThrow(() -> new IllegalArgumentException(
-                            "'" + form.group(1) + "' is no workload; there are " + known()));
+                            "unknown workload '" + form.group(1) + "'; expected one of " + known()));
             if (form.group(2) != null) {
-                return new Workload(kind, new Closed(number(form.group(2), "outstanding operations behind '@'")));
+                return new Workload(kind, new Closed(number(form.group(2), "the concurrency after '@'")));
             }
             if (form.group(3) != null) {
-                int rate = number(form.group(3), "rate behind ':'");
+                int rate = number(form.group(3), "the rate after ':'");
                 if (form.group(4) == null) {
-                    throw new IllegalArgumentException("a rate ends in '/s', as in :" + rate + "/s; operations"
-                            + " outstanding are typed @" + rate);
+                    throw new IllegalArgumentException(
+                            "a rate must end in '/s', as in :" + rate + "/s; for operations in flight, write @" + rate);
                 }
                 return new Workload(kind, new Open(rate));
             }

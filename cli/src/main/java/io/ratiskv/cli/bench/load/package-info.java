@@ -1,9 +1,10 @@
 /**
- * The load generator of {@code kvctl bench}. Read {@link Target} first, then {@link BenchRun}.
+ * The load generator of {@code kvctl bench}. Start with {@link Target}, then {@link BenchRun}.
  *
- * <p>Invariant: an operation's time ends in the callback that completes it, and begins when it was issued (closed loop)
- * or when it was due (open loop), whether or not anything stood in the way of issuing it.
- * <p>Never here: which store is measured, what a result looks like on a screen, picocli.
+ * <p>Invariant: an operation's latency ends in its completion callback. It starts when the operation was issued (closed
+ * loop) or was due (open loop), even if issuing it was delayed.
+ *
+ * <p>Not here: specific stores, the presentation of results, and picocli.
  */
 @NullMarked
 package io.ratiskv.cli.bench.load;

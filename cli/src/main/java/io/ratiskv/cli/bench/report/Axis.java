@@ -3,11 +3,11 @@ package io.ratiskv.cli.bench.report;
 import java.util.ArrayList;
 import java.util.List;
 
-/** From values to the share of an axis' length, and the ticks on it. */
+/** A plot axis: maps values to positions and provides the ticks. */
 record Axis(double from, double to, boolean logarithmic, Label label) {
     private static final int LINEAR_TICKS = 5;
 
-    /** How a value is written at its tick. */
+    /** Formats the label of a tick. */
     interface Label {
         String of(double value);
     }
@@ -16,13 +16,13 @@ record Axis(double from, double to, boolean logarithmic, Label label) {
         return new Axis(from, to, false, label);
     }
 
-    /** From the power of ten below to the one above; {@code from} is above zero. */
+    /** Creates an axis that extends to the enclosing powers of ten. {@code from} must be positive. */
     static Axis logarithmic(double from, double to, Label label) {
         return new Axis(
                 Math.pow(10, Math.floor(Math.log10(from))), Math.pow(10, Math.ceil(Math.log10(to))), true, label);
     }
 
-    /** 0 to 1. */
+    /** Returns the position of a value, from 0 to 1. */
     double share(double value) {
         double share = logarithmic
                 ? Math.log10(Math.max(value, from) / from) / Math.log10(to / from)

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
 
-/** A comparison of two clusters as a row. */
+/** Formats the comparison of two clusters as a row. */
 public final class ComparisonRows {
     private ComparisonRows() {}
 
@@ -26,7 +26,7 @@ public final class ComparisonRows {
                 .text("versus us/op", ResultRows.shown(serverCpuMicros(both.second()), ResultRows::number));
     }
 
-    /** For programs. */
+    /** Returns the fields for JSON output. */
     public static Row json(Comparison both) {
         Row row = new Row()
                 .text("workload", both.first().get(0).workload().typed())
@@ -41,7 +41,7 @@ public final class ComparisonRows {
         return row;
     }
 
-    /** What one must know in addition to the row, about either cluster. */
+    /** Returns notes about either cluster that do not fit into the row. */
     public static List<String> notes(Comparison both) {
         return Stream.concat(
                         ResultRows.notes(Totals.of(both.first())).stream(),

@@ -6,7 +6,7 @@ import io.ratiskv.cli.bench.load.Settings;
 import java.util.List;
 import java.util.Locale;
 
-/** Results as one page that needs nothing from elsewhere. */
+/** Formats results as a self-contained HTML page. */
 public final class HtmlReport {
     private static final String HEAD = """
             <!DOCTYPE html>

@@ -4,7 +4,7 @@ import io.ratiskv.cli.bench.load.Result;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
-/** What one operation of a result cost, of a watch one event; empty where it is not known. */
+/** The resource usage per operation, or per watch event. Unknown values are empty. */
 record PerOperation(
         OptionalDouble serverCpuMicros,
         OptionalDouble serverWrittenBytes,

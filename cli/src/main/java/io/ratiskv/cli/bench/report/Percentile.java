@@ -1,6 +1,6 @@
 package io.ratiskv.cli.bench.report;
 
-/** The percentiles in output for programs. */
+/** The percentiles in the JSON output. */
 enum Percentile {
     P50(50, "p50Micros"),
     P90(90, "p90Micros"),

@@ -8,14 +8,14 @@ import java.util.function.ToDoubleFunction;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
 
-/** The plots of a result. */
+/** Draws the plots of a result. */
 final class ResultPlots {
     private static final int STEPS_PER_HALVING = 5;
 
-    /** Buckets of the distribution grow by so much. */
+    /** Growth factor of the histogram buckets. */
     private static final double BUCKET_GROWTH = 1.15;
 
-    /** 99.999 %: what lies beyond is a handful of operations. */
+    /** 99.999 %; only a handful of operations lie beyond it. */
     private static final double NINES_MAX = 5;
 
     private ResultPlots() {}
@@ -41,7 +41,7 @@ final class ResultPlots {
                 Axis.linear(0, top > 0 ? top * 1.05 : 1, label));
     }
 
-    /** Latency by percentile, the percentiles by their nines. */
+    /** Plots latency by percentile, on an axis that counts nines. */
     static String latency(Result result) {
         List<SvgPlot.Point> points = new ArrayList<>();
         if (result.latency().getTotalCount() > 0) {
@@ -58,7 +58,7 @@ final class ResultPlots {
                 micros(result.latency()));
     }
 
-    /** How many operations took how long. */
+    /** Plots the latency histogram. */
     static String distribution(Result result) {
         List<SvgPlot.Point> points = new ArrayList<>();
         Histogram latency = result.latency();

@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.function.DoubleFunction;
 
-/** A result as a row, and in sentences what does not fit into one. */
+/** Formats a result as a row, with notes for what does not fit into it. */
 public final class ResultRows {
     private static final String UNKNOWN = "-";
 
-    /** Above this share of the machine, others disturbed the measurement. */
+    /** If other processes use more than this fraction of the machine, they have disturbed the measurement. */
     private static final double NOISE = 0.10;
 
     private ResultRows() {}
@@ -40,7 +40,7 @@ public final class ResultRows {
         return row.text("other", shown(result.usage().otherBusy(), ResultRows::percent));
     }
 
-    /** All that is known, for programs: times in microseconds, bytes, seconds. */
+    /** Returns all fields for JSON output, in microseconds, bytes and seconds. */
     public static Row json(Result result) {
         Result.Counts counts = result.counts();
         Row row = new Row()
@@ -69,7 +69,7 @@ public final class ResultRows {
                         result.timeline().stream().map(ResultRows::slice).toList()));
     }
 
-    /** What one must know in addition to the row. */
+    /** Returns the notes that accompany the row. */
     public static List<String> notes(Result result) {
         Result.Counts counts = result.counts();
         List<String> notes = new ArrayList<>();
@@ -78,16 +78,19 @@ public final class ResultRows {
                 .forEach(error ->
                         notes.add(String.format(Locale.ROOT, "%,d errors: %s", error.getValue(), error.getKey())));
         counts.firstError().ifPresent(message -> notes.add("the first error: " + message));
-        note(notes, counts.unsent(), "operations were due and not sent: too many were outstanding");
-        note(notes, counts.refused(), "compare-and-sets were refused: others write these keys");
-        note(notes, counts.notFound(), "reads did not find all they asked for: load the keys (no --no-load)");
+        note(notes, counts.unsent(), "operations were due but not sent, because too many were in flight");
+        note(notes, counts.refused(), "compare-and-sets failed their comparison: other clients are writing these keys");
+        note(notes, counts.notFound(), "reads found keys missing: run without --no-load");
         counts.writes()
                 .ifPresent(writes -> notes.add(String.format(
-                        Locale.ROOT, "ops are events; %,.0f puts/s made them", writes / result.seconds())));
-        note(notes, counts.missing().orElse(0), "events had not arrived when the wait for them ended");
+                        Locale.ROOT,
+                        "ops counts events, which were caused by %,.0f puts/s",
+                        writes / result.seconds())));
+        note(notes, counts.missing().orElse(0), "events had not arrived by the end of the run");
         if (result.usage().otherBusy().orElse(0) > NOISE) {
-            notes.add("other processes took "
-                    + percent(result.usage().otherBusy().getAsDouble()) + " of this machine: measure again");
+            notes.add(
+                    "other processes used " + percent(result.usage().otherBusy().getAsDouble())
+                            + " of this machine's CPU: repeat the measurement");
         }
         return notes.stream()
                 .map(note -> result.workload().typed() + ": " + note)
@@ -149,7 +152,7 @@ public final class ResultRows {
         return String.format(Locale.ROOT, "%.0f %%", share * 100);
     }
 
-    /** Microseconds as people read them. */
+    /** Formats microseconds for display. */
     static String time(double micros) {
         if (micros < 1_000) {
             return String.format(Locale.ROOT, "%.0f us", micros);
@@ -159,7 +162,7 @@ public final class ResultRows {
                 : String.format(Locale.ROOT, "%.2f s", micros / 1e6);
     }
 
-    /** What the latency is of. */
+    /** Describes what the latency measures. */
     static String measures(Workload workload) {
         String from = workload.offer() instanceof Workload.Open ? "when it was due" : "when it was issued";
         return workload.kind() == Kind.WATCH

@@ -3,7 +3,7 @@ package io.ratiskv.cli.bench.report;
 import java.util.List;
 import java.util.Locale;
 
-/** A line over two axes, as an SVG that can stand in a page. */
+/** Draws a line plot as inline SVG. */
 final class SvgPlot {
     private static final int WIDTH = 520;
     private static final int HEIGHT = 260;

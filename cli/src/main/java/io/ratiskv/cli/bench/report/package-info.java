@@ -1,8 +1,9 @@
 /**
- * Results as people and programs read them: rows for table and JSON, and a page. Read {@link ResultRows} first.
+ * Presents benchmark results as table rows, JSON and an HTML page. Start with {@link ResultRows}.
  *
- * <p>Invariant: what is not known is left out, never shown as zero.
- * <p>Never here: measuring, picocli.
+ * <p>Invariant: an unknown value is omitted, never shown as zero.
+ *
+ * <p>Not here: measuring, and picocli.
  */
 @NullMarked
 package io.ratiskv.cli.bench.report;

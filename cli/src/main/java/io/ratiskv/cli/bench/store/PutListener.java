@@ -8,13 +8,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 
-/** Reports the numbers of the keys that were put. Thread: the client's, one at a time. */
+/** Reports the numbers of the keys that were written. Called by one client thread at a time. */
 final class PutListener implements WatchListener {
     private final Data data;
     private final IntConsumer onPut;
     private final CompletableFuture<Boolean> opened;
 
-    /** @param opened completed when the watch is there, or has ended before */
+    /**
+     * Creates the listener.
+     *
+     * @param opened completed when the watch is registered or has failed
+     */
     PutListener(Data data, IntConsumer onPut, CompletableFuture<Boolean> opened) {
         this.data = data;
         this.onPut = onPut;

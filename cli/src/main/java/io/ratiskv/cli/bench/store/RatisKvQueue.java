@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
-/** A queue of its own for a run, with consumers spread over the clients; deleted when it is closed. */
+/** A temporary queue for one run, with consumers spread over the clients. Closing it deletes the queue. */
 final class RatisKvQueue implements MessageQueue {
     private final Message empty;
     private final Queues queues;
@@ -77,14 +77,15 @@ final class RatisKvQueue implements MessageQueue {
 
         @Override
         public void onNext(Delivery delivery) {
-            // Its answer is not waited for, as other stores have none. If it fails, the message comes again.
+            // The response is not awaited, because other stores send none. If the acknowledgement fails, the message is
+            // redelivered.
             delivery.async().done();
             onSettled.accept(delivery.message().body().toArray());
         }
 
         @Override
         public void onError(Throwable ended) {
-            // Its messages are never settled, which the run reports as missing answers.
+            // Its messages are never settled, which the run reports as operations without a response.
         }
 
         @Override

@@ -25,9 +25,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
-/** A cluster of ratis-kv, through one client per connection. Owns the clients. */
+/** A ratis-kv cluster as a benchmark target, with one client per connection. Owns the clients. */
 public final class RatisKvTarget implements Target {
-    /** More keys are made when they are needed: these take about 60 bytes each. */
+    /** Further keys are created on demand, because each cached key takes about 60 bytes. */
     private static final int KEYS_MADE_BEFORE_MAX = 1_000_000;
 
     private static final Duration LEASE_TTL = Duration.ofMinutes(1);
@@ -40,7 +40,11 @@ public final class RatisKvTarget implements Target {
     private final AsyncKv[] local;
     private final AsyncLeases[] leases;
 
-    /** @param clients at least one, each of them for its share of the lanes; closed with the target */
+    /**
+     * Creates the target.
+     *
+     * @param clients at least one; they share the lanes and are closed with the target
+     */
     public RatisKvTarget(List<KvClient> clients, Data data) {
         this.clients = List.copyOf(clients);
         this.data = data;
@@ -137,12 +141,12 @@ public final class RatisKvTarget implements Target {
         return RatisKvQueue.open(clients, consumers, onSettled);
     }
 
-    /** The client's own type of failure, and what became of the write. */
+    /** Returns the client's exception type and the outcome of the write. */
     @Override
     public String errorType(Throwable failure) {
         if (failure instanceof KvException known) {
             String name = known.getClass().getSimpleName();
-            // No pattern: in overload this is asked for each of many refusals.
+            // Avoids a regular expression, because this runs for every rejection under overload.
             String type = name.endsWith("Exception") ? name.substring(0, name.length() - "Exception".length()) : name;
             return known.outcome() == Outcome.UNKNOWN ? type : type + " (" + spoken(known.outcome()) + ")";
         }

@@ -1,8 +1,9 @@
 /**
- * ratis-kv as a target of the load generator, through the public client.
+ * Adapts ratis-kv to the load generator, using the public client API.
  *
- * <p>Invariant: nothing here waits.
- * <p>Never here: which operations are issued and when.
+ * <p>Invariant: operations never block.
+ *
+ * <p>Not here: which operations are issued, and when.
  */
 @NullMarked
 package io.ratiskv.cli.bench.store;

@@ -175,7 +175,7 @@ final class BenchRunTest {
     void a_workload_that_needs_more_keys_than_there_are_is_refused_by_name() {
         Settings settings = settings(new Data("b/", 5, 8, 16, 1), Duration.ZERO, SHORT, 10);
         assertThatThrownBy(() -> run("txn@1", settings)).hasMessageContaining("8 --txn-keys need as many keys");
-        assertThatThrownBy(() -> run("cas@6", settings)).hasMessageContaining("6 operations outstanding");
+        assertThatThrownBy(() -> run("cas@6", settings)).hasMessageContaining("6 operations in flight");
         assertThatThrownBy(() -> run("range@1", settings)).hasMessageContaining("--range-keys");
     }
 

@@ -25,7 +25,7 @@ final class DataTest {
     @Test
     void a_key_size_that_does_not_fit_the_keys_is_refused() {
         assertThatThrownBy(() -> new Data("bench/", 100_000, 8, 16, 1))
-                .hasMessage("--key-size 8 is too small for 100000 keys behind the prefix 'bench/'");
+                .hasMessage("--key-size 8 is too small for 100000 keys with the prefix 'bench/'");
     }
 
     @Test

@@ -32,15 +32,15 @@ final class WorkloadTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "puts@64     | 'puts' is no workload; there are put, get, local-get",
-                "put@        | outstanding operations behind '@' must be a number, is ''",
-                "put@0       | outstanding operations behind '@' must be 1 to 1000000, is 0",
-                "put@1e3     | outstanding operations behind '@' must be a number, is '1e3'",
-                "put:500     | a rate ends in '/s', as in :500/s; operations outstanding are typed @500",
-                "put:fast/s  | rate behind ':' must be a number, is 'fast'",
-                "put:0/s     | rate behind ':' must be 1 to 1000000, is 0",
+                "puts@64     | unknown workload 'puts'; expected one of put, get, local-get",
+                "put@        | the concurrency after '@' must be a number, is ''",
+                "put@0       | the concurrency after '@' must be 1 to 1000000, is 0",
+                "put@1e3     | the concurrency after '@' must be a number, is '1e3'",
+                "put:500     | a rate must end in '/s', as in :500/s; for operations in flight, write @500",
+                "put:fast/s  | the rate after ':' must be a number, is 'fast'",
+                "put:0/s     | the rate after ':' must be 1 to 1000000, is 0",
                 "put@1:2/s   | is not NAME, NAME@OUTSTANDING or NAME:RATE/s, such as put@64 or put:5000/s",
-                "put@1,,get  | '' is no workload",
+                "put@1,,get  | unknown workload ''",
             })
     void what_is_wrong_is_named(String typed, String message) {
         assertThatThrownBy(() -> Workload.parseAll(typed))

@@ -40,7 +40,7 @@ final class ReportTest {
         assertThat(ResultRows.json(result).toJson().compact())
                 .contains("\"opsPerSecond\":500.000", "\"serverCpuMicrosPerOp\":500.000", "\"p99Micros\":1000");
         assertThat(ResultRows.notes(result))
-                .containsExactly("put@64: other processes took 25 % of this machine: measure again");
+                .containsExactly("put@64: other processes used 25 % of this machine's CPU: repeat the measurement");
     }
 
     @Test
