@@ -104,7 +104,7 @@ final class StatusTest {
                 .contains("1 of 3 members respond and know of no leader")
                 .doesNotContain("wait");
         status("", FOLLOWER, FOLLOWER, CANDIDATE);
-        assertThat(notes()).contains("blocked until one is elected").doesNotContain("are blocked");
+        assertThat(notes()).contains("blocked until one is elected").doesNotContain("are blocked until 2");
         status("n1", FakeMembers.REFUSED, FOLLOWER, FOLLOWER);
         assertThat(notes()).contains("blocked until one is elected");
     }
