@@ -206,8 +206,10 @@ interface BadInputContract extends Surroundings {
             });
             server.setDaemon(true);
             server.start();
-            try (KvClient lost =
-                    client().endpoints("127.0.0.1:" + web.getLocalPort()).build()) {
+            try (KvClient lost = KvClient.builder()
+                    .deadline(DEADLINE)
+                    .endpoints("127.0.0.1:" + web.getLocalPort())
+                    .build()) {
                 refused(ProtocolMismatchException.class, () -> lost.get(key("a")));
             }
         }
