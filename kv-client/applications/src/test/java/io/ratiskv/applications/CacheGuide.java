@@ -13,7 +13,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Service;
 
 /** The examples of docs/spring-cache.md in their order; {@link CacheGuideTest} compares the two. */
-@SuppressWarnings("ClassCanBeStatic") // as they stand in files of their own
+@SuppressWarnings("ClassCanBeStatic") // the manual shows them as separate files
 final class CacheGuide {
     private CacheGuide() {}
 

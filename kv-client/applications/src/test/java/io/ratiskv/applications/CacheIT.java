@@ -155,7 +155,7 @@ class CacheIT {
         }
     }
 
-    /** Transactions of no resource. */
+    /** A transaction manager without a resource. */
     static class EmptyTransactions extends AbstractPlatformTransactionManager {
         @Override
         protected Object doGetTransaction() {

@@ -212,7 +212,7 @@ class ConfigIT {
         }
     }
 
-    /** Refuses a new user once it has started, as Hikari does with most of its settings. */
+    /** Rejects a new user once it has started, as Hikari does with most of its settings. */
     public static class Pool extends HikariDataSource {
         volatile boolean isStarted;
 
@@ -433,7 +433,7 @@ class ConfigIT {
     }
 
     @Test
-    void a_misspelt_import_is_reported(@TempDir Path directory) throws IOException {
+    void a_misspelled_import_is_reported(@TempDir Path directory) throws IOException {
         Path log = directory.resolve("log");
         PrintStream original = System.out;
         try (PrintStream captured = new PrintStream(Files.newOutputStream(log), true, StandardCharsets.UTF_8)) {
@@ -447,7 +447,7 @@ class ConfigIT {
         assertThat(gauge("keys")).isZero();
         assertThatThrownBy(() -> run(List.of(), "--spring.config.import=optional:ratiskv:config/"))
                 .isInstanceOf(KvSetupException.class)
-                .hasMessageContaining("misspelt");
+                .hasMessageContaining("misspelled");
     }
 
     @Test

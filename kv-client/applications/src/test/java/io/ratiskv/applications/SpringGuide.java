@@ -29,7 +29,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 
 /** The examples of docs/spring.md in their order; {@link SpringGuideTest} compares the two. */
-@SuppressWarnings("ClassCanBeStatic") // as they stand in files of their own
+@SuppressWarnings("ClassCanBeStatic") // the manual shows them as separate files
 final class SpringGuide {
     private SpringGuide() {}
 

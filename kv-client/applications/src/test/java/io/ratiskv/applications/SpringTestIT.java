@@ -20,7 +20,7 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestContextManager;
 
-/** Spring's own tests beside the extension, with nothing that connects the two. */
+/** Spring's test support together with the JUnit extension, without any code that connects the two. */
 class SpringTestIT {
     @RegisterExtension
     static final KvCluster cluster = KvCluster.members(1);

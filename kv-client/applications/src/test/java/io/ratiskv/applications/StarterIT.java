@@ -244,7 +244,7 @@ class StarterIT {
         }
     }
 
-    /** As a later member does, in bytes: its protocol must greet so for ever. */
+    /** Sends the raw handshake rejection of a newer member; its format must never change. */
     private static void refuseVersion(ServerSocket member) {
         byte[] sentence = "the client supports protocol versions 1 to 1, this member 2 to 3: upgrade the client"
                 .getBytes(StandardCharsets.UTF_8);
@@ -303,7 +303,7 @@ class StarterIT {
         @KvListener(watch = "prices/")
         void changed(Event price) {}
 
-        /** As Mockito makes it: it answers null. */
+        /** Behaves like a Mockito mock: every method returns null. */
         @Bean
         KvClient mock() {
             return (KvClient) Proxy.newProxyInstance(
@@ -340,12 +340,12 @@ class StarterIT {
         }
     }
 
-    /** Boot 3 and Boot 4 have health in packages of different names. */
+    /** Boot 3 and Boot 4 have their health classes in different packages. */
     static String healthOf(Object indicator) {
         try {
             return indicator.getClass().getMethod("health").invoke(indicator).toString();
         } catch (ReflectiveOperationException e) {
-            throw new LinkageError("not as health is in Boot 3 and 4", e);
+            throw new LinkageError("not a health indicator of Boot 3 or 4", e);
         }
     }
 

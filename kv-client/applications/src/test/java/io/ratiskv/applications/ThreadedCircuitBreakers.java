@@ -8,7 +8,9 @@ import org.springframework.cloud.client.circuitbreaker.CircuitBreaker;
 import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
 import org.springframework.cloud.client.circuitbreaker.ConfigBuilder;
 
-/** Circuit breakers that never open and run each call on another thread, as those of Resilience4j do for a time limit. */
+/**
+ * Circuit breakers that never open and run each call on another thread, as those of Resilience4j do for a time limit.
+ */
 class ThreadedCircuitBreakers extends CircuitBreakerFactory<String, ConfigBuilder<String>> {
     private final AtomicInteger calls = new AtomicInteger();
 

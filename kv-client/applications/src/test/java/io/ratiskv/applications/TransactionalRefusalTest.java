@@ -27,7 +27,7 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import reactor.core.publisher.Mono;
 
-/** Which uses of {@link KvTransactional} are refused at startup. */
+/** Which uses of {@link KvTransactional} are rejected at startup. */
 class TransactionalRefusalTest {
     private final ApplicationContextRunner withoutTransactions = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(KvTransactionsAutoConfiguration.class));

@@ -100,7 +100,10 @@ import org.springframework.web.server.ResponseStatusException;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Two services with a database each, on JPA and on JDBC: what both do is one transaction, and nobody wrote code for that. */
+/**
+ * Two services with a database each, one on JPA and one on JDBC. Their work forms one transaction without any
+ * application code for it.
+ */
 class TransactionsIT {
     @RegisterExtension
     static final KvCluster cluster = KvCluster.members(1);
@@ -638,7 +641,7 @@ class TransactionsIT {
                         "status 1 undone");
     }
 
-    /** As libraries do that keep state for each transaction. */
+    /** Imitates libraries that keep state for each transaction. */
     private static void collect(String name, List<String> told) {
         String key = name.equals("independent") ? "other resource" : "resource";
         TransactionSynchronizationManager.bindResource(key, name);

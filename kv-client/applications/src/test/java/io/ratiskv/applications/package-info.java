@@ -1,4 +1,4 @@
-/** Applications as our users have them: the client's jar beside the versions of its libraries that a framework chooses. */
+/** Tests realistic applications, which combine the client's jar with the library versions that a framework manages. */
 @NullMarked
 package io.ratiskv.applications;
 

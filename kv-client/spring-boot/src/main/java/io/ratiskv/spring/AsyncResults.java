@@ -19,12 +19,18 @@ import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
-/** Waits for the work that a listener's return value stands for, and recognizes return types for which that is impossible. */
+/**
+ * Waits for the work that a listener's return value stands for, and recognizes return types for which that is
+ * impossible.
+ */
 final class AsyncResults {
     private static final boolean HAS_REACTIVE_STREAMS =
             ClassUtils.isPresent("org.reactivestreams.Publisher", AsyncResults.class.getClassLoader());
 
-    /** Types that stand for work which has not run or not ended. By name, because most of the libraries are absent. */
+    /**
+     * Types that represent work that has not started or not finished. They are listed by name, because most of the
+     * libraries are absent.
+     */
     private static final Set<String> PENDING_WORK = Set.of(
             "java.lang.Runnable",
             "java.util.concurrent.Callable",
@@ -80,8 +86,8 @@ final class AsyncResults {
     }
 
     /**
-     * Returns when the work has succeeded, and at once for an ordinary value. The client limits the wait: it interrupts a
-     * worker whose message is taken back or whose consumer is closed. The work is cancelled then.
+     * Waits until the work has succeeded, and returns immediately for an ordinary value. The client limits the wait: it
+     * interrupts a worker whose delivery is revoked or whose consumer is closed. The work is then cancelled.
      *
      * @throws ExecutionException with the failure of the work
      */
@@ -112,7 +118,7 @@ final class AsyncResults {
     }
 
     private static Future<?> asFuture(Object result) {
-        // First: a minimal stage is a Future whose methods throw.
+        // Checked first, because a minimal stage is a Future whose methods throw.
         if (result instanceof CompletionStage<?> stage) {
             return stage.toCompletableFuture();
         }
@@ -153,7 +159,9 @@ final class AsyncResults {
         }
     }
 
-    /** Publishers, and what Spring adapts to them: Reactor, RxJava, Mutiny. Loaded only if Reactive Streams is present. */
+    /**
+     * Publishers, and what Spring adapts to them: Reactor, RxJava, Mutiny. Loaded only if Reactive Streams is present.
+     */
     private static final class Reactive {
         private Reactive() {}
 

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets the caches of one manager bypass a store that does not respond, so that not every call waits for its timeout. A
- * read in the background finds out when the store is back. Thread-safe.
+ * background read detects when the store is available again. Thread-safe.
  */
 final class CacheCircuitBreaker {
     private static final Logger LOG = LoggerFactory.getLogger(KvCacheManager.class);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The byte 0xff does not occur in UTF-8, so no cache name and no key text can reach into the keys that follow it.
  */
 final class CacheLayout {
-    /** Bounds the markers of each kind. Keys that share one cost each other a put at worst. */
+    /** Limits the number of markers of each kind. If two keys share a marker, the worst case is a skipped put. */
     private static final int MARKERS = 1_024;
 
     /** The longest key that a member can be configured to accept. */

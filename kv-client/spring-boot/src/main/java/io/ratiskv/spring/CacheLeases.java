@@ -40,7 +40,7 @@ final class CacheLeases {
     private final KvClient client;
     private final Clock clock;
     private final Duration timeToLive;
-    /** How long a lease takes new entries. */
+    /** How long new entries are attached to the same lease. */
     private final Duration shared;
 
     /** By lease; bounded by the leases of the cluster, and empty unless the time to live needs renewals. */
@@ -136,7 +136,10 @@ final class CacheLeases {
         }
     }
 
-    /** Renews, one at a time, the leases that would end before their entries. Call it every {@link #RENEWAL_INTERVAL}. */
+    /**
+     * Renews, one at a time, the leases that would expire before their entries. Call it every
+     * {@link #RENEWAL_INTERVAL}.
+     */
     CompletableFuture<Void> renew() {
         long now = clock.millis();
         renewals.values().removeIf(renewal -> renewal.neededUntilMillis() <= now);

@@ -12,7 +12,9 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
-/** Finds the {@link DeferredWrites} of the calling thread's transaction, global or local. Both libraries are optional. */
+/**
+ * Finds the {@link DeferredWrites} of the calling thread's transaction, global or local. Both libraries are optional.
+ */
 final class CacheTransactions {
     private static final boolean HAS_LOCAL =
             isPresent("org.springframework.transaction.support.TransactionSynchronizationManager");
@@ -77,7 +79,7 @@ final class CacheTransactions {
             return TransactionSynchronizationManager.isCurrentTransactionReadOnly();
         }
 
-        /** Before the application's callbacks, which may tell other instances about the change. */
+        /** Runs before the application's callbacks, which may notify other instances of the change. */
         @Override
         public int getOrder() {
             return Ordered.HIGHEST_PRECEDENCE;
@@ -104,8 +106,8 @@ final class CacheTransactions {
     }
 
     /**
-     * Global transactions. Their puts become evictions, because a local transaction inside can roll back on its own,
-     * and because a called service learns of the decision late, when its value may be outdated.
+     * Tracks the writes of global transactions. Their puts become evictions, because a nested local transaction can
+     * roll back on its own, and because a called service learns the decision late, when its value may be outdated.
      */
     private static final class Global {
         private final ConfigurableListableBeanFactory beans;

@@ -10,7 +10,7 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * Lets a caller wait for its write, so that other instances see it when the call returns. The write continues in the
- * background after the timeout, after an interrupt, and at once on a thread that must not block.
+ * background after the timeout or an interrupt. A thread that must not block does not wait at all.
  */
 final class CacheWaits {
     private static final boolean HAS_REACTOR =

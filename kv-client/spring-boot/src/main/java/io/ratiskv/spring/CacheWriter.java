@@ -24,7 +24,7 @@ final class CacheWriter {
     /** Beyond this many pending evictions, the whole cache is cleared instead. */
     static final int PENDING_MAX = 10_000;
 
-    /** Leaves most of the client's open calls to the application. */
+    /** Leaves most of the client's limit on calls in flight to the application. */
     private static final int RETRIES_IN_FLIGHT_MAX = 64;
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
@@ -34,10 +34,10 @@ final class CacheWriter {
     private final CacheTimer timer;
     private final CacheCounters counters;
 
-    // All guarded by this. Bounded by the client's limit on open calls, beyond which writes fail at once.
+    // All guarded by this. Bounded by the client's limit on calls in flight, beyond which writes fail immediately.
     private final Map<Bytes, InFlight> inFlight = new HashMap<>();
     private final Map<Bytes, Pending> pending = new LinkedHashMap<>();
-    /** Orders requests and attempts: an attempt settles only what was requested before it began. */
+    /** Orders requests and attempts: an attempt settles only what was requested before it started. */
     private long sequence;
     /** The sequence number of the last clear that has not succeeded yet; 0 if there is none. */
     private long pendingClear;
@@ -49,7 +49,7 @@ final class CacheWriter {
     private record Pending(CacheKey key, long sequence) {}
 
     private static final class InFlight {
-        /** Of {@link #next}, or else of the write in flight. */
+        /** The result of {@link #next} or, if there is none, of the write in flight. */
         CompletableFuture<Boolean> last = new CompletableFuture<>();
 
         @Nullable
@@ -262,7 +262,7 @@ final class CacheWriter {
                         : CompletableFuture.completedFuture(null));
     }
 
-    /** Counts the failure of a call to the store, including one that is thrown at once. */
+    /** Counts the failure of a call to the store, including one that is thrown synchronously. */
     private CompletableFuture<Boolean> call(Supplier<CompletableFuture<Boolean>> call) {
         return CompletableFuture.completedFuture(false)
                 .thenCompose(ready -> call.get())

@@ -24,7 +24,9 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Collects the result types of {@code @Cacheable} and {@code @CachePut} methods, which Spring does not tell a cache. */
+/**
+ * Collects the result types of {@code @Cacheable} and {@code @CachePut} methods, which Spring does not pass to a cache.
+ */
 final class CachedMethods implements BeanPostProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(CachedMethods.class);
 
@@ -81,7 +83,9 @@ final class CachedMethods implements BeanPostProcessor {
         }
     }
 
-    /** Spring caches the content of an {@code Optional}, a future or a {@code Mono}, and the items of a {@code Flux}. */
+    /**
+     * Spring caches the content of an {@code Optional}, a future or a {@code Mono}, and the items of a {@code Flux}.
+     */
     private static ValueType cachedType(ResolvableType result) {
         Class<?> raw = result.resolve(Object.class);
         if (raw == Optional.class || (raw != Object.class && raw.isAssignableFrom(CompletableFuture.class))) {

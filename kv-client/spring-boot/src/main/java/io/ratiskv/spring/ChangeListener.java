@@ -44,7 +44,7 @@ final class ChangeListener implements Listener {
                 : null;
         if (!wantsItems && valueType == null && !parameters.equals(List.of(Event.class))) {
             throw method.refusal(
-                    "has parameters that it cannot be given.",
+                    "has parameters that are not supported.",
                     "A watch listener takes one parameter: KvChange<YourType>, Event or WatchItem.");
         }
         if (settings.declare()

@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.springframework.cache.support.NullValue;
 
-/** The application's own codec. It is not trusted to restore types: JSON read as {@code Object} yields maps. */
+/**
+ * Encodes cached values with the application's own codec. It verifies that the codec restores the type of a value: JSON
+ * that is read as {@code Object}, for example, yields maps.
+ */
 final class CodecValues implements CacheFormat {
     private final Codec<Object> codec;
 

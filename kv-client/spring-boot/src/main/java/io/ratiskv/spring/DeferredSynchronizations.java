@@ -16,14 +16,17 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /**
- * Takes the place of the synchronizations of one local transaction when that commits, and completes them with the global
- * outcome. Resources that they have bound to the thread are unbound in the meantime, so that the next local transaction
- * does not find them, and are bound again on the thread that completes them.
+ * Replaces the synchronizations of one local transaction when it commits, and completes them with the global outcome.
+ * Resources that they have bound to the thread are unbound in the meantime, so that the next local transaction does not
+ * find them, and are bound again on the thread that completes them.
  */
 final class DeferredSynchronizations implements TransactionSynchronization {
     private static final Logger LOG = LoggerFactory.getLogger(KvTransactional.class);
 
-    /** Their synchronizations release connections and sessions, which must happen before the databases are prepared. */
+    /**
+     * The synchronizations of these packages release connections and sessions, which must happen before the databases
+     * are prepared.
+     */
     private static final List<String> DATA_ACCESS_PACKAGES =
             List.of("org.springframework.jdbc.", "org.springframework.orm.", "org.hibernate.", "org.mybatis.");
 
@@ -38,7 +41,7 @@ final class DeferredSynchronizations implements TransactionSynchronization {
         this.local = local;
     }
 
-    /** The one that is registered for this local transaction. */
+    /** Returns the instance that is registered for this local transaction. */
     static Optional<DeferredSynchronizations> of(TransactionExecution local) {
         return TransactionSynchronizationManager.getSynchronizations().stream()
                 .filter(DeferredSynchronizations.class::isInstance)
@@ -47,7 +50,7 @@ final class DeferredSynchronizations implements TransactionSynchronization {
                 .findFirst();
     }
 
-    /** @param takesPart asked only if there is something to defer, because the answer may need a connection */
+    /** @param takesPart called only if there is something to defer, because it may need a connection */
     void takeOver(BooleanSupplier takesPart) {
         List<TransactionSynchronization> others = TransactionSynchronizationManager.getSynchronizations().stream()
                 .filter(each -> !equals(each))
@@ -61,7 +64,7 @@ final class DeferredSynchronizations implements TransactionSynchronization {
         others.stream()
                 .filter(DeferredSynchronizations::isDataAccess)
                 .forEach(TransactionSynchronizationManager::registerSynchronization);
-        // Last, so that the others have unbound their resources by then.
+        // Registered last, so that the others have unbound their resources before it runs.
         TransactionSynchronizationManager.registerSynchronization(this);
     }
 

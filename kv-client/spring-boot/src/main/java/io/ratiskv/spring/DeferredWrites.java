@@ -10,17 +10,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The writes of one transaction to the caches of one manager, held back until it ends. Thread-safe, because a
+ * Buffers the writes of one transaction to the caches of one manager until the transaction ends. Thread-safe, because a
  * transaction can end on another thread.
  */
 final class DeferredWrites {
-    /** For each cache. Beyond it, the transaction clears the cache instead. */
+    /** The limit for each cache. Beyond it, the transaction clears the cache instead. */
     private static final int WRITES_MAX = 10_000;
 
-    /** For each cache. Beyond it, further puts become evictions. */
+    /** The limit for each cache. Beyond it, further puts become evictions. */
     private static final long BYTES_MAX = 32 * 1024 * 1024;
 
-    /** Leaves most of the client's open calls to the application. */
+    /** Leaves most of the client's limit on calls in flight to the application. */
     private static final int IN_FLIGHT_MAX = 128;
 
     private final CacheWaits waits;

@@ -38,7 +38,7 @@ final class GlobalEventListenerFactory extends TransactionalEventListenerFactory
     public ApplicationListener<?> createApplicationListener(String bean, Class<?> type, Method method) {
         boolean hasLocalTransactions = beans.containsBean(SPRING_FACTORY);
         if (hasLocalTransactions) {
-            // For its validation of the method.
+            // Called only because it validates the method.
             beans.getBean(SPRING_FACTORY, EventListenerFactory.class).createApplicationListener(bean, type, method);
         }
         return new TransactionalApplicationListenerMethodAdapter(bean, type, method) {

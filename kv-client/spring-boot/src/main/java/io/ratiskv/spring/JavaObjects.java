@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ConfigurableObjectInputStream;
 import org.springframework.core.serializer.support.SerializingConverter;
 
-/** Java serialization. Without a filter, a user who may write to the cache can have the application load any class. */
+/**
+ * Encodes cached values with Java serialization. Without a filter, a user who may write to the cache can make the
+ * application load any class.
+ */
 final class JavaObjects implements CacheFormat {
     /** Hash tables are allocated for more elements than they hold, but no array is this much longer than its input. */
     private static final int ARRAY_ELEMENTS_PER_BYTE_MAX = 16;

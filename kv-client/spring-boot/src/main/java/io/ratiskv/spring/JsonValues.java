@@ -18,10 +18,10 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * JSON with the application's mapper: a line that labels the type, then the document.
+ * Encodes cached values as JSON with the application's mapper: a line that labels the type, followed by the document.
  *
  * <p>The label only selects among the {@link CacheTypes}, so an entry cannot make the application load a class. It
- * includes a hash of the type's fields, so an entry of a release with other fields is not decoded.
+ * includes a hash of the type's fields, so an entry that was written by a release with other fields is not decoded.
  */
 final class JsonValues implements CacheFormat {
     private final KvJson json;

@@ -37,8 +37,11 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /**
- * A {@link KvClient} from {@code ratis-kv.*}, and what Spring does with it. Every bean gives way to one of the
- * application's own.
+ * Creates a {@link KvClient} from the properties {@code ratis-kv.*}, and integrates it with Spring: {@link KvListener}
+ * methods, {@link KvTemplate}, queue declarations, caches, metrics and the health indicator.
+ *
+ * <p>If the application defines its own {@code KvClient}, {@link KvJson}, {@code KvTemplate}, {@code CacheManager} or a
+ * bean named {@code ratisKvHealthIndicator}, the starter uses that bean and does not create one.
  */
 @AutoConfiguration(
         beforeName = {
@@ -50,11 +53,11 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 public class KvAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(KvAutoConfiguration.class);
 
-    /** As Boot does with its own indicators. */
+    /** Falls back to the default for all indicators, as Boot's own indicators do. */
     private static final String HEALTH =
             "${management.health.ratis-kv.enabled:${management.health.defaults.enabled:true}}";
 
-    /** Closing it waits for calls that are open. */
+    /** Closing the client waits for the calls in flight. */
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     KvClient kvClient(
@@ -75,29 +78,32 @@ public class KvAutoConfiguration {
 
     private static void unreachable(Reachability.Problem problem, KvProperties properties, KvClient client) {
         String sentence = "The cluster at ratis-kv.endpoints=" + String.join(",", properties.endpoints())
-                + " does not serve this application: " + problem.sentence();
+                + " is not available to this application: " + problem.sentence();
         if (properties.ifUnreachable() == KvProperties.Unreachable.FAIL) {
             client.close();
             throw new KvSetupException(
                     sentence, problem.remedy() + ", or set ratis-kv.if-unreachable=warn to start without it.", null);
         }
-        LOG.warn("{}. The application starts, and its calls fail until it does. {}.", sentence, problem.remedy());
+        LOG.warn(
+                "{}. The application starts, but its calls fail until the cluster is available. {}.",
+                sentence,
+                problem.remedy());
     }
 
-    /** Methods with {@link KvListener}. */
+    /** Calls the methods that are annotated with {@link KvListener}. */
     @Bean
     static KvListeners kvListeners(
             ObjectProvider<KvClient> client, ObjectProvider<KvProperties> properties, Environment environment) {
         return new KvListeners(client, properties, environment);
     }
 
-    /** With {@code spring.main.lazy-initialization} nobody would ask for a bean that only listens. */
+    /** With {@code spring.main.lazy-initialization}, a bean that only has listeners would never be created. */
     @Bean
     static LazyInitializationExcludeFilter kvListenersAreNotLazy() {
         return (name, definition, type) -> !KvListeners.methods(type).isEmpty();
     }
 
-    /** An application that wants virtual threads has its listeners called on them, too. */
+    /** Runs listeners on virtual threads if the application has enabled them. */
     @Bean
     @Order(Ordered.HIGHEST_PRECEDENCE)
     @ConditionalOnProperty("spring.threads.virtual.enabled")
@@ -111,7 +117,7 @@ public class KvAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MeterRegistry.class)
     static class Metrics {
-        /** An application without Boot's observations may still have meters. */
+        /** Also records timers in an application that has a meter registry but no observation registry. */
         @Bean
         KvClientCustomizer kvObservations(
                 ObjectProvider<ObservationRegistry> observations, ObjectProvider<MeterRegistry> meters) {
@@ -140,7 +146,7 @@ public class KvAutoConfiguration {
                     .register(registry));
         }
 
-        /** With the tags of Boot's own metrics of caches: Prometheus takes no others beside them. */
+        /** Uses the tags of Boot's own cache metrics, because Prometheus requires the same tags for one metric name. */
         @Bean
         MeterBinder kvNearCacheMeters(ApplicationContext context) {
             return registry -> context.getBeansOfType(NearCache.class)

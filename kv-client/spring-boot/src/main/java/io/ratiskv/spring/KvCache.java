@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 
 /**
- * One of Spring's caches in the store.
+ * Implements one of Spring's caches on the store.
  *
  * <p>No failure of the store, of a key or of a value reaches the caller: a lookup misses, a put becomes an eviction,
- * and an eviction is retried. Writes inside a transaction wait for its end. Thread-safe.
+ * and an eviction is retried. Writes inside a transaction are deferred until it ends. Thread-safe.
  */
 final class KvCache implements Cache {
     /** After this long, a caller stops waiting for the load of another one and loads the value itself. */
     private static final Duration LOAD_WAIT_MAX = Duration.ofMinutes(1);
 
-    /** {@link #putIfAbsent} gives up if other writers change the entry this often and leave no value. */
+    /** {@link #putIfAbsent} stops retrying if other writers change the entry this often and leave no value. */
     private static final int PUT_IF_ABSENT_ATTEMPTS_MAX = 3;
 
     /** Spring calls an asynchronous method on the thread that reports the miss; that must not be the JDK's timer. */
@@ -298,7 +298,7 @@ final class KvCache implements Cache {
         evictionOf(key).ifPresent(eviction -> waits.forWrite(write(eviction)));
     }
 
-    /** Evicts at once, and again after a transaction, because other callers can load the old value until then. */
+    /** Evicts immediately, and again after a transaction, because other callers can load the old value until then. */
     @Override
     public boolean evictIfPresent(Object key) {
         Optional<CacheWrite> eviction = evictionOf(key);

@@ -24,7 +24,7 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** The cache manager for {@code ratis-kv.cache.*}, and the metrics of all {@link KvCacheManager} beans. */
+/** Creates the cache manager for {@code ratis-kv.cache.*}, and the metrics of all {@link KvCacheManager} beans. */
 @Configuration(proxyBeanMethods = false)
 class KvCacheConfiguration {
     private static final String PREFIX = "ratis-kv.cache.prefix";

@@ -23,10 +23,12 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 
 /**
- * Spring's caches in the store, shared by all instances of an application. A cache is created on first use.
+ * A Spring {@link CacheManager} that keeps its caches in the store, where all instances of an application share them. A
+ * cache is created on first use. The starter creates this bean if {@code ratis-kv.cache.prefix} is set.
  *
- * <p>A failure of the store, of a key or of a value is counted and logged, and never reaches the cached method. The
- * caches follow Spring's transactions themselves and need no decorator for that. Thread-safe.
+ * <p>A failure of the store, or a key or value that cannot be encoded, is counted and logged, and never reaches the
+ * cached method. The caches are aware of Spring's transactions and need no decorator for that. This class is
+ * thread-safe.
  */
 public final class KvCacheManager implements CacheManager, BeanFactoryAware, DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(KvCacheManager.class);
@@ -43,18 +45,18 @@ public final class KvCacheManager implements CacheManager, BeanFactoryAware, Dis
     private final List<Consumer<KvCache>> observers = new ArrayList<>();
 
     /**
-     * Uses a codec of the application, and the defaults of all further properties.
+     * Creates a manager that encodes values with the given codec, and uses the defaults for all other properties.
      *
-     * @param prefix of all keys
-     * @param timeToLive of entries; zero: until they are evicted
-     * @param codec of values; a value that it decodes as another type is not cached
+     * @param prefix the prefix of all keys in the store
+     * @param timeToLive the time to live of entries, or zero to keep them until they are evicted
+     * @param codec the codec for values; a value that it decodes as a different type is not cached
      */
     public KvCacheManager(KvClient client, String prefix, Duration timeToLive, Codec<Object> codec) {
         this(client, new KvProperties.Cache(prefix, timeToLive), codec);
     }
 
     /**
-     * Uses a codec of the application instead of the format in the properties.
+     * Creates a manager that encodes values with the given codec instead of the format in the properties.
      *
      * @throws KvSetupException if the prefix is missing or a duration is out of range
      */
@@ -168,7 +170,9 @@ public final class KvCacheManager implements CacheManager, BeanFactoryAware, Dis
         }
     }
 
-    /** Gives unfinished writes one more timeout, logs the evictions that are lost, and stops retrying. */
+    /**
+     * Waits up to one cache timeout for unfinished writes, logs a warning if evictions are lost, and stops retrying.
+     */
     @Override
     public void destroy() {
         List<KvCache> all = List.copyOf(caches.values());

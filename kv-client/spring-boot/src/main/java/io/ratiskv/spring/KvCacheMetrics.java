@@ -7,7 +7,10 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.cache.CacheMeterBinder;
 import org.jspecify.annotations.Nullable;
 
-/** The metrics of one cache in this instance. It has no {@code cache.size}: counting would read every entry. */
+/**
+ * Reports the metrics of one cache in this instance. There is no {@code cache.size}, because counting would read every
+ * entry.
+ */
 final class KvCacheMetrics extends CacheMeterBinder<KvCache> {
     private final KvCache cache;
 

@@ -3,9 +3,11 @@ package io.ratiskv.spring;
 import java.util.Optional;
 
 /**
- * One change of a key, for a {@link KvListener} that watches typed values.
+ * A change of one key, as passed to a {@link KvListener} that watches typed values.
  *
- * @param value the new value, decoded as {@link KvTemplate} does; empty if the key was deleted
+ * @param <T> the type to which values are decoded
+ * @param key the complete key, including the watched prefix
+ * @param value the new value, decoded as by {@link KvTemplate}; empty if the key was deleted
  * @param revision the revision of the change
  */
 public record KvChange<T>(String key, Optional<T> value, long revision) {}

@@ -14,8 +14,11 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * The settings that the application imports with {@code spring.config.import=ratis-kv:PREFIX}. A change in the store is applied
- * only if a restart would accept it; otherwise the environment and all beans keep their values. Thread-safe.
+ * Gives access to the settings that the application imports with {@code spring.config.import=ratis-kv:PREFIX}. Inject
+ * the bean of this type; it is thread-safe.
+ *
+ * <p>A change in the store is applied only if the application would also accept it at a restart. Otherwise the
+ * environment and all beans keep their values.
  */
 public final class KvConfig {
     private static final Logger LOG = LoggerFactory.getLogger(KvConfig.class);
@@ -36,11 +39,13 @@ public final class KvConfig {
     }
 
     /**
-     * Follows an immutable {@code @ConfigurationProperties} bean, such as a record. The supplier returns an instance with the
-     * settings that were applied last, and never blocks. An instance that was injected directly keeps its values.
+     * Returns a supplier of the current instance of an immutable {@code @ConfigurationProperties} bean, such as a
+     * record. The supplier returns an instance with the most recently applied settings, and never blocks. An instance
+     * that was injected directly keeps its original values.
      *
-     * @throws IllegalArgumentException if the bean is not bound through its constructor
-     * @throws org.springframework.beans.factory.NoSuchBeanDefinitionException unless there is exactly one bean of this type
+     * @throws IllegalArgumentException if the bean does not use constructor binding
+     * @throws org.springframework.beans.factory.NoSuchBeanDefinitionException unless there is exactly one bean of this
+     *     type
      */
     public <T> Supplier<T> latest(Class<T> type) {
         return refresher.latest(type);

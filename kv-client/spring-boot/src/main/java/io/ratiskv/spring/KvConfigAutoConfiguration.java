@@ -17,10 +17,11 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Keeps the settings of {@code spring.config.import=ratis-kv:} current, and reports their state.
+ * Keeps the settings of {@code spring.config.import=ratis-kv:} up to date, and reports their state as metrics and in
+ * the health endpoint.
  *
- * <p>The health status is always UP and the details carry the state: every instance rejects the same change, and would otherwise
- * leave the load balancer at the same moment although it still works.
+ * <p>The health status is always UP, and the details contain the state. Every instance rejects the same invalid change,
+ * so a DOWN status would remove all of them from the load balancer at the same moment although they still work.
  */
 @AutoConfiguration
 public class KvConfigAutoConfiguration {
@@ -71,7 +72,7 @@ public class KvConfigAutoConfiguration {
                                         "ratis.kv.config.keys",
                                         () -> source.values().size())
                                 .tag("prefix", source.prefix())
-                                .description("Keys of an import")
+                                .description("Number of keys in an import")
                                 .register(registry));
             };
         }

@@ -78,7 +78,9 @@ record KvConfigBean(
         return target == null ? bean : withoutProxies(target);
     }
 
-    /** The pool that the bean's factory method returned, if a post-processor has wrapped it, as for global transactions. */
+    /**
+     * The pool that the bean's factory method returned, if a post-processor has wrapped it, as for global transactions.
+     */
     private static @Nullable Object unwrapped(@Nullable Object bean, BeanDefinition definition) {
         Method factory = definition instanceof RootBeanDefinition root ? root.getResolvedFactoryMethod() : null;
         if (factory == null || !(bean instanceof DataSource wrapper)) {
@@ -101,7 +103,10 @@ record KvConfigBean(
         return definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT;
     }
 
-    /** Whether it must be closed or stopped, as a connection pool must. A second instance of such a bean is never started. */
+    /**
+     * Whether it must be closed or stopped, as a connection pool must. A second instance of such a bean is never
+     * started.
+     */
     boolean isResource() {
         List<String> destroyMethods =
                 Arrays.asList(Objects.requireNonNullElse(definition.getDestroyMethodNames(), new String[0]));

@@ -3,7 +3,7 @@ package io.ratiskv.spring;
 import java.util.Set;
 import org.springframework.context.ApplicationEvent;
 
-/** Settings from {@code spring.config.import=ratis-kv:} have changed, and are in place. */
+/** Published after a change of the settings imported with {@code spring.config.import=ratis-kv:} has been applied. */
 public final class KvConfigChangedEvent extends ApplicationEvent {
     private static final long serialVersionUID = 1;
 
@@ -14,7 +14,7 @@ public final class KvConfigChangedEvent extends ApplicationEvent {
         this.properties = new java.util.HashSet<>(properties);
     }
 
-    /** Their names, those that were removed among them. */
+    /** Returns the names of the properties that were added, changed or removed. */
     public Set<String> properties() {
         return Set.copyOf(properties);
     }

@@ -22,11 +22,12 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.util.ClassUtils;
 
 /**
- * Creates a second instance of a properties bean, as a restart with another environment would. Boot's own post-processor binds it
- * in a temporary context, so the application's converters, validators and binding options apply.
+ * Creates a second instance of a properties bean, as a restart with another environment would. Boot's own
+ * post-processor binds it in a temporary context, so the application's converters, validators and binding options
+ * apply.
  *
- * <p>The temporary context finds its dependencies in the application's bean factory. It is not a child context, so the application
- * receives none of its events.
+ * <p>The temporary context finds its dependencies in the application's bean factory. It is not a child context, so the
+ * application receives none of its events.
  */
 final class KvConfigCopies implements AutoCloseable {
     private final GenericApplicationContext context = new GenericApplicationContext();
@@ -68,8 +69,8 @@ final class KvConfigCopies implements AutoCloseable {
     }
 
     /**
-     * A resource is created by its no-argument constructor and only bound: its factory method or initialization could open
-     * connections or ports.
+     * A resource is created by its no-argument constructor and only bound: its factory method or initialization could
+     * open connections or ports.
      *
      * @return empty for a resource without such a constructor
      * @throws RuntimeException what a restart would fail with

@@ -7,7 +7,10 @@ import org.springframework.boot.context.properties.bind.validation.BindValidatio
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.validation.FieldError;
 
-/** Describes why a change was refused without the messages of Spring's exceptions, which quote values that may be secrets. */
+/**
+ * Describes why a change was rejected. It omits the messages of Spring's exceptions, which quote values that may be
+ * secrets.
+ */
 final class KvConfigFailures {
     private KvConfigFailures() {}
 

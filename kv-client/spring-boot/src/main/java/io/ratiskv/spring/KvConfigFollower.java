@@ -25,8 +25,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 /**
  * Reads all imports at one revision whenever a watch reports a change, and passes them to {@link KvConfig}.
  *
- * <p>The watches are only a signal. A commit that spans several imports therefore arrives whole, and lost history needs no special
- * handling. After any failure the follower starts over with a new client, which a restored cluster requires.
+ * <p>The watches are only a signal. A commit that spans several imports therefore arrives whole, and lost history needs
+ * no special handling. After any failure the follower starts over with a new client, which a restored cluster requires.
  *
  * <p>Thread: one of its own, {@code kv-config}, if there are imports.
  */

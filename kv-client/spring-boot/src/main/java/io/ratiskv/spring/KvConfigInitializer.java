@@ -12,15 +12,19 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 
-/** Checks before any bean exists that the imports came from the application's cluster, and protects them from being reloaded. */
+/**
+ * Checks before any bean exists that the imports came from the application's cluster, and protects them from being
+ * reloaded.
+ */
 final class KvConfigInitializer implements ApplicationContextInitializer<ConfigurableApplicationContext> {
     private static final String ENDPOINTS = "ratis-kv.endpoints";
     private static final String DEFAULT_PROPERTIES = "defaultProperties";
 
     /**
-     * Spring Cloud's refresh loads all imports again, into a new environment to which it copies only the command line and the
-     * default properties. Through this default property the loader finds the running sources and returns them. Reading the store
-     * instead would bypass validation and, in a test, use the endpoints of {@code application.properties}.
+     * Spring Cloud's refresh loads all imports again, into a new environment to which it copies only the command line
+     * and the default properties. Through this default property the loader finds the running sources and returns them.
+     * Reading the store instead would bypass validation and, in a test, use the endpoints of
+     * {@code application.properties}.
      */
     private static final String RUNNING_IMPORTS = "ratis-kv-internal.imports";
 

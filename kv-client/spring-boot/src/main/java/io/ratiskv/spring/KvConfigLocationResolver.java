@@ -14,7 +14,7 @@ final class KvConfigLocationResolver implements ConfigDataLocationResolver<KvCon
     /** Includes misspellings, which Boot would take for a directory and, after {@code optional:}, ignore. */
     private static final Pattern SIMILAR_SCHEME = Pattern.compile("(?i)ratis[-_. ]?(kv)?:");
 
-    /** Before the resolver of files, which takes everything. */
+    /** Runs before the resolver for files, which accepts every location. */
     @Override
     public int getOrder() {
         return -1;
@@ -29,15 +29,15 @@ final class KvConfigLocationResolver implements ConfigDataLocationResolver<KvCon
     public List<KvConfigResource> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         if (!location.hasPrefix(SCHEME)) {
             throw new KvSetupException(
-                    "spring.config.import=" + location + " is misspelt.",
-                    "Begin the location with " + SCHEME + ", for instance ratis-kv:config/shop/.",
+                    "spring.config.import=" + location + " is misspelled.",
+                    "Start the location with " + SCHEME + ", for example ratis-kv:config/shop/.",
                     null);
         }
         String prefix = location.getNonPrefixedValue(SCHEME);
         if (prefix.isEmpty()) {
             throw new KvSetupException(
-                    "spring.config.import=ratis-kv: names no keys.",
-                    "Add what the keys begin with, for instance ratis-kv:config/shop/.",
+                    "spring.config.import=ratis-kv: has no key prefix.",
+                    "Add the prefix of the keys to import, for example ratis-kv:config/shop/.",
                     null);
         }
         List<KvPropertySource> running = KvConfigInitializer.runningImports(context.getBinder());

@@ -12,7 +12,7 @@ import org.springframework.boot.logging.LoggerGroup;
 import org.springframework.boot.logging.LoggerGroups;
 import org.springframework.boot.logging.LoggingSystem;
 
-/** A change of {@code logging.level.*}, which Boot applies only at startup. */
+/** Applies a change of {@code logging.level.*}, which Boot itself applies only at startup. */
 final class KvConfigLogLevels {
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("logging.level");
 

@@ -13,8 +13,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The accessors of one property of a properties bean. Like Boot's binder, and unlike {@code java.beans}, it accepts relaxed names,
- * package-private methods and fluent setters.
+ * The accessors of one property of a properties bean. Like Boot's binder, and unlike {@code java.beans}, it accepts
+ * relaxed names, package-private methods and fluent setters.
  */
 record KvConfigProperty(
         @Nullable Method getter,
@@ -62,8 +62,8 @@ record KvConfigProperty(
     }
 
     /**
-     * The value as a setter would take it. That is the field's value if there is a setter: a getter may substitute a default or
-     * derive its result from other properties.
+     * The value as a setter would take it. That is the field's value if there is a setter: a getter may substitute a
+     * default or derive its result from other properties.
      */
     @Nullable
     Object read(Object bean) {

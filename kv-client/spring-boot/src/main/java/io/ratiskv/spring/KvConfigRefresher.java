@@ -22,8 +22,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Changes the imported settings in two steps. {@link #check} does on copies what a restart would do, and changes nothing. {@link
- * #apply} then brings the checked values into the running beans.
+ * Changes the imported settings in two steps. {@link #check} does on copies what a restart would do, and changes
+ * nothing. {@link #apply} then brings the checked values into the running beans.
  *
  * <p>Thread: one at a time, except for {@link #latest}.
  */
@@ -41,7 +41,10 @@ final class KvConfigRefresher {
     /** The beans that have missed a change, by name. */
     private final Map<String, Outdated> outdated = new HashMap<>();
 
-    /** The newest instances of immutable beans, and the names of those that the application reads through {@link #latest}. */
+    /**
+     * The newest instances of immutable beans, and the names of those that the application reads through
+     * {@link #latest}.
+     */
     private final Map<String, Object> newest = new ConcurrentHashMap<>();
 
     private final Set<String> supplied = ConcurrentHashMap.newKeySet();
@@ -205,8 +208,8 @@ final class KvConfigRefresher {
     }
 
     /**
-     * Creates the beans of {@code @RefreshScope} that a restart would create. They are not tried on copies, because they may
-     * depend on the updated beans and open resources.
+     * Creates the beans of {@code @RefreshScope} that a restart would create. They are not tried on copies, because
+     * they may depend on the updated beans and open resources.
      *
      * @return why one of them cannot be created
      */

@@ -25,9 +25,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Transfers the changed properties from a validated copy to the running bean: all of them or, if the bean refuses one, none.
- * Properties that did not change are not touched, unless the bean has initialization callbacks. These never run twice on one
- * object: the running bean takes the fields of the copy, on which they have run once.
+ * Transfers the changed properties from a validated copy to the running bean: all of them or, if the bean refuses one,
+ * none. Properties that did not change are not touched, unless the bean has initialization callbacks. These never run
+ * twice on one object: the running bean takes the fields of the copy, on which they have run once.
  */
 final class KvConfigUpdate {
     private static final String READING = "reading its properties";
@@ -135,7 +135,10 @@ final class KvConfigUpdate {
         }
     }
 
-    /** Tells a group of properties from an object that the initialization has created, such as a compiled pattern. */
+    /**
+     * Distinguishes a group of properties from an object that the initialization has created, such as a compiled
+     * pattern.
+     */
     private boolean isNestedProperties(
             ConfigurationPropertyName name, KvConfigProperty property, Object before, Object after) {
         return property.exists()

@@ -23,7 +23,10 @@ import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Checks a change against the application's {@code @Value} annotations, and tracks which singletons hold an outdated value. */
+/**
+ * Checks a change against the application's {@code @Value} annotations, and tracks which singletons hold an outdated
+ * value.
+ */
 final class KvConfigValues {
     private static final Logger LOG = LoggerFactory.getLogger(KvConfigValues.class);
 

@@ -18,14 +18,15 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * Lets the application's own {@code DataSource}s take part in transactions: whoever asks for such a bean, JDBC, JPA or a
- * {@code @Transactional} method, gets {@link Transactions#database} of it.
+ * Makes the application's {@code DataSource} beans take part in global transactions. Each configured bean is replaced
+ * by the wrapper from {@link Transactions#database}, so JDBC, JPA and {@code @Transactional} methods all use the
+ * wrapper.
  */
 final class KvDataSources implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton {
     static final String DATABASES = "ratis-kv.transactions.databases";
     private static final String INBOX_TABLE = "ratis-kv.transactions.inbox-table";
 
-    /** By database. Read here, for beans of this kind are made before all others. */
+    /** Bean names by database name. Bound here, because post-processors are created before all other beans. */
     private final Map<String, String> beansOfDatabases;
 
     private final String inboxTable;
@@ -59,7 +60,7 @@ final class KvDataSources implements BeanPostProcessor, BeanFactoryAware, SmartI
     private DataSource takingPart(
             ConfigurableListableBeanFactory beans, String database, DataSource pool, String name) {
         Transactions transactions = beans.getBean(Transactions.class);
-        // They need the pool until they are closed.
+        // These beans need the pool until they are closed.
         for (String dependent : beans.getBeanNamesForType(Transactions.class, true, false)) {
             beans.registerDependentBean(name, dependent);
         }
@@ -69,7 +70,7 @@ final class KvDataSources implements BeanPostProcessor, BeanFactoryAware, SmartI
         } catch (NotPreparableException unfit) {
             throw new KvSetupException(
                     property + " cannot take part in transactions: " + unfit.getMessage(),
-                    "Change that in the database, or remove the property.",
+                    "Correct the configuration of the database, or remove the property.",
                     unfit);
         } catch (InvalidArgumentException wrong) {
             if (wrong.field().equals("inboxTable")) {
@@ -78,7 +79,7 @@ final class KvDataSources implements BeanPostProcessor, BeanFactoryAware, SmartI
             }
             throw new KvSetupException(
                     property + " has a name that cannot be used: " + wrong.getMessage(),
-                    "Name the database otherwise: " + DATABASES + ".NAME=" + name + ".",
+                    "Choose another name for the database: " + DATABASES + ".NAME=" + name + ".",
                     wrong);
         }
     }
@@ -93,8 +94,9 @@ final class KvDataSources implements BeanPostProcessor, BeanFactoryAware, SmartI
             if (!all.containsBean(name) || !all.isTypeMatch(name, DataSource.class)) {
                 throw new KvSetupException(
                         DATABASES + "." + database + "=" + name + " names no bean of type DataSource.",
-                        "The application has these: " + List.of(all.getBeanNamesForType(DataSource.class))
-                                + ". That of spring.datasource.* is called dataSource.",
+                        "The application has these DataSource beans: "
+                                + List.of(all.getBeanNamesForType(DataSource.class))
+                                + ". The bean that spring.datasource.* configures is named dataSource.",
                         null);
             }
         });

@@ -21,8 +21,8 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Creates the queues and bindings that the application declares as beans or properties. It never changes or removes what
- * exists. If the cluster is unreachable at startup, it retries in the background. Thread-safe.
+ * Creates the queues and bindings that the application declares as beans or properties. It never changes or removes
+ * what exists. If the cluster is unreachable at startup, it retries in the background. Thread-safe.
  */
 final class KvDeclarations implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(KvDeclarations.class);
@@ -63,7 +63,7 @@ final class KvDeclarations implements SmartLifecycle {
         KvClient client = beans.getBeanProvider(KvClient.class).getIfUnique();
         if (client == null) {
             LOG.warn("Queues and bindings are not declared: there are several KvClient beans, and none is primary");
-        } else if (client.queues() != null) { // A mock, in a test of something else, has none.
+        } else if (client.queues() != null) { // Null if the client is a mock in a test.
             Queues queues = client.queues();
             Set<String> visited = new HashSet<>();
             declared.obtain().queues().values().forEach(spec -> declare(queues, spec, visited));
@@ -80,7 +80,7 @@ final class KvDeclarations implements SmartLifecycle {
         if (!visited.add(spec.name())) {
             return;
         }
-        // First, or else it is created implicitly, with the defaults.
+        // The dead-letter queue is created first; otherwise the cluster would create it implicitly, with the defaults.
         QueueSpec deadLetters = declared.obtain()
                 .queues()
                 .get(spec.deadLetterQueue().isEmpty() ? spec.name() + ".dead" : spec.deadLetterQueue());
@@ -134,7 +134,7 @@ final class KvDeclarations implements SmartLifecycle {
         return all;
     }
 
-    /** A declaration without settings only names the queue, and gives way to one with settings. */
+    /** A declaration without settings only names the queue, so one with settings takes precedence. */
     private static void add(Declared all, QueueSpec spec) {
         QueueSpec defaults = QueueSpec.of(spec.name());
         all.queues().merge(spec.name(), spec, (first, second) -> {

@@ -3,7 +3,7 @@ package io.ratiskv.spring;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Has Spring Boot print the problem and what helps in place of a stack. */
+/** Makes Spring Boot print the problem and the remedy of a {@link KvSetupException} instead of a stack trace. */
 final class KvFailureAnalyzer extends AbstractFailureAnalyzer<KvSetupException> {
     @Override
     protected FailureAnalysis analyze(Throwable root, KvSetupException cause) {

@@ -24,13 +24,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Lets the service behind a Feign client take part in the caller's global transaction: {@code
- * Feign.builder().addCapability(new KvFeignCapability(transactions))}, or {@link KvFeignConfiguration} with Spring Cloud.
- * A service that does not take part makes the transaction roll back, so this must not be a bean for all clients.
+ * Propagates the caller's global transaction to the service behind a Feign client. Use
+ * {@code Feign.builder().addCapability(new KvFeignCapability(transactions))}, or {@link KvFeignConfiguration} with
+ * Spring Cloud. A call to a service that does not take part rolls the transaction back, so do not register this class
+ * as a bean for all clients.
  *
  * <p>A request belongs to the transaction of the thread that calls the client, even if a circuit breaker sends it from
- * another. After an attempt that fails or has an error status, the transaction can only roll back, whatever a retry or a
- * fallback returns.
+ * another thread. After an attempt that fails or has an error status, the transaction can only roll back, regardless of
+ * what a retry or a fallback returns.
  */
 public final class KvFeignCapability implements Capability {
     private final Transactions transactions;
@@ -38,6 +39,7 @@ public final class KvFeignCapability implements Capability {
     @SuppressWarnings("ThreadLocalUsage") // each instance serves its own Transactions
     private final ThreadLocal<@Nullable GlobalTransaction> sending = new ThreadLocal<>();
 
+    /** Creates a capability that propagates the current transaction of the given instance. */
     public KvFeignCapability(Transactions transactions) {
         this.transactions = transactions;
     }

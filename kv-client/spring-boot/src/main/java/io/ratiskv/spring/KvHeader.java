@@ -7,9 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a parameter of a {@link KvListener} that receives a header, converted to the parameter's type: {@code String}, a
- * number, an enum, {@code UUID}, {@code Instant} and the like. A message whose header cannot be converted, or is required
- * and missing, is dead-lettered at once.
+ * Marks a parameter of a {@link KvListener} method that receives a message header. The header is converted to the
+ * parameter's type, such as {@code String}, a number, an enum, {@code UUID} or {@code Instant}. A message is
+ * dead-lettered immediately if the header cannot be converted, or if it is required and missing.
  */
 @Documented
 @Target(ElementType.PARAMETER)
@@ -18,6 +18,9 @@ public @interface KvHeader {
     /** The name of the header, which is case-sensitive. */
     String value();
 
-    /** If false, a missing header is passed as null. A parameter of type {@code Optional} is never required. */
+    /**
+     * Whether the header must be present. If false, a missing header is passed as null. A parameter of type
+     * {@code Optional} is never required.
+     */
     boolean required() default true;
 }

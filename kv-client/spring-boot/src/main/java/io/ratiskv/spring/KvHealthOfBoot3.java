@@ -6,13 +6,13 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 
-/** Reports to Boot 3 whether every cluster answers and no listener is stalled. */
+/** The health indicator for Boot 3: reports whether every cluster responds and no listener is stalled. */
 final class KvHealthOfBoot3 extends AbstractHealthIndicator {
     private final ListableBeanFactory beans;
     private final KvListeners listeners;
 
     KvHealthOfBoot3(ListableBeanFactory beans, KvListeners listeners) {
-        super("The cluster could not be asked");
+        super("The health check of the cluster failed");
         this.beans = beans;
         this.listeners = listeners;
     }

@@ -6,13 +6,13 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
-/** Reports to Boot 4 whether every cluster answers and no listener is stalled. */
+/** The health indicator for Boot 4: reports whether every cluster responds and no listener is stalled. */
 final class KvHealthOfBoot4 extends AbstractHealthIndicator {
     private final ListableBeanFactory beans;
     private final KvListeners listeners;
 
     KvHealthOfBoot4(ListableBeanFactory beans, KvListeners listeners) {
-        super("The cluster could not be asked");
+        super("The health check of the cluster failed");
         this.beans = beans;
         this.listeners = listeners;
     }

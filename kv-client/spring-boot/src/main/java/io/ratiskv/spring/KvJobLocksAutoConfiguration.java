@@ -8,7 +8,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
 
-/** ShedLock's {@link LockProvider}, for an application that has ShedLock and no provider of its own. */
+/**
+ * Creates a {@link KvLockProvider} for an application that uses ShedLock and defines no {@link LockProvider} of its
+ * own.
+ */
 @AutoConfiguration(after = KvAutoConfiguration.class)
 @ConditionalOnClass(LockProvider.class)
 @ConditionalOnSingleCandidate(KvClient.class)

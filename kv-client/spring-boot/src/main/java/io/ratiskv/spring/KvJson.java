@@ -19,10 +19,11 @@ public final class KvJson {
     }
 
     /**
-     * Uses this mapper. A bean of type {@code KvJson} replaces the one of the starter.
+     * Creates an instance that uses the given mapper. A bean of type {@code KvJson} replaces the starter's bean.
      *
-     * @param mapper an {@code ObjectMapper} of Jackson 2 or 3; untyped because either library may be absent
-     * @throws IllegalArgumentException if it is neither, or if its format is not JSON
+     * @param mapper an {@code ObjectMapper} of Jackson 2 or 3; declared as {@code Object} because either library may be
+     *     absent
+     * @throws IllegalArgumentException if it is not such a mapper, or if its format is not JSON
      */
     public static KvJson of(Object mapper) {
         return new KvJson(JsonFormats.of(mapper)
@@ -31,7 +32,7 @@ public final class KvJson {
     }
 
     /**
-     * Serializes a value as UTF-8.
+     * Serializes a value as JSON in UTF-8.
      *
      * @throws IllegalArgumentException if the mapper cannot serialize it
      */
@@ -50,12 +51,15 @@ public final class KvJson {
         return format.read(json, type);
     }
 
-    /** A codec for the client's typed views. It throws as {@link #read} does, and also rejects {@code null}. */
+    /**
+     * Returns a codec for the client's typed views. Decoding fails in the same cases as {@link #read}, and also for the
+     * JSON literal {@code null}.
+     */
     public <T> Codec<T> codec(Class<T> type) {
         return codecOf(type);
     }
 
-    /** As {@link #codec(Class)}, for a generic type such as {@code List<Order>}. */
+    /** Returns a codec like {@link #codec(Class)}, for a generic type such as {@code List<Order>}. */
     public <T> Codec<T> codec(ParameterizedTypeReference<T> type) {
         return codecOf(type.getType());
     }

@@ -7,7 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Has a method of a bean called with the messages of a queue, or with changes of keys. Texts may have {@code ${...}}.
+ * Marks a method of a bean that is called with the messages of a queue, or with changes of keys. String attributes may
+ * contain <code>${...}</code> placeholders.
  *
  * <pre>
  * {@literal @}KvListener(queue = "orders")
@@ -17,59 +18,80 @@ import java.lang.annotation.Target;
  * void changed(KvChange&lt;Price&gt; price) { ... }
  * </pre>
  *
- * <p>A queue listener takes any of the body, {@link io.ratiskv.client.ReceivedMessage}, {@link
- * io.ratiskv.client.Transaction}, values with {@link KvHeader} and a {@code String} with {@link KvRoutingKey}. A batch
- * listener takes a {@code List} of bodies or of messages, and optionally the transaction. {@link
- * io.ratiskv.client.MessageHandler} describes the guarantees.
+ * <p>A queue listener takes any of the following: the body, the {@link io.ratiskv.client.ReceivedMessage}, the
+ * {@link io.ratiskv.client.Transaction} that acknowledges it, parameters with {@link KvHeader}, and a {@code String}
+ * with {@link KvRoutingKey}. A batch listener takes a {@code List} of bodies or of messages, and optionally the
+ * transaction. {@link io.ratiskv.client.MessageHandler} describes the delivery guarantees.
  *
  * <p>A body is passed unchanged as {@code String}, {@code byte[]} or {@link io.ratiskv.client.Bytes}, and is decoded by
- * {@link KvJson} for every other type. A message that cannot be decoded is dead-lettered at once.
+ * {@link KvJson} for every other type. A message that cannot be decoded is dead-lettered immediately.
  *
- * <p>A message is acknowledged only after its work has succeeded. If the method returns a {@code CompletionStage}, a {@code
- * Future} or a reactive type such as {@code Mono}, its worker waits until that completes. A method whose outcome cannot be
- * observed, such as {@code @Async void}, is refused at startup with {@link KvSetupException}.
+ * <p>A message is acknowledged only after its work has succeeded. If the method returns a {@code CompletionStage}, a
+ * {@code Future} or a reactive type such as {@code Mono}, its worker waits until the result completes. A method whose
+ * outcome cannot be observed, such as {@code @Async void}, is rejected at startup with {@link KvSetupException}.
  *
- * <p>A watch listener takes one parameter: {@link KvChange} or {@link io.ratiskv.client.Event}, each change from the
- * start on, or {@link io.ratiskv.client.WatchItem}, everything that a watch delivers, with the present state first.
- * An exception thrown for a change is logged, and the next one follows; what must not be lost belongs into a queue.
+ * <p>A watch listener takes one parameter. With {@link KvChange} or {@link io.ratiskv.client.Event}, it receives every
+ * change after the application has started. With {@link io.ratiskv.client.WatchItem}, it receives the current state
+ * first, and then everything else that a watch delivers. If the method throws an exception, the error is logged and the
+ * listener continues with the next change, so use a queue for work that must not be lost.
  *
- * <p>The bean must be a singleton, and is created at startup even if it is lazy. Calls begin when the application has started. At shutdown, running calls have {@code
- * spring.lifecycle.timeout-per-shutdown-phase} to finish.
+ * <p>The bean must be a singleton, and is created at startup even if it is lazy. The first call is made when the
+ * application has started. At shutdown, running calls have {@code spring.lifecycle.timeout-per-shutdown-phase} to
+ * finish.
  */
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface KvListener {
-    /** Name of a queue. It must exist, unless it is declared: with {@link #declare}, as a bean, or as properties. */
+    /**
+     * The name of the queue to consume. The queue must exist, unless it is declared with {@link #declare}, as a bean,
+     * or as properties. Set either this attribute or {@link #watch}.
+     */
     String queue() default "";
 
     /**
-     * Creates the queue if it does not exist, with the settings that are declared as a {@link io.ratiskv.client.QueueSpec}
-     * bean or as properties, or else with the defaults. An existing queue keeps its settings.
+     * Whether to create the queue if it does not exist. It gets the settings that are declared as a
+     * {@link io.ratiskv.client.QueueSpec} bean or as properties, or the defaults if there are none. An existing queue
+     * keeps its settings.
      */
     boolean declare() default false;
 
-    /** How many messages, or batches, are processed at a time: 1 to 1,000. */
+    /** The number of messages, or batches, that are processed concurrently: 1 to 1,000. */
     int workers() default 1;
 
-    /** How many messages the listener holds at a time, up to 1,000; never fewer than its workers need. */
+    /**
+     * The number of messages that the listener holds at a time, up to 1,000. It never holds fewer than its workers
+     * need, which is also the default.
+     */
     int prefetch() default 0;
 
-    /** The name of a {@link KvErrorHandler} bean. */
+    /** The name of the {@link KvErrorHandler} bean that handles this listener's failures; none by default. */
     String errorHandler() default "";
 
-    /** Exceptions, with their subclasses, that make the message a dead letter at once. */
+    /**
+     * The exceptions, including their subclasses, after which the message is dead-lettered immediately instead of
+     * retried.
+     */
     Class<? extends Throwable>[] noRetryOn() default {};
 
-    /** How long a call may run in total if it needs more than the queue's handler time, such as {@code 2h}. */
+    /**
+     * The total time that a call may run if it needs more than the queue's handler time, such as {@code 2h}. By
+     * default, the handler time applies.
+     */
     String extendUpTo() default "";
 
-    /** The most messages in one call of a batch listener; workers times this is at most 1,000. 0 = up to 100. */
+    /**
+     * The maximum number of messages in one call of a batch listener. Multiplied by {@link #workers}, it must not
+     * exceed 1,000. The default, 0, means up to 100.
+     */
     int batchSize() default 0;
 
-    /** How long a batch listener waits for a batch to fill, such as {@code 2s}, up to a minute; empty = no wait. */
+    /**
+     * How long a batch listener waits for a batch to fill, such as {@code 2s}, up to one minute. By default it does not
+     * wait.
+     */
     String batchWait() default "";
 
-    /** What the keys begin with. */
+    /** The prefix of the keys to watch. Set either this attribute or {@link #queue}. */
     String watch() default "";
 }

@@ -34,7 +34,10 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Finds methods with {@link KvListener}, has them called while the application runs, and reports those that are stalled. */
+/**
+ * Finds the methods with {@link KvListener}, keeps their consumers and watches open while the application runs, and
+ * reports those that are stalled.
+ */
 final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton, SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(KvListener.class);
 
@@ -56,7 +59,7 @@ final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartIni
         this.environment = environment;
     }
 
-    /** Those of a class. */
+    /** Returns the listener methods of a class. */
     static Map<Method, KvListener> methods(Class<?> type) {
         return AnnotationUtils.isCandidateClass(type, KvListener.class)
                 ? MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<KvListener>)
@@ -112,7 +115,7 @@ final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartIni
         return bean;
     }
 
-    /** Each instance of another bean would be called for as long as the application runs. */
+    /** Every instance of a bean with another scope would be called for as long as the application runs. */
     private void requireSingleton(String name, Method method) {
         if (beans().containsBean(name) && !beans().isSingleton(name)) {
             throw new KvSetupException(
@@ -155,7 +158,7 @@ final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartIni
                 .collect(Collectors.toSet());
     }
 
-    /** For health: the reason of each stalled listener. */
+    /** Returns the reason for each stalled listener, for the health indicator. */
     Map<String, String> problems() {
         Map<String, String> problems = new TreeMap<>();
         listeners.forEach(listener -> trouble(listener)

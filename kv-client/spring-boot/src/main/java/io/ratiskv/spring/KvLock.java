@@ -5,26 +5,26 @@ import io.ratiskv.client.recipes.LockLostException;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A fair, reentrant lock of all instances of an application, held by a thread. All objects that one {@link
- * KvLockRegistry} returns for a key are the same lock. It has no conditions.
+ * A fair, reentrant distributed lock that is shared by all instances of an application and held by a thread. All
+ * objects that one {@link KvLockRegistry} returns for a key represent the same lock. Conditions are not supported.
  */
 public interface KvLock extends Lock {
     /**
-     * The fencing token of this thread's hold, which is greater than that of every earlier holder. It remains available
-     * after the lock was lost, until the thread has unlocked it.
+     * Returns the fencing token of the current thread's hold, which is greater than that of every earlier holder. The
+     * token remains available after the lock is lost, until the thread unlocks it.
      *
-     * @throws IllegalMonitorStateException if this thread has not locked it
+     * @throws IllegalMonitorStateException if the current thread has not acquired the lock
      */
     Fence fence();
 
-    /** Whether this thread has locked it and its lease has not expired. */
+    /** Returns whether the current thread has acquired the lock and its lease has not expired. */
     boolean isHeld();
 
     /**
-     * Releases one hold, also if the lock was lost.
+     * Releases one hold, even if the lock was lost.
      *
-     * @throws LockLostException if the lock was lost, so that another holder may have run at the same time
-     * @throws IllegalMonitorStateException if this thread has not locked it
+     * @throws LockLostException if the lock was lost, which means that another holder may have run at the same time
+     * @throws IllegalMonitorStateException if the current thread has not acquired the lock
      */
     @Override
     void unlock();

@@ -24,12 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * ShedLock's locks in the store, so that a scheduled job runs in one instance at a time.
+ * A ShedLock provider that keeps its locks in the store, so that a scheduled job runs in only one instance at a time.
  *
- * <p>A lock is the key {@code PREFIX NAME}; its value is the time at which it ends and the identity of its holder. The
- * key has a lease, so the clocks of the instances do not matter. A duration that no lease can have, below 100 ms or
- * above 24 hours, is judged by the time in the value instead. A holder changes the key only while it has the revision
- * of the holder's own write. Thread-safe; a lock is not bound to a thread.
+ * <p>A lock is a key that consists of the prefix and the lock's name. Its value contains the expiry time and the
+ * identity of the holder. The key has a lease, so the clocks of the instances do not matter. For a duration that a
+ * lease cannot have, below 100 ms or above 24 hours, the expiry time in the value applies instead. A holder changes the
+ * key only while the key still has the revision of the holder's own write.
+ *
+ * <p>This class is thread-safe, and a lock is not bound to a thread.
  */
 public final class KvLockProvider implements ExtensibleLockProvider {
     private static final Logger LOG = LoggerFactory.getLogger(KvLockProvider.class);
@@ -37,16 +39,24 @@ public final class KvLockProvider implements ExtensibleLockProvider {
     private final KvClient client;
     private final String prefix;
 
-    /** @param lease 0 if the lock ends at {@code until} instead */
+    /** @param lease 0 if the lock expires at {@code until} instead */
     private record Claim(long revision, long lease, Instant until) {}
 
-    /** @param prefix of the keys; applications with the same prefix share locks of the same name */
+    /**
+     * Creates a provider.
+     *
+     * @param prefix the prefix of the keys; applications with the same prefix share locks of the same name
+     */
     public KvLockProvider(KvClient client, String prefix) {
         this.client = client;
         this.prefix = prefix;
     }
 
-    /** @throws LockException if the store does not respond; the job must not run */
+    /**
+     * Acquires the lock if it is free, without waiting for its holder.
+     *
+     * @throws LockException if the store does not respond; the job must not run in that case
+     */
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         String key = prefix + configuration.getName();
@@ -126,14 +136,14 @@ public final class KvLockProvider implements ExtensibleLockProvider {
                 revoke(claim.lease());
                 if (!held) {
                     LOG.warn(
-                            "Lock '{}' ended before its job, which may have run in another instance too;"
-                                    + " lockAtMostFor is {}",
+                            "Lock '{}' expired before its job finished, so the job may also have run in another"
+                                    + " instance; lockAtMostFor is {}",
                             key,
                             lockConfiguration.getLockAtMostFor());
                 }
             } catch (KvException failure) {
                 throw new LockException(
-                        "could not release lock '" + key + "'; it ends by " + claim.until() + ": "
+                        "could not release lock '" + key + "'; it expires by " + claim.until() + ": "
                                 + failure.getMessage(),
                         failure);
             } finally {

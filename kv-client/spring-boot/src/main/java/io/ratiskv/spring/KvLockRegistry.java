@@ -18,9 +18,11 @@ import org.slf4j.LoggerFactory;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Locks of all instances of an application, for Spring Integration. Each is a {@link FencedLock} of the key's text.
+ * A Spring Integration {@link LockRegistry} whose locks are shared by all instances of an application. Each lock is a
+ * {@link FencedLock} that is named after the text of its key.
  *
- * <p>The registry remembers exactly the locks that are held, so any number of keys can be obtained. Thread-safe.
+ * <p>The registry keeps state only for locks that are currently held, so locks can be obtained for any number of keys.
+ * This class is thread-safe.
  */
 public final class KvLockRegistry implements LockRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(KvLockRegistry.class);
@@ -43,14 +45,23 @@ public final class KvLockRegistry implements LockRegistry {
         OptionalLong on(FencedLock lock) throws InterruptedException;
     }
 
-    /** @param timeToLive how long others wait for a holder that has crashed */
+    /**
+     * Creates a registry.
+     *
+     * @param prefix the prefix of the locks' keys in the store
+     * @param timeToLive how long a lock remains held after its holder has crashed
+     */
     public KvLockRegistry(KvClient client, String prefix, Duration timeToLive) {
         this.client = client;
         this.prefix = prefix;
         this.timeToLive = timeToLive;
     }
 
-    /** @throws io.ratiskv.client.InvalidArgumentException if the key's text is empty or ends with a slash */
+    /**
+     * Returns the lock for the given key, without acquiring it.
+     *
+     * @throws io.ratiskv.client.InvalidArgumentException if the key's text is empty or ends with a slash
+     */
     @Override
     public KvLock obtain(Object key) {
         return new NamedLock(
@@ -177,7 +188,7 @@ public final class KvLockRegistry implements LockRegistry {
 
         @Override
         public Condition newCondition() {
-            throw new UnsupportedOperationException("locks of the cluster have no conditions; use a watch");
+            throw new UnsupportedOperationException("distributed locks do not support conditions; use a watch");
         }
 
         @Override

@@ -9,8 +9,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Locks of Spring Integration in the store. An application with several clients, none of them primary, says itself which of
- * them has the locks.
+ * Creates a {@link KvLockRegistry} for an application that uses Spring Integration. An application with several clients
+ * and no primary one must define the registry itself.
  */
 @AutoConfiguration(after = KvAutoConfiguration.class)
 @ConditionalOnClass(LockRegistry.class)

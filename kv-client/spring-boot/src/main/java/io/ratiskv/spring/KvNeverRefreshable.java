@@ -9,8 +9,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Keeps Spring Cloud's refresh from binding the pools that take part in transactions again. It exempts a pool by its class, which
- * {@link KvDataSources} hides behind a wrapper, and the whole refresh would fail on that wrapper.
+ * Prevents Spring Cloud's refresh from rebinding the pools that take part in transactions. Spring Cloud exempts a pool
+ * by its class, which {@link KvDataSources} hides behind a wrapper, and the whole refresh would fail on that wrapper.
  */
 final class KvNeverRefreshable implements ApplicationContextInitializer<ConfigurableApplicationContext> {
     private static final String PROPERTY = "spring.cloud.refresh.never-refreshable";

@@ -9,8 +9,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Switches {@code spring.jpa.open-in-view} off, Boot's default, where databases take part in transactions: a request would keep the
- * connection of its first query, and what it does later would not be part of any transaction.
+ * Disables {@code spring.jpa.open-in-view}, which Boot enables by default, if databases take part in global
+ * transactions. With it, a request would keep the connection of its first query, and its later work would not be part
+ * of any transaction.
  */
 final class KvOpenInView implements ApplicationContextInitializer<ConfigurableApplicationContext> {
     private static final String OPEN_IN_VIEW = "spring.jpa.open-in-view";

@@ -15,15 +15,27 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * What {@code ratis-kv.*} says. Each is described for editors in {@code spring-configuration-metadata.json}.
+ * The properties {@code ratis-kv.*}. Their descriptions for IDEs are in {@code spring-configuration-metadata.json}.
  *
- * @param endpoints some or all members, {@code host:port}
- * @param clusterId null: any cluster
- * @param identity null: a random one
- * @param certificates directory of the application's own certificate; null: none
- * @param authorities file with those that sign members, for an application without a certificate; null: none
- * @param sslBundle name of a Spring SSL bundle, in place of these two; null: none
- * @param user that logs in by password; null: none
+ * @param endpoints the addresses of some or all members, as {@code host:port}
+ * @param name the name of the client in the members' logs, or null for {@code spring.application.name}
+ * @param clusterId the ID that the cluster must have, or null to accept any cluster
+ * @param identity a stable name of this process, or null for a random one
+ * @param deadline the time limit for one call, including all retries
+ * @param certificates the directory with the application's certificate, its key and the CA certificates, or null
+ * @param authorities the file with the CA certificates, for an application without a certificate, or null
+ * @param sslBundle the name of a Spring SSL bundle to use instead of {@code certificates} or {@code authorities}, or
+ *     null
+ * @param user the user who logs in with a password, or null
+ * @param password the password of {@code user}
+ * @param ifUnreachable what to do if no member responds at startup
+ * @param listeners the properties {@code ratis-kv.listeners.*}
+ * @param cache the properties {@code ratis-kv.cache.*}
+ * @param locks the properties {@code ratis-kv.locks.*}
+ * @param transactions the properties {@code ratis-kv.transactions.*}
+ * @param sagas the properties {@code ratis-kv.sagas.*}
+ * @param queues the queues and bindings to declare, by queue name
+ * @param declarations the properties {@code ratis-kv.declarations.*}
  */
 @ConfigurationProperties(prefix = "ratis-kv", ignoreUnknownFields = false)
 public record KvProperties(
@@ -45,11 +57,11 @@ public record KvProperties(
         @DefaultValue Sagas sagas,
         @DefaultValue Map<String, KvQueueProperties> queues,
         @DefaultValue Declarations declarations) {
-    /** Spring binds the properties with this constructor. */
+    /** The constructor that Spring uses to bind the properties. */
     @ConstructorBinding
     public KvProperties {}
 
-    /** With the defaults for all further properties. */
+    /** Uses the defaults for all other properties. */
     public KvProperties(
             List<String> endpoints,
             @Nullable String name,
@@ -88,38 +100,40 @@ public record KvProperties(
     }
 
     /**
-     * Queues and bindings that are declared as beans or properties.
+     * The properties of the queues and bindings that are declared as beans or properties.
      *
      * @param enabled whether they are created at startup
      */
     public record Declarations(@DefaultValue("true") boolean enabled) {}
 
-    /** What becomes of an application that starts while no member answers. */
+    /** What an application does if no member responds at startup. */
     public enum Unreachable {
-        /** It starts, and its log and its health say so. */
+        /** The application starts, and reports the problem in its log and its health endpoint. */
         WARN,
-        /** It does not start. */
+        /** The application fails to start. */
         FAIL,
-        /** Nobody asks. */
+        /** The application starts without checking the cluster. */
         IGNORE
     }
 
     /**
-     * Methods with {@link KvListener}.
+     * The properties of {@link KvListener} methods.
      *
-     * @param enabled whether they are called
+     * @param enabled whether the methods are called
      */
     public record Listeners(@DefaultValue("true") boolean enabled) {}
 
     /**
-     * Spring's cache in the store.
+     * The properties of the {@link KvCacheManager}.
      *
-     * @param prefix of its keys; null: there is none
-     * @param timeToLive of entries; zero: until they are evicted
-     * @param timesToLive by cache name, instead of {@code timeToLive}
+     * @param prefix the prefix of its keys, or null if the starter creates no cache manager
+     * @param timeToLive the time to live of entries, or zero to keep them until they are evicted
+     * @param timesToLive overrides of {@code timeToLive}, by cache name
      * @param timeout how long a caller waits for a lookup or a write
+     * @param format how values are encoded
      * @param legacyKeys whether instances of release 0.2 can share the caches
-     * @param serialFilter pattern of the classes that the Java format may load; null: all
+     * @param serialFilter the {@link java.io.ObjectInputFilter} pattern of the classes that the Java format may load,
+     *     or null to allow all
      */
     public record Cache(
             @Nullable String prefix,
@@ -137,34 +151,35 @@ public record KvProperties(
             JSON
         }
 
-        /** Spring binds the properties with this constructor. */
+        /** The constructor that Spring uses to bind the properties. */
         @ConstructorBinding
         public Cache {}
 
-        /** With the defaults for all further properties. */
+        /** Uses the defaults for all other properties. */
         public Cache(@Nullable String prefix, Duration timeToLive) {
             this(prefix, timeToLive, Map.of(), Duration.ofSeconds(1), Format.JAVA, true, null);
         }
     }
 
     /**
-     * Locks of Spring Integration and of ShedLock.
+     * The properties of the locks for Spring Integration and ShedLock.
      *
-     * @param prefix of their keys
-     * @param timeToLive how long others wait for a holder that has crashed
+     * @param prefix the prefix of their keys
+     * @param timeToLive how long a lock remains held after its holder has crashed
      */
     public record Locks(
             @DefaultValue("locks/") String prefix,
             @DefaultValue("10s") Duration timeToLive) {}
 
     /**
-     * Transactions of several databases.
+     * The properties of global transactions, which span several databases.
      *
-     * @param group the same name for all services that take part in each other's; null: there are none
-     * @param databases beans of type {@code DataSource}, by the names under which their databases take part
-     * @param join whether requests may bring a transaction along, in which their work takes part
-     * @param inboxTable name of the inbox table in each of these databases
-     * @param namespace of transactions and sagas; empty: the default one
+     * @param group the name that is shared by all services that take part in each other's transactions, or null to
+     *     disable global transactions
+     * @param databases the names of the {@code DataSource} beans that take part, by database name
+     * @param join whether an incoming HTTP request may join the caller's transaction
+     * @param inboxTable the name of the inbox table in each of these databases
+     * @param namespace the namespace of transactions and sagas, or empty for the default namespace
      */
     public record Transactions(
             @Nullable String group,
@@ -174,51 +189,51 @@ public record KvProperties(
             @DefaultValue("") String namespace) {
         static final String INBOX = "inbox";
 
-        /** Spring binds the properties with this constructor. */
+        /** The constructor that Spring uses to bind the properties. */
         @ConstructorBinding
         public Transactions {}
 
-        /** In the default namespace. */
+        /** Uses the default namespace. */
         public Transactions(@Nullable String group, Map<String, String> databases, boolean join, String inboxTable) {
             this(group, databases, join, inboxTable, "");
         }
 
-        /** With the default name of the inbox table. */
+        /** Uses the default namespace and the default name of the inbox table. */
         public Transactions(@Nullable String group, Map<String, String> databases, boolean join) {
             this(group, databases, join, INBOX);
         }
     }
 
     /**
-     * Beans of type {@code Saga}.
+     * The properties of the beans of type {@code Saga}.
      *
      * @param enabled whether this process runs them
      */
     public record Sagas(@DefaultValue("true") boolean enabled) {}
 
-    /**
-     * A client as configured.
-     *
-     * @param applicationName for a client without a name of its own
-     * @throws KvSetupException naming the property that is missing or wrong
-     */
     KvClientBuilder builder(String applicationName) {
         return builder(applicationName, null);
     }
 
-    /** @param bundles null where Spring has none, as while it imports configuration */
+    /**
+     * Returns a builder with the settings of the properties.
+     *
+     * @param applicationName the name of the client if {@code ratis-kv.name} is not set
+     * @param bundles null if Spring has none, as while it imports configuration
+     * @throws KvSetupException if a property is missing or invalid; the message names it
+     */
     KvClientBuilder builder(String applicationName, @Nullable SslBundles bundles) {
         if (endpoints.isEmpty()) {
             throw new KvSetupException(
                     "The property ratis-kv.endpoints is missing.",
-                    "Set ratis-kv.endpoints to one or more members, for instance 127.0.0.1:7101 for a cluster that"
-                            + " 'kvctl up' has started.",
+                    "Set ratis-kv.endpoints to one or more members, for example 127.0.0.1:7101 for a cluster"
+                            + " that 'kvctl up' has started.",
                     null);
         }
         if (certificates != null && authorities != null) {
             throw new KvSetupException(
                     "Both ratis-kv.certificates and ratis-kv.authorities are set.",
-                    "Keep ratis-kv.certificates if the application has a certificate of its own, else"
+                    "Keep ratis-kv.certificates if the application has its own certificate; otherwise keep"
                             + " ratis-kv.authorities.",
                     null);
         }
@@ -252,7 +267,7 @@ public record KvProperties(
         if (user != null) {
             if (password == null) {
                 throw new KvSetupException(
-                        "ratis-kv.user is set, and ratis-kv.password is not.",
+                        "ratis-kv.user is set, but ratis-kv.password is not.",
                         "Set ratis-kv.password, or remove ratis-kv.user if the certificate names the user.",
                         null);
             }
@@ -265,7 +280,7 @@ public record KvProperties(
         if (certificates != null || authorities != null) {
             throw new KvSetupException(
                     "ratis-kv.ssl-bundle is set together with ratis-kv.certificates or ratis-kv.authorities.",
-                    "Keep one of these properties.",
+                    "Keep only one of these properties.",
                     null);
         }
         if (bundles == null) {
@@ -279,16 +294,16 @@ public record KvProperties(
     }
 
     /**
-     * Builds it.
+     * Builds the client.
      *
-     * @throws KvSetupException if the client refuses a value
+     * @throws KvSetupException if the client rejects a value
      */
     static KvClient build(KvClientBuilder builder) {
         try {
             return builder.build();
         } catch (InvalidArgumentException wrong) {
             throw new KvSetupException(
-                    "A property of ratis-kv.* has a value that the client refuses: " + wrong.getMessage(),
+                    "A property of ratis-kv.* has an invalid value: " + wrong.getMessage(),
                     "Correct " + propertyOf(wrong.field()) + ".",
                     wrong);
         }
@@ -298,12 +313,12 @@ public record KvProperties(
         return switch (field) {
             case "keyStores" -> "the SSL bundle that ratis-kv.ssl-bundle names";
             case "trust" -> "ratis-kv.authorities";
-            case "login" -> "ratis-kv.user; it needs ratis-kv.authorities, too";
+            case "login" -> "ratis-kv.user, which also requires ratis-kv.authorities";
             default -> "ratis-kv." + field.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
         };
     }
 
-    /** Without the password. */
+    /** Returns a summary that omits the password. */
     @Override
     public String toString() {
         return "KvProperties[endpoints=" + endpoints + ", name=" + name + ", user=" + user + "]";

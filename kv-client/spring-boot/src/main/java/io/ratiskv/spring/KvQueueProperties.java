@@ -10,10 +10,22 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * The properties {@code ratis-kv.queues.NAME.*}. {@link QueueSpec} describes the settings and their defaults.
+ * The properties {@code ratis-kv.queues.NAME.*}, which declare one queue and its bindings. {@link QueueSpec} describes
+ * the settings in detail. A limit or duration of zero selects the cluster's default.
  *
  * @param declare whether the queue is created if it is absent; the bindings are added in either case
- * @param bindings patterns of routing keys, by topic; an empty list matches every message
+ * @param messagesMax the maximum number of messages in the queue
+ * @param bytesMax the maximum total size of the messages in the queue
+ * @param failuresMax the number of failures after which a message is dead-lettered
+ * @param handlerTime the timeout for one attempt to process a message
+ * @param dedupeTime how long message IDs are kept for deduplication
+ * @param deadLetterQueue the name of the dead-letter queue, or empty for {@code NAME.dead}
+ * @param keepsExpired whether expired messages are dead-lettered instead of deleted
+ * @param holdsGroups whether a dead letter blocks its group until it is redriven or deleted
+ * @param overflow what happens when the queue is full
+ * @param backoff the delays between retries, or null for the default
+ * @param timeToLive the retention of messages that have no time to live of their own, or null for unlimited retention
+ * @param bindings the patterns of routing keys, by topic; an empty list matches every message
  */
 public record KvQueueProperties(
         @DefaultValue("true") boolean declare,
@@ -29,7 +41,13 @@ public record KvQueueProperties(
         @Nullable Backoff backoff,
         @Nullable Duration timeToLive,
         @DefaultValue Map<String, List<String>> bindings) {
-    /** The delays after failures; see {@link QueueSpec.Backoff}. */
+    /**
+     * The exponential backoff between retries of a message; see {@link QueueSpec.Backoff}.
+     *
+     * @param first the delay after the first failure
+     * @param max the longest delay
+     * @param multiplier the factor by which each further failure increases the delay
+     */
     public record Backoff(
             @DefaultValue("1s") Duration first,
             @DefaultValue("5m") Duration max,

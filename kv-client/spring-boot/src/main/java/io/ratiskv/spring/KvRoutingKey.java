@@ -6,7 +6,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Marks the {@code String} parameter of a {@link KvListener} that receives the routing key; empty if the message has none. */
+/**
+ * Marks the {@code String} parameter of a {@link KvListener} method that receives the routing key. The parameter is
+ * empty if the message has no routing key.
+ */
 @Documented
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)

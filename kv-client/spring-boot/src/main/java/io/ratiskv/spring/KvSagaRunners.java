@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
 
-/** Runs the application's sagas for as long as the application does. */
+/** Runs the application's sagas for as long as the application is running. */
 final class KvSagaRunners implements SmartLifecycle {
     private final ObjectProvider<Saga<?>> definitions;
     private final Sagas sagas;
@@ -37,7 +37,7 @@ final class KvSagaRunners implements SmartLifecycle {
 
     private @Nullable AutoCloseable run(Saga<?> saga) {
         KvClient db = client.getIfUnique();
-        if (db != null && db.queues() == null) { // The client is a mock, in a test of something else.
+        if (db != null && db.queues() == null) { // The client is a mock in a test.
             return null;
         }
         SagaRunner runner = sagas.run(saga);

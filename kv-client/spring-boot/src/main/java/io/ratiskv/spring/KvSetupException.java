@@ -2,7 +2,10 @@ package io.ratiskv.spring;
 
 import org.jspecify.annotations.Nullable;
 
-/** The application cannot start as it is configured. */
+/**
+ * Thrown if the application cannot start because its configuration or its use of the starter is invalid. Spring Boot
+ * prints the message and the {@linkplain #remedy remedy} instead of a stack trace.
+ */
 public final class KvSetupException extends RuntimeException {
     private final String remedy;
 
@@ -11,7 +14,7 @@ public final class KvSetupException extends RuntimeException {
         this.remedy = remedy;
     }
 
-    /** What helps. */
+    /** Returns the action that solves the problem. */
     public String remedy() {
         return remedy;
     }

@@ -11,12 +11,12 @@ import java.util.function.Supplier;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * Sends objects to queues and stores them as values. {@code String}, {@code byte[]} and {@link Bytes} are stored
- * unchanged; every other type is converted by {@link KvJson}.
+ * Sends objects to queues, and reads and writes objects as values. {@code String}, {@code byte[]} and {@link Bytes} are
+ * stored unchanged; every other type is converted by {@link KvJson}.
  *
- * <p>Each call commits by itself, with two exceptions: inside a global transaction ({@link KvTransactional}) it is part
- * of that transaction, and {@link #in} binds it to a store transaction. Failures are those of {@link KvClient} and {@link
- * KvJson}. Thread-safe.
+ * <p>Each call is a separate commit, with two exceptions: inside a global transaction ({@link KvTransactional}) it is
+ * part of that transaction, and {@link #in} binds it to a store transaction. The methods throw the exceptions of
+ * {@link KvClient} and {@link KvJson}. This class is thread-safe.
  */
 public class KvTemplate {
     private static final String CONTENT_TYPE = "content-type";
@@ -38,7 +38,10 @@ public class KvTemplate {
         this.transaction = transaction;
     }
 
-    /** A template whose calls are part of this transaction, such as that of a listener or of {@link KvClient#transact}. */
+    /**
+     * Returns a template whose calls are part of the given transaction, such as that of a listener or of
+     * {@link KvClient#transact}.
+     */
     public KvTemplate in(Transaction tx) {
         return new KvTemplate(client, json, declareQueues, () -> Optional.of(tx));
     }
@@ -49,8 +52,9 @@ public class KvTemplate {
     }
 
     /**
-     * Sends an object as the body of this message, which names the queue or topic and has the headers, group and delay. A
-     * JSON body gets the header {@code content-type: application/json}, unless the message has that header.
+     * Sends an object as the body of the given message, which specifies the queue or topic, the headers, the group and
+     * the delay. A JSON body gets the header {@code content-type: application/json}, unless the message already has
+     * that header.
      */
     public void send(Message message, Object body) {
         if (body instanceof Message) {
@@ -68,17 +72,17 @@ public class KvTemplate {
                 .ifPresentOrElse(tx -> tx.send(complete), () -> client.queues().send(complete));
     }
 
-    /** Reads a value; empty if the key does not exist. */
+    /** Reads the value of a key; the result is empty if the key does not exist. */
     public <T> Optional<T> get(String key, Class<T> type) {
         return read(key, type);
     }
 
-    /** Reads a value of a generic type, such as {@code List<Order>}. */
+    /** Reads a value of a generic type, such as {@code List<Order>}; the result is empty if the key does not exist. */
     public <T> Optional<T> get(String key, ParameterizedTypeReference<T> type) {
         return read(key, type.getType());
     }
 
-    /** Writes a value. */
+    /** Writes the value of a key. */
     public void put(String key, Object value) {
         Bytes bytes = encode(value);
         transaction.get().ifPresentOrElse(tx -> tx.put(Bytes.of(key), bytes), () -> client.put(Bytes.of(key), bytes));

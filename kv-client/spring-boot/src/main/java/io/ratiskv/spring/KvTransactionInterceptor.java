@@ -11,14 +11,16 @@ import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
- * Lets services that are called within {@link Transactions#run} take part in it. For a {@code RestClient} or {@code
- * RestTemplate} that calls such services alone: one that does not take part lets the transaction roll back.
+ * Propagates the caller's global transaction to the services that a {@code RestClient} or {@code RestTemplate} calls
+ * inside {@link Transactions#run}. Add it only to clients of services that take part: a call to any other service rolls
+ * the transaction back.
  *
- * <p>An answer with an error status comes back as it is; the transaction cannot commit any more.
+ * <p>A response with an error status is returned unchanged, but the transaction can no longer commit.
  */
 public final class KvTransactionInterceptor implements ClientHttpRequestInterceptor {
     private final Transactions transactions;
 
+    /** Creates an interceptor that propagates the current transaction of the given instance. */
     public KvTransactionInterceptor(Transactions transactions) {
         this.transactions = transactions;
     }

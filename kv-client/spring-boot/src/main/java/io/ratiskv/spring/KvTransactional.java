@@ -8,17 +8,17 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a method in a global transaction, as {@link io.ratiskv.transactions.Transactions#call} does. The work of its
- * thread in the participating databases, in {@link KvTemplate}, and in the participating services that it calls commits
- * or rolls back as a whole. On a class, it applies to the methods of that class and its subclasses that are neither
- * private nor static.
+ * Runs a method in a global transaction, as {@link io.ratiskv.transactions.Transactions#call} does. The work that its
+ * thread does in the participating databases, in {@link KvTemplate}, and in the participating services that it calls
+ * commits or rolls back as a whole. On a class, the annotation applies to the methods of that class and its subclasses
+ * that are neither private nor static.
  *
  * <p>Every exception causes a rollback, including a checked one. If a global transaction is already running, the method
- * becomes part of it, and its failure rolls back the whole even if the caller catches the exception.
+ * joins it, and a failure of the method rolls back the whole transaction even if the caller catches the exception.
  *
- * <p>The global transaction begins before a {@code @Transactional} on the same method. It cannot begin inside a local
- * transaction of a participating database. A call through {@code this} bypasses the proxy and begins no transaction.
- * Methods that a proxy cannot intercept, and methods that return asynchronous work, are refused at startup.
+ * <p>The global transaction starts before a {@code @Transactional} on the same method. It cannot start inside a local
+ * transaction of a participating database. A call through {@code this} bypasses the proxy and starts no transaction.
+ * Methods that a proxy cannot intercept, and methods that return asynchronous work, are rejected at startup.
  */
 @Documented
 @Inherited
@@ -26,11 +26,14 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 public @interface KvTransactional {
     /**
-     * The time limit, such as {@code 2m} or <code>${checkout.timeout}</code>, up to 10 minutes; empty = 30 seconds. It has no
-     * effect if a transaction is already running.
+     * The timeout of the transaction, such as {@code 2m} or <code>${checkout.timeout}</code>, up to 10 minutes. The
+     * default is 30 seconds. It has no effect if a transaction is already running.
      */
     String timeout() default "";
 
-    /** Exceptions, with their subclasses, after which the transaction commits. The exception is then rethrown. */
+    /**
+     * The exceptions, including their subclasses, after which the transaction still commits. The exception is then
+     * rethrown.
+     */
     Class<? extends Exception>[] noRollbackFor() default {};
 }

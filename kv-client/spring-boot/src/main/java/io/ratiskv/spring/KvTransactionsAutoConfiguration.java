@@ -39,8 +39,9 @@ import org.springframework.web.filter.OncePerRequestFilter;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /**
- * Transactions across services, for an application that has {@code kv-transactions}: {@link Transactions} whose databases are
- * the application's own {@code DataSource}s, and {@link Sagas} that run the application's beans of type {@link Saga}.
+ * Sets up global transactions and sagas for an application that depends on {@code kv-transactions}. It creates a
+ * {@link Transactions} bean in which the application's {@code DataSource} beans take part, enables
+ * {@link KvTransactional}, and creates a {@link Sagas} bean that runs the beans of type {@link Saga}.
  */
 @AutoConfiguration(after = KvAutoConfiguration.class)
 public class KvTransactionsAutoConfiguration {
@@ -57,7 +58,7 @@ public class KvTransactionsAutoConfiguration {
     @ConditionalOnClass(Transactions.class)
     @Import(Annotations.Proxies.class)
     static class Annotations {
-        /** Also with {@code spring.aop.auto=false}. */
+        /** Enables proxies even with {@code spring.aop.auto=false}. */
         static class Proxies implements ImportBeanDefinitionRegistrar {
             @Override
             public void registerBeanDefinitions(AnnotationMetadata importing, BeanDefinitionRegistry registry) {
@@ -103,7 +104,7 @@ public class KvTransactionsAutoConfiguration {
     static class Missing {
         Missing() {
             throw new KvSetupException(
-                    GROUP + " is set, and the library for it is missing.",
+                    GROUP + " is set, but the library kv-transactions is missing.",
                     "Add the dependency io.ratiskv:kv-transactions, or remove ratis-kv.transactions.*.",
                     null);
         }
@@ -166,15 +167,17 @@ public class KvTransactionsAutoConfiguration {
         }
     }
 
-    /** Its services would work outside of the transactions that they are called in. */
+    /** Rejects a reactive application, whose handlers would run outside the caller's transaction. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
     @ConditionalOnProperty(JOIN)
     static class ReactiveRequests {
         ReactiveRequests() {
             throw new KvSetupException(
-                    JOIN + " is set, and this is a reactive web application, whose requests cannot take part.",
-                    "Answer them with Spring MVC (spring.main.web-application-type=servlet), or remove " + JOIN + ".",
+                    JOIN + " is set, but this is a reactive web application, whose requests cannot take part in"
+                            + " transactions.",
+                    "Serve the requests with Spring MVC (spring.main.web-application-type=servlet), or remove " + JOIN
+                            + ".",
                     null);
         }
     }

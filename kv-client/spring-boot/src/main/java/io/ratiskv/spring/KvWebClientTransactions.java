@@ -13,32 +13,37 @@ import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
 /**
- * What {@link KvTransactionInterceptor} does, for a {@code WebClient}: {@code WebClient.builder().apply(this)}.
+ * Propagates the caller's global transaction to the services that a {@code WebClient} calls, as
+ * {@link KvTransactionInterceptor} does for other clients. Install it with
+ * {@code WebClient.builder().apply(kvWebClientTransactions)}.
  *
- * <p>A request belongs to the transaction of the thread that describes it, whichever thread sends it. Await its answer within
- * {@link Transactions#run}, by {@code block()}: a transaction does not commit while an answer is missing.
+ * <p>A request belongs to the transaction of the thread that builds it, regardless of which thread sends it. Wait for
+ * its response inside {@link Transactions#run}, for example with {@code block()}: a transaction does not commit while a
+ * response is outstanding.
  *
- * <p>A request that is described when another's answer has come, in {@code flatMap} for example, is on no such thread, and must name
- * its transaction: {@code client.post().attributes(KvWebClientTransactions.in(t))}.
+ * <p>A request that is built when another response arrives, for example in {@code flatMap}, is not built on the
+ * transaction's thread. It must specify its transaction:
+ * {@code client.post().attributes(KvWebClientTransactions.in(t))}.
  */
 public final class KvWebClientTransactions implements Consumer<WebClient.Builder> {
     private static final String TRANSACTION = KvWebClientTransactions.class.getName();
 
     private final Transactions transactions;
 
+    /** Creates a customizer that propagates the current transaction of the given instance. */
     public KvWebClientTransactions(Transactions transactions) {
         this.transactions = transactions;
     }
 
     @Override
     public void accept(WebClient.Builder client) {
-        // Not when it is sent: that may be another thread, for a retry or behind other calls, and the service would
-        // commit alone.
+        // The transaction is captured when the request is built. It may be sent from another thread, for a retry or
+        // behind other calls, and the service would then commit independently.
         client.defaultRequest(request -> transactions.current().ifPresent(t -> request.attribute(TRANSACTION, t)))
                 .filter(KvWebClientTransactions::exchange);
     }
 
-    /** Attributes of a request that belongs to this transaction, whichever thread describes it. */
+    /** Returns attributes that assign a request to the given transaction, regardless of which thread builds it. */
     public static Consumer<Map<String, Object>> in(GlobalTransaction t) {
         return attributes -> attributes.put(TRANSACTION, t);
     }

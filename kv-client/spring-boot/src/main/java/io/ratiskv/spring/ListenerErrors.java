@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the {@link KvErrorHandler} of a listener, and translates its answer into an exception for the consumer. */
+/** Calls the {@link KvErrorHandler} of a listener, and translates its result into an exception for the consumer. */
 final class ListenerErrors {
     private static final Logger LOG = LoggerFactory.getLogger(KvListener.class);
 

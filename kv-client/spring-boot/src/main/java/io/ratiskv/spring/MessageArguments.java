@@ -174,7 +174,7 @@ final class MessageArguments {
 
     private KvSetupException unsupported() {
         return method.refusal(
-                "has parameters that it cannot be given.",
+                "has parameters that are not supported.",
                 "A queue listener takes the body, ReceivedMessage, Transaction, @KvHeader values and @KvRoutingKey"
                         + " String; or, for a batch, a List of bodies, List<ReceivedMessage> and Transaction.");
     }

@@ -31,8 +31,8 @@ import org.springframework.util.ReflectionUtils;
  * Computes a SHA-256 digest of the classes and contents of an object graph that is the same in every process.
  *
  * <p>Lists, sets and maps are described by their elements, regardless of their implementation and, for sets and maps,
- * of their order. Other objects are described by their class and their fields, except a cached hash code. Stored cache keys contain
- * this digest: if it changes, two releases no longer see each other's evictions.
+ * of their order. Other objects are described by their class and their fields, except a cached hash code. Stored cache
+ * keys contain this digest: if it changes, two releases no longer see each other's evictions.
  */
 final class ObjectDigest {
     /** Ends the traversal of a cycle. */
@@ -127,7 +127,9 @@ final class ObjectDigest {
         }
     }
 
-    /** The fields that a subclass adds to a collection of the JDK and, unless it is a key, whether it has a comparator. */
+    /**
+     * The fields that a subclass adds to a collection of the JDK and, unless it is a key, whether it has a comparator.
+     */
     private void addStateBesidesElements(MessageDigest out, Object collection, int depth) {
         addFields(out, collection, LAYOUTS.get(collection.getClass()).addedToJdkClass(), depth);
         boolean hasComparator = (collection instanceof SortedMap<?, ?> map && map.comparator() != null)

@@ -18,13 +18,14 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * What the application opens at its start and closes at its end, and for which the cluster must answer. It keeps the process
- * running, also one that does nothing else.
+ * Opens the resources that need the cluster, such as consumers, at startup, and closes them at shutdown. A resource
+ * that cannot be opened because the cluster is unavailable is retried in the background. The retry thread also keeps
+ * the process running if the application has no other non-daemon thread.
  */
 final class Openings {
     private static final Logger LOG = LoggerFactory.getLogger(Openings.class);
 
-    /** Between attempts, each of which takes up to the client's deadline. */
+    /** The pause between attempts, each of which can take as long as the client's deadline. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     /** Spring Boot's default. */
@@ -38,14 +39,14 @@ final class Openings {
     private @Nullable Thread opener;
 
     /**
-     * Something to open.
+     * A resource to open.
      *
-     * @param name for the log
-     * @param open gives null if there is nothing to close
+     * @param name identifies the resource in the log
+     * @param open opens the resource; returns null if there is nothing to close
      */
     record Opening(String name, Supplier<@Nullable AutoCloseable> open) {}
 
-    /** @param name of its thread */
+    /** @param name the suffix of the thread's name */
     Openings(String name) {
         this(name, false);
     }
@@ -55,12 +56,12 @@ final class Openings {
         this.daemon = daemon;
     }
 
-    /** One that does not keep the process running. */
+    /** Returns an instance that does not keep the process running. */
     static Openings inBackground(String name) {
         return new Openings(name, true);
     }
 
-    /** How long Spring waits at shutdown for work that is running. */
+    /** Returns how long Spring waits for running work at shutdown. */
     static Duration shutdownTimeout(Environment environment) {
         return Binder.get(environment)
                 .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
@@ -68,9 +69,10 @@ final class Openings {
     }
 
     /**
-     * Those that cannot be opened while no member answers are opened later. Can be called again with further ones.
+     * Opens the resources, and postpones those that fail because the cluster is unavailable. It can be called again
+     * with further resources.
      *
-     * @throws RuntimeException of one that cannot be opened for another reason
+     * @throws RuntimeException if a resource cannot be opened for another reason
      */
     synchronized void start(List<Opening> all) {
         running = true;
@@ -81,7 +83,7 @@ final class Openings {
                 if (!mayPass(refused)) {
                     throw refused;
                 }
-                LOG.warn("{} is postponed until the cluster answers: {}", opening.name(), refused.getMessage());
+                LOG.warn("{} is postponed until the cluster responds: {}", opening.name(), refused.getMessage());
                 later.add(opening);
             }
         }
@@ -110,20 +112,20 @@ final class Openings {
         }
     }
 
-    /** Opening twice does no harm, so an answer that is lost is one to ask for again. */
+    /** Opening is idempotent, so a call with an unknown outcome can be retried too. */
     private static boolean mayPass(KvException refused) {
         return refused.retryable() || refused.outcome() == Outcome.UNKNOWN;
     }
 
-    /** One that fails holds up no other. */
+    /** Catches every failure, so that one resource does not delay the others. */
     private boolean opens(Opening opening, Set<Opening> reported) {
         try {
             open(opening);
-            LOG.info("{} has begun", opening.name());
+            LOG.info("{} has started", opening.name());
             return true;
         } catch (RuntimeException e) {
             if (!(e instanceof KvException refused && mayPass(refused)) && reported.add(opening)) {
-                LOG.error("{} cannot start, and is retried", opening.name(), e);
+                LOG.error("{} failed to start; retrying", opening.name(), e);
             }
             return false;
         }
@@ -152,7 +154,7 @@ final class Openings {
                 all = List.copyOf(open);
                 open.clear();
             }
-            // Each takes nothing more at once, and waits then for what it has begun.
+            // Closed in parallel, so that each stops accepting work immediately, and then waits for its running work.
             CompletableFuture.allOf(all.stream()
                             .map(opened -> CompletableFuture.runAsync(() -> close(opened), this::execute))
                             .toArray(CompletableFuture[]::new))
@@ -162,7 +164,7 @@ final class Openings {
         }
     }
 
-    /** As {@link #stop()}, beside whatever else ends. */
+    /** Like {@link #stop()}, but asynchronous, so that other beans can stop at the same time. */
     void stop(Runnable ended) {
         execute(() -> {
             try {
@@ -181,7 +183,7 @@ final class Openings {
         try {
             opened.close();
         } catch (Exception e) {
-            LOG.error("{} does not end", opened, e);
+            LOG.error("Failed to close {}", opened, e);
         }
     }
 

@@ -133,8 +133,8 @@ final class QueueListener implements Listener {
             return text.isEmpty() ? Optional.empty() : Optional.of(DurationStyle.detectAndParse(text));
         } catch (IllegalArgumentException malformed) {
             throw method.refusal(
-                    "has " + attribute + " = '" + text + "', which is no duration.",
-                    "Write it like 500ms, 30s, 5m or 2h.",
+                    "has " + attribute + " = '" + text + "', which is not a duration.",
+                    "Use a value such as 500ms, 30s, 5m or 2h.",
                     malformed);
         }
     }
@@ -201,7 +201,7 @@ final class QueueListener implements Listener {
             try {
                 handle(messages, tx);
             } catch (Exception | Error failure) {
-                // The consumer splits a batch that fails, until the message that is to blame is alone.
+                // The consumer splits a failed batch until the message that causes the failure is alone.
                 if (messages.size() == 1 && errors.isPresent()) {
                     ListenerErrors.consult(errors.get(), messages.get(0), failure);
                 }

@@ -17,9 +17,11 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 
-/** Whether the cluster serves this application: its leader answers, and knows who asks. */
+/**
+ * Checks whether the cluster is available to this application: the leader responds, and the client is authenticated.
+ */
 final class Reachability {
-    /** Longer than an election takes. */
+    /** Longer than a leader election takes. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private static final String START =
@@ -28,31 +30,31 @@ final class Reachability {
     private Reachability() {}
 
     /**
-     * Why it does not.
+     * The reason why the cluster is not available.
      *
-     * @param remedy begins a sentence that may go on
+     * @param remedy a sentence without its final period, so that the caller can extend it
      */
     record Problem(String sentence, String remedy) {}
 
     static Optional<Problem> problem(KvClient db, Duration patience) {
         try {
-            // A question that every user may ask, whatever the roles are.
+            // Every user may send this request, regardless of roles.
             db.async().leases().timeToLive(Long.MAX_VALUE, false).get(patience.toMillis(), TimeUnit.MILLISECONDS);
             return Optional.empty();
         } catch (ExecutionException answer) {
             return problem(answer.getCause());
         } catch (TimeoutException silence) {
-            return Optional.of(new Problem("no member has answered within " + patience.toMillis() + " ms", START));
+            return Optional.of(new Problem("no member responded within " + patience.toMillis() + " ms", START));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.of(new Problem("interrupted", START));
         }
     }
 
-    /** For health: the sentence of each client that has a problem, by its bean. */
+    /** Returns the problem of each client that has one, by bean name, for the health indicator. */
     static Map<String, String> problems(ListableBeanFactory beans) {
         Map<String, String> found = new TreeMap<>();
-        // No prototypes: each question would make a client.
+        // Prototypes are excluded, because each health check would create a client.
         beans.getBeansOfType(KvClient.class, false, true)
                 .forEach((bean, client) ->
                         problem(client, PATIENCE).ifPresent(problem -> found.put(bean, problem.sentence())));
@@ -73,8 +75,8 @@ final class Reachability {
         } else if (cause instanceof TlsException) {
             return "Correct ratis-kv.certificates or ratis-kv.authorities";
         } else if (cause instanceof ProtocolMismatchException) {
-            return "Upgrade the members or this application, whichever is older, or, if the members want TLS, set"
-                    + " ratis-kv.certificates or ratis-kv.authorities";
+            return "Upgrade the members or this application, whichever is older, or, if the members require"
+                    + " TLS, set ratis-kv.certificates or ratis-kv.authorities";
         } else if (cause instanceof PermissionDeniedException) {
             return "Correct ratis-kv.user and ratis-kv.password, or ratis-kv.certificates";
         }

@@ -63,8 +63,8 @@ final class SelfInvocations extends ClassVisitor {
             follow(caller, transactional, reached);
             reached.retainAll(transactional);
             reached.forEach(callee -> LOG.warn(
-                    "{}.{} calls the @KvTransactional method {} of its own class, which bypasses the proxy and begins no"
-                            + " transaction. Annotate the caller, or move the method to another bean.",
+                    "{}.{} calls the @KvTransactional method {} of its own class, which bypasses the proxy"
+                            + " and starts no transaction. Annotate the caller, or move the method to another bean.",
                     type.getSimpleName(),
                     caller.substring(0, caller.indexOf('(')),
                     callee.substring(0, callee.indexOf('('))));

@@ -8,7 +8,10 @@ import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
-/** Gives the client the key stores of the bundle that {@code ratis-kv.ssl-bundle} names, also after Spring has reloaded it. */
+/**
+ * Gives the client the key stores of the bundle that {@code ratis-kv.ssl-bundle} names, also after Spring has reloaded
+ * it.
+ */
 final class SslBundleKeyStores implements Supplier<KeyStores> {
     private final SslBundles bundles;
     private final String name;
@@ -47,7 +50,7 @@ final class SslBundleKeyStores implements Supplier<KeyStores> {
         if (trustStore == null) {
             throw new KvSetupException(
                     "The SSL bundle '" + name + "' has no trust store.",
-                    "Set its truststore to the authorities that sign members, ca.crt.",
+                    "Set its truststore to the CA certificates that sign the members' certificates (ca.crt).",
                     null);
         }
         KeyStores trust = KeyStores.trusting(trustStore);

@@ -20,8 +20,8 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Makes Spring's after-commit and after-completion callbacks wait for the global decision, by adding a listener to each
- * transaction manager. It leaves a local transaction alone if its commit is final: on a database that does not take part,
- * or with {@code REQUIRES_NEW} inside another one.
+ * transaction manager. It leaves a local transaction alone if its commit is final: on a database that does not take
+ * part, or with {@code REQUIRES_NEW} inside another one.
  */
 final class SynchronizationDeferral implements BeanPostProcessor {
     private final CurrentGlobalTransaction current;
@@ -106,7 +106,7 @@ final class SynchronizationDeferral implements BeanPostProcessor {
                         : source.isWrapperFor(BranchDataSource.class);
             } catch (SQLException e) {
                 throw new TransactionSystemException(
-                        "Cannot tell whether the connection is in a global transaction", e);
+                        "Cannot determine whether the connection is in a global transaction", e);
             }
         }
     }

@@ -17,11 +17,12 @@ import org.springframework.web.filter.OncePerRequestFilter;
 import org.springframework.web.util.ContentCachingResponseWrapper;
 
 /**
- * Lets the work of a request take part in the transaction that it brings along. The answer waits until the work is prepared,
- * for it has the vote in a header. A response has no vote, and the work is rolled back, if it has an error status or comes from an
- * exception handler.
+ * Runs an HTTP request in the global transaction that its header names. The response is buffered until the work is
+ * prepared, because it carries the vote in a header. If the response has an error status or comes from an exception
+ * handler, it has no vote, and the work is rolled back.
  *
- * <p>Nor can a redirect take part. The client would follow it with the same header, and take the vote of the second request for both.
+ * <p>A redirect cannot take part either. The client would follow it with the same header, and apply the vote of the
+ * second request to both.
  */
 final class TransactionFilter extends OncePerRequestFilter {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionFilter.class);
@@ -32,12 +33,12 @@ final class TransactionFilter extends OncePerRequestFilter {
         this.transactions = transactions;
     }
 
-    /** The request was answered, and its work is not to be kept. */
+    /** Signals that the request has produced an error response, so its work must be rolled back. */
     private static final class Refused extends Exception {
         private static final long serialVersionUID = 1;
 
         Refused() {
-            super("answered with an error", null, false, false);
+            super("the response reports an error", null, false, false);
         }
     }
 
@@ -57,7 +58,7 @@ final class TransactionFilter extends OncePerRequestFilter {
                 chain.doFilter(request, answer);
                 if (request.isAsyncStarted()) {
                     throw new ServletException(request.getRequestURI()
-                            + " answers from another thread, and so cannot take part in a transaction");
+                            + " responds from another thread, so it cannot take part in a transaction");
                 }
                 if (isRedirect(answer.getStatus())) {
                     answer.reset();
@@ -84,7 +85,7 @@ final class TransactionFilter extends OncePerRequestFilter {
             if (begun[0]) {
                 throw wrong;
             }
-            LOG.warn("{} {} is refused: {}", request.getMethod(), request.getRequestURI(), wrong.getMessage());
+            LOG.warn("{} {} is rejected: {}", request.getMethod(), request.getRequestURI(), wrong.getMessage());
             response.sendError(HttpServletResponse.SC_BAD_REQUEST, wrong.getMessage());
             return;
         }
@@ -108,13 +109,13 @@ final class TransactionFilter extends OncePerRequestFilter {
     }
 
     private static void refuseRedirect(HttpServletResponse answer) throws IOException {
-        LOG.warn("a request within a transaction is answered with a redirect, and therefore rolled back");
+        LOG.warn("A request in a global transaction is rolled back, because its response is a redirect");
         answer.sendError(HttpServletResponse.SC_INTERNAL_SERVER_ERROR, "a redirect cannot take part in a transaction");
     }
 
     /**
-     * Sends no redirect: it would be on its way before the filter sees it. Three of these methods override those of Servlet 6.1, and
-     * this is compiled against 6.0.
+     * Buffers the response and rejects redirects, which the container would otherwise send before the filter sees them.
+     * Three of these methods override methods of Servlet 6.1, while this class is compiled against 6.0.
      */
     @SuppressWarnings({"UnusedMethod", "UnusedVariable", "EffectivelyPrivate"}) // Servlet 6.1 calls them
     private static final class Answer extends ContentCachingResponseWrapper {

@@ -3,7 +3,9 @@ package io.ratiskv.spring;
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.transactions.Namespace;
 
-/** Reads the namespace of transactions and sagas. A class of its own, because {@code kv-transactions} is optional. */
+/**
+ * Reads the namespace of transactions and sagas. It is a separate class, because {@code kv-transactions} is optional.
+ */
 final class TransactionNamespace {
     private static final String PROPERTY = "ratis-kv.transactions.namespace";
 

@@ -28,8 +28,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Refuses each use of {@link KvTransactional} that would run without a transaction, or commit only a part of its work. It
- * is also active without {@code kv-transactions}, and uses classes of that library only after it has found them.
+ * Rejects each use of {@link KvTransactional} that would run without a transaction, or commit only a part of its work.
+ * It is also active without {@code kv-transactions}, and uses classes of that library only after it has found them.
  */
 final class TransactionalChecks implements BeanPostProcessor, PriorityOrdered, SmartInitializingSingleton {
     private static final String LOCAL_ANNOTATION = "org.springframework.transaction.annotation.Transactional";
@@ -108,7 +108,7 @@ final class TransactionalChecks implements BeanPostProcessor, PriorityOrdered, S
                 && beans.getSingleton(TransactionalAdvisor.LOCAL_ADVISOR) instanceof Ordered local
                 && local.getOrder() == Ordered.HIGHEST_PRECEDENCE) {
             throw transactional.refusal(
-                    "must begin before @Transactional, which has the highest precedence.",
+                    "must start before @Transactional, which has the highest precedence.",
                     "Give @EnableTransactionManagement a greater order.");
         }
     }

@@ -41,7 +41,9 @@ record TransactionalMethod(Method method, KvTransactional settings) {
             return text == null || text.isEmpty() ? Optional.empty() : Optional.of(DurationStyle.detectAndParse(text));
         } catch (IllegalArgumentException malformed) {
             throw refusal(
-                    "has timeout = '" + text + "', which is not a duration.", "Write it like 10s or 2m.", malformed);
+                    "has timeout = '" + text + "', which is not a duration.",
+                    "Use a value such as 10s or 2m.",
+                    malformed);
         }
     }
 

@@ -2,7 +2,10 @@ package io.ratiskv.spring;
 
 import org.jspecify.annotations.Nullable;
 
-/** The body or a header of a message does not fit a parameter of its {@link KvListener}, so it is dead-lettered at once. */
+/**
+ * Indicates that the body or a header of a message cannot be converted to a parameter of its {@link KvListener} method.
+ * The message is dead-lettered immediately.
+ */
 public final class UndecodableMessageException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

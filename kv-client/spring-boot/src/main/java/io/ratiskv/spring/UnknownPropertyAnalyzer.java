@@ -9,7 +9,10 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Names properties of {@code ratis-kv.*} that do not exist, where Boot would begin with the class that they are bound to. */
+/**
+ * Reports unknown properties of {@code ratis-kv.*} by name. Boot's own report would start with the class to which they
+ * are bound.
+ */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class UnknownPropertyAnalyzer extends AbstractFailureAnalyzer<UnboundConfigurationPropertiesException> {
     @Override
@@ -22,8 +25,9 @@ final class UnknownPropertyAnalyzer extends AbstractFailureAnalyzer<UnboundConfi
                 .map(UnknownPropertyAnalyzer::described)
                 .collect(Collectors.joining(", "));
         return new FailureAnalysis(
-                "This version of kv-spring-boot-starter does not know " + found + ".",
-                "Correct its name, or remove it. The metadata of the starter, which editors show, has them all.",
+                "This version of kv-spring-boot-starter does not support " + found + ".",
+                "Correct the name, or remove the property. The starter's configuration metadata, which"
+                        + " IDEs show, lists all properties.",
                 cause);
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls a method for each change of a watch, until it is closed: the call that runs then is waited for, and is the last one. */
+/** Calls a method for each change of a watch. Closing waits for the running call, and no further calls follow. */
 final class WatchCalls implements WatchListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KvListener.class);
 
@@ -46,9 +46,7 @@ final class WatchCalls implements WatchListener, AutoCloseable {
             }
         } else if (item instanceof WatchItem.Reset reset && reset.last()) {
             LOG.warn(
-                    "{} was behind for so long that it has missed changes up to revision {}",
-                    method.name(),
-                    reset.revision());
+                    "{} fell too far behind and has missed changes up to revision {}", method.name(), reset.revision());
         }
     }
 
@@ -56,7 +54,8 @@ final class WatchCalls implements WatchListener, AutoCloseable {
         calling.lock();
         try {
             if (!closed) {
-                // No waiting: this is a thread of the client's executor, which the result may need.
+                // Does not wait: this is a thread of the client's executor, which the result may need in order to
+                // complete.
                 AsyncResults.follow(method.call(change.get()), this::failed);
             }
         } catch (Exception | Error theirs) {
@@ -73,7 +72,8 @@ final class WatchCalls implements WatchListener, AutoCloseable {
     @Override
     public void ended(Optional<Throwable> reason) {
         failure = reason.orElse(null);
-        reason.ifPresent(cause -> LOG.error("{} gets no more changes", method.name(), cause));
+        reason.ifPresent(
+                cause -> LOG.error("{} receives no more changes, because its watch has failed", method.name(), cause));
     }
 
     /** Why the watch has ended without being closed. */
@@ -87,7 +87,7 @@ final class WatchCalls implements WatchListener, AutoCloseable {
         if (calling.tryLock(shutdownTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
             calling.unlock();
         } else {
-            LOG.warn("{} still works on a change after {}", method.name(), shutdownTimeout);
+            LOG.warn("{} is still processing a change after {}", method.name(), shutdownTimeout);
         }
     }
 }

@@ -29,7 +29,7 @@ class CacheKeysTest {
         }
     }
 
-    /** As the multimaps of common libraries, which serialize their content themselves. */
+    /** Resembles the multimaps of common libraries, which serialize their content themselves. */
     private static final class Filter {
         private final transient List<String> terms;
 

@@ -49,7 +49,7 @@ class KvAutoConfigurationTest {
         }
     }
 
-    /** As Mockito makes it: it answers null. */
+    /** Behaves like a Mockito mock: every method returns null. */
     private static KvClient mock() {
         return (KvClient) Proxy.newProxyInstance(
                 KvClient.class.getClassLoader(),
