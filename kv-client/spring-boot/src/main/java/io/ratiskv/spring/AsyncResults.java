@@ -23,7 +23,7 @@ import org.springframework.util.ClassUtils;
  * Waits for the work that a listener's return value stands for, and recognizes return types for which that is
  * impossible.
  */
-final class AsyncResults {
+public final class AsyncResults {
     private static final boolean HAS_REACTIVE_STREAMS =
             ClassUtils.isPresent("org.reactivestreams.Publisher", AsyncResults.class.getClassLoader());
 
@@ -50,12 +50,12 @@ final class AsyncResults {
     private AsyncResults() {}
 
     /** Whether a value of this type is, or contains, unfinished work that {@link #await} does not wait for. */
-    static boolean hidesWork(ResolvableType type) {
+    public static boolean hidesWork(ResolvableType type) {
         return isUnobservable(type.toClass()) || containsWork(type, NESTING_MAX);
     }
 
     /** Whether a value of this class is unfinished work that {@link #await} does not wait for. */
-    static boolean isUnobservable(Class<?> type) {
+    public static boolean isUnobservable(Class<?> type) {
         return !isAwaitable(type) && isPendingWork(type);
     }
 
@@ -66,11 +66,11 @@ final class AsyncResults {
     }
 
     /** Whether this is the hidden parameter of a Kotlin suspend function. */
-    static boolean isContinuation(Class<?> parameter) {
+    public static boolean isContinuation(Class<?> parameter) {
         return parameter.getName().equals("kotlin.coroutines.Continuation");
     }
 
-    static boolean isAwaitable(Class<?> type) {
+    public static boolean isAwaitable(Class<?> type) {
         return CompletionStage.class.isAssignableFrom(type)
                 || Future.class.isAssignableFrom(type)
                 || Flow.Publisher.class.isAssignableFrom(type)
@@ -91,7 +91,7 @@ final class AsyncResults {
      *
      * @throws ExecutionException with the failure of the work
      */
-    static void await(@Nullable Object result) throws InterruptedException, ExecutionException {
+    public static void await(@Nullable Object result) throws InterruptedException, ExecutionException {
         // The value of a CompletableFuture<?> can be another future.
         Object pending = result;
         for (int depth = 0; depth <= NESTING_MAX && pending != null && isAwaitable(pending.getClass()); depth++) {
@@ -107,7 +107,7 @@ final class AsyncResults {
 
     /** Subscribes to a publisher, and reports its failure or that of a stage, without waiting. */
     @SuppressWarnings("FutureReturnValueIgnored") // the failure goes to onFailure
-    static void follow(@Nullable Object result, Consumer<Throwable> onFailure) {
+    public static void follow(@Nullable Object result, Consumer<Throwable> onFailure) {
         if (result != null && isAwaitable(result.getClass()) && asFuture(result) instanceof CompletionStage<?> stage) {
             stage.whenComplete((value, failure) -> {
                 if (failure != null) {

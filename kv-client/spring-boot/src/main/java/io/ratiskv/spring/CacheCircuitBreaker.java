@@ -5,14 +5,13 @@ import io.ratiskv.client.Consistency;
 import io.ratiskv.client.KvClient;
 import java.time.Duration;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets the caches of one manager bypass a store that does not respond, so that not every call waits for its timeout. A
  * background read detects when the store is available again. Thread-safe.
  */
 final class CacheCircuitBreaker {
-    private static final Logger LOG = LoggerFactory.getLogger(KvCacheManager.class);
+    private static final Logger LOG = Caches.LOG;
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(250);
 
     private final KvClient client;

@@ -5,11 +5,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Counts the operations and failures of one cache, and logs each kind of failure at most once a minute. */
 final class CacheCounters {
-    private static final Logger LOG = LoggerFactory.getLogger(KvCacheManager.class);
+    private static final Logger LOG = Caches.LOG;
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
     final LongAdder hits = new LongAdder();

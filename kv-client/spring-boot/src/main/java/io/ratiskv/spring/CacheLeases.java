@@ -13,7 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Provides the leases that remove expired entries from the store, for all caches with one time to live.
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class CacheLeases {
     static final Duration RENEWAL_INTERVAL = Duration.ofHours(1);
 
-    private static final Logger LOG = LoggerFactory.getLogger(KvCacheManager.class);
+    private static final Logger LOG = Caches.LOG;
 
     /** A lease holds 10,000 keys and 32 MiB. */
     private static final int KEYS_MAX = 9_000;

@@ -27,7 +27,7 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Collects the result types of {@code @Cacheable} and {@code @CachePut} methods, which Spring does not pass to a cache.
  */
-final class CachedMethods implements BeanPostProcessor {
+public final class CachedMethods implements BeanPostProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(CachedMethods.class);
 
     private final Set<Class<?>> inspected = ConcurrentHashMap.newKeySet();

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 
 /** Finds the global transaction of the calling thread. It looks up the beans on first use; there may be none. */
-final class CurrentGlobalTransaction implements KvTemplate.CurrentTransaction {
+final class CurrentGlobalTransaction implements CurrentTransaction {
     private final ObjectProvider<Transactions> provider;
     private volatile @Nullable List<Transactions> beans;
 

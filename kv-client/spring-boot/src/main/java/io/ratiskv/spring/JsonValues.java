@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
@@ -60,7 +61,8 @@ final class JsonValues implements CacheFormat {
     }
 
     private byte[] encode(Object value, ValueType type) {
-        byte[] document = json.codecOf(type.forWriting()).encode(value);
+        byte[] document = json.codec(ParameterizedTypeReference.<Object>forType(type.forWriting()))
+                .encode(value);
         if (!ObjectDigest.haveSameState(value, read(document, type))) {
             throw new IllegalArgumentException("read as " + type + ", it has other classes or field values");
         }

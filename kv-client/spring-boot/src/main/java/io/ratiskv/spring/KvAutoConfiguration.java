@@ -31,10 +31,12 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Creates a {@link KvClient} from the properties {@code ratis-kv.*}, and integrates it with Spring: {@link KvListener}
@@ -49,7 +51,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
             "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
         })
 @EnableConfigurationProperties(KvProperties.class)
-@Import({KvMessagingConfiguration.class, KvCacheConfiguration.class})
+@Import(KvCacheConfiguration.class)
 public class KvAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(KvAutoConfiguration.class);
 
@@ -65,10 +67,12 @@ public class KvAutoConfiguration {
             Environment environment,
             ObjectProvider<KvClientCustomizer> customizers,
             ObjectProvider<SslBundles> bundles) {
-        KvClientBuilder builder = properties.builder(
-                environment.getProperty("spring.application.name", "spring-application"), bundles.getIfAvailable());
+        KvClientBuilder builder = ClientFactory.builder(
+                properties,
+                environment.getProperty("spring.application.name", "spring-application"),
+                bundles.getIfAvailable());
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-        KvClient client = KvProperties.build(builder);
+        KvClient client = ClientFactory.build(builder);
         if (properties.ifUnreachable() != KvProperties.Unreachable.IGNORE) {
             Optional<Reachability.Problem> problem = Reachability.problem(client, properties.deadline());
             problem.ifPresent(reason -> unreachable(reason, properties, client));
@@ -101,6 +105,37 @@ public class KvAutoConfiguration {
     @Bean
     static LazyInitializationExcludeFilter kvListenersAreNotLazy() {
         return (name, definition, type) -> !KvListeners.methods(type).isEmpty();
+    }
+
+    /** Lazy, so that only an application that uses JSON needs a mapper. */
+    @Bean
+    @Lazy
+    @ConditionalOnMissingBean
+    KvJson kvJson(ListableBeanFactory beans, Environment environment) {
+        return new KvJson(JsonFormats.find(beans, environment));
+    }
+
+    @Bean
+    KvDeclarations kvDeclarations(
+            ListableBeanFactory beans, KvProperties properties, ObjectProvider<KvListeners> listeners) {
+        // Spring would start a direct dependency in the early phase of this bean.
+        return new KvDeclarations(beans, properties, () -> listeners.getObject().declaredQueues());
+    }
+
+    /** Lazy, so that an application with several clients and no primary one starts unless it uses the template. */
+    @Bean
+    @Lazy
+    @ConditionalOnMissingBean
+    KvTemplate kvTemplate(
+            KvClient client,
+            ObjectProvider<KvJson> json,
+            KvDeclarations declarations,
+            ObjectProvider<CurrentTransaction> transaction) {
+        return new KvTemplate(
+                client,
+                SingletonSupplier.of(json::getObject),
+                declarations::ensure,
+                transaction.getIfAvailable(() -> Optional::empty));
     }
 
     /** Runs listeners on virtual threads if the application has enabled them. */
@@ -138,10 +173,9 @@ public class KvAutoConfiguration {
 
         @Bean
         MeterBinder kvListenerMeters(KvListeners listeners) {
-            return registry -> listeners.observe(listener -> Gauge.builder(
-                            "ratis.kv.listener.stalled",
-                            () -> listeners.isStalled(listener.name(), listener.source()) ? 1 : 0)
-                    .tags("listener", listener.name(), "source", listener.source())
+            return registry -> listeners.observe((name, source) -> Gauge.builder(
+                            "ratis.kv.listener.stalled", () -> listeners.isStalled(name, source) ? 1 : 0)
+                    .tags("listener", name, "source", source)
                     .description("1 while the listener has not started or makes no progress")
                     .register(registry));
         }

@@ -3,11 +3,7 @@ package io.ratiskv.spring;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.ratiskv.client.KvClient;
-import java.io.ObjectInputFilter;
-import java.time.Clock;
 import java.util.List;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -46,39 +42,13 @@ class KvCacheConfiguration {
                 CachedMethods methods,
                 ObjectProvider<KvJson> json,
                 ApplicationContext context) {
-            KvProperties.Cache cache = properties.cache();
             KvCacheManager manager = new KvCacheManager(
-                    client, cache, formats(cache, json, context.getClassLoader()), methods, Clock.systemUTC());
+                    Caches.withFormat(client, properties.cache(), methods, json, context.getClassLoader()));
             Binder.get(context.getEnvironment())
                     .bind("spring.cache.cache-names", Bindable.listOf(String.class))
                     .orElseGet(List::of)
                     .forEach(manager::getCache);
             return manager;
-        }
-    }
-
-    private static Function<CacheTypes, CacheFormat> formats(
-            KvProperties.Cache cache, ObjectProvider<KvJson> json, @Nullable ClassLoader classLoader) {
-        return switch (cache.format()) {
-            case JAVA -> {
-                JavaObjects objects = new JavaObjects(classLoader, filter(cache.serialFilter()));
-                yield types -> objects;
-            }
-            case JSON -> {
-                KvJson mapper = json.getObject();
-                yield types -> new JsonValues(mapper, types);
-            }
-        };
-    }
-
-    private static @Nullable ObjectInputFilter filter(@Nullable String pattern) {
-        try {
-            return pattern == null ? null : ObjectInputFilter.Config.createFilter(pattern);
-        } catch (IllegalArgumentException invalid) {
-            throw new KvSetupException(
-                    "ratis-kv.cache.serial-filter is invalid: " + invalid.getMessage(),
-                    "Set it to a pattern of java.io.ObjectInputFilter, such as com.example.**;java.base/*;!*",
-                    invalid);
         }
     }
 
@@ -102,8 +72,7 @@ class KvCacheConfiguration {
         @Bean
         MeterBinder kvCacheMeters(ApplicationContext context) {
             return registry -> context.getBeansOfType(KvCacheManager.class, false, true)
-                    .forEach((name, manager) ->
-                            manager.observe(cache -> new KvCacheMetrics(cache, name).bindTo(registry)));
+                    .forEach((name, manager) -> KvCacheMetrics.bindAll(manager.caches(), name, registry));
         }
     }
 }

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * Reports the metrics of one cache in this instance. There is no {@code cache.size}, because counting would read every
  * entry.
  */
-final class KvCacheMetrics extends CacheMeterBinder<KvCache> {
+public final class KvCacheMetrics extends CacheMeterBinder<KvCache> {
     private final KvCache cache;
 
     /** With the tags that Boot gives to other caches, because Prometheus needs the same tags for one name. */
-    KvCacheMetrics(KvCache cache, String managerBean) {
+    private KvCacheMetrics(KvCache cache, String managerBean) {
         super(
                 cache,
                 cache.getName(),
@@ -25,6 +25,11 @@ final class KvCacheMetrics extends CacheMeterBinder<KvCache> {
                         "cache.manager",
                         managerBean.replaceFirst("(?i)(.)cacheManager$", "$1")));
         this.cache = cache;
+    }
+
+    /** Registers the metrics of every cache of a manager, including the caches that are created later. */
+    public static void bindAll(Caches caches, String managerBean, MeterRegistry registry) {
+        caches.observe(cache -> new KvCacheMetrics(cache, managerBean).bindTo(registry));
     }
 
     @Override

@@ -1,20 +1,7 @@
 package io.ratiskv.spring;
 
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Condition;
-import org.springframework.context.annotation.ConditionContext;
-import org.springframework.context.annotation.Conditional;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.context.annotation.Import;
 
 /**
  * Keeps the settings of {@code spring.config.import=ratis-kv:} up to date, and reports their state as metrics and in
@@ -24,85 +11,5 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  * so a DOWN status would remove all of them from the load balancer at the same moment although they still work.
  */
 @AutoConfiguration
-public class KvConfigAutoConfiguration {
-    private static final String HEALTH =
-            "${management.health.ratis-kv-config.enabled:${management.health.defaults.enabled:true}}";
-
-    @Bean
-    KvConfig kvConfig(ConfigurableApplicationContext context) {
-        return new KvConfig(context);
-    }
-
-    @Bean
-    KvConfigFollower kvConfigFollower(ConfigurableEnvironment environment, KvConfig config) {
-        return new KvConfigFollower(environment, config);
-    }
-
-    static final class HasImports implements Condition {
-        @Override
-        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return context.getEnvironment() instanceof ConfigurableEnvironment environment
-                    && !KvPropertySource.in(environment).isEmpty();
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(MeterRegistry.class)
-    @Conditional(HasImports.class)
-    static class Metrics {
-        @Bean
-        MeterBinder kvConfigMeters(KvConfig config) {
-            return registry -> {
-                Gauge.builder("ratis.kv.config.revision", config::revision)
-                        .description("Revision of the store at which the applied settings were last confirmed")
-                        .register(registry);
-                Gauge.builder("ratis.kv.config.rejected", () -> config.isRejected() ? 1 : 0)
-                        .description("1 while the store has settings that the application has rejected")
-                        .register(registry);
-                Gauge.builder("ratis.kv.config.unreachable", () -> config.isUnreachable() ? 1 : 0)
-                        .description("1 while the settings cannot be read")
-                        .register(registry);
-                Gauge.builder(
-                                "ratis.kv.config.restart.required",
-                                () -> config.restartRequired().size())
-                        .description("Beans that keep old settings until a restart")
-                        .register(registry);
-                config.sources()
-                        .forEach(source -> Gauge.builder(
-                                        "ratis.kv.config.keys",
-                                        () -> source.values().size())
-                                .tag("prefix", source.prefix())
-                                .description("Number of keys in an import")
-                                .register(registry));
-            };
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.boot.actuate.health.AbstractHealthIndicator")
-    @ConditionalOnExpression(HEALTH)
-    @Conditional(HasImports.class)
-    static class HealthOfBoot3 {
-        @Bean
-        @ConditionalOnMissingBean(name = "ratisKvConfigHealthIndicator")
-        org.springframework.boot.actuate.health.HealthIndicator ratisKvConfigHealthIndicator(KvConfig config) {
-            return () -> org.springframework.boot.actuate.health.Health.up()
-                    .withDetails(config.details())
-                    .build();
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.boot.health.contributor.AbstractHealthIndicator")
-    @ConditionalOnExpression(HEALTH)
-    @Conditional(HasImports.class)
-    static class HealthOfBoot4 {
-        @Bean
-        @ConditionalOnMissingBean(name = "ratisKvConfigHealthIndicator")
-        org.springframework.boot.health.contributor.HealthIndicator ratisKvConfigHealthIndicator(KvConfig config) {
-            return () -> org.springframework.boot.health.contributor.Health.up()
-                    .withDetails(config.details())
-                    .build();
-        }
-    }
-}
+@Import(ImportConfiguration.class)
+public class KvConfigAutoConfiguration {}

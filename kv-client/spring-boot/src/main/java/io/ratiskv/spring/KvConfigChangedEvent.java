@@ -1,5 +1,6 @@
 package io.ratiskv.spring;
 
+import java.util.HashSet;
 import java.util.Set;
 import org.springframework.context.ApplicationEvent;
 
@@ -9,9 +10,10 @@ public final class KvConfigChangedEvent extends ApplicationEvent {
 
     private final Set<String> properties;
 
-    KvConfigChangedEvent(Object source, Set<String> properties) {
+    /** Creates an event for the properties with the given names. */
+    public KvConfigChangedEvent(Object source, Set<String> properties) {
         super(source);
-        this.properties = new java.util.HashSet<>(properties);
+        this.properties = new HashSet<>(properties);
     }
 
     /** Returns the names of the properties that were added, changed or removed. */

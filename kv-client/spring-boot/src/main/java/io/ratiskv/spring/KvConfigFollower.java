@@ -23,7 +23,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Reads all imports at one revision whenever a watch reports a change, and passes them to {@link KvConfig}.
+ * Reads all imports at one revision whenever a watch reports a change, and passes them to {@link ImportedSettings}.
  *
  * <p>The watches are only a signal. A commit that spans several imports therefore arrives whole, and lost history needs
  * no special handling. After any failure the follower starts over with a new client, which a restored cluster requires.
@@ -43,11 +43,11 @@ final class KvConfigFollower implements SmartLifecycle {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private final ConfigurableEnvironment environment;
-    private final KvConfig config;
+    private final ImportedSettings config;
     private volatile @Nullable Thread thread;
     private Duration backoff = BACKOFF_MIN;
 
-    KvConfigFollower(ConfigurableEnvironment environment, KvConfig config) {
+    KvConfigFollower(ConfigurableEnvironment environment, ImportedSettings config) {
         this.environment = environment;
         this.config = config;
     }

@@ -22,7 +22,7 @@ final class KvConfigResource extends ConfigDataResource {
 
     /** A client for imports. It only reads, and is independent of the application's beans; the caller closes it. */
     static KvClient connect(KvProperties properties) {
-        return KvProperties.build(properties.builder("spring-configuration"));
+        return ClientFactory.build(ClientFactory.builder(properties, "spring-configuration", null));
     }
 
     String prefix() {

@@ -25,6 +25,7 @@ import org.springframework.core.env.Environment;
 final class KvDataSources implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton {
     static final String DATABASES = "ratis-kv.transactions.databases";
     private static final String INBOX_TABLE = "ratis-kv.transactions.inbox-table";
+    private static final KvProperties.Transactions DEFAULTS = new KvProperties.Transactions(null, Map.of(), false);
 
     /** Bean names by database name. Bound here, because post-processors are created before all other beans. */
     private final Map<String, String> beansOfDatabases;
@@ -37,7 +38,7 @@ final class KvDataSources implements BeanPostProcessor, BeanFactoryAware, SmartI
         beansOfDatabases = Binder.get(environment)
                 .bind(DATABASES, Bindable.mapOf(String.class, String.class))
                 .orElse(Map.of());
-        inboxTable = Binder.get(environment).bind(INBOX_TABLE, String.class).orElse(KvProperties.Transactions.INBOX);
+        inboxTable = Binder.get(environment).bind(INBOX_TABLE, String.class).orElse(DEFAULTS.inboxTable());
     }
 
     @Override

@@ -24,7 +24,7 @@ import org.springframework.util.function.SingletonSupplier;
  * Creates the queues and bindings that the application declares as beans or properties. It never changes or removes
  * what exists. If the cluster is unreachable at startup, it retries in the background. Thread-safe.
  */
-final class KvDeclarations implements SmartLifecycle {
+public final class KvDeclarations implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(KvDeclarations.class);
 
     private record Declared(Map<String, QueueSpec> queues, Set<Binding> bindings) {
@@ -41,7 +41,7 @@ final class KvDeclarations implements SmartLifecycle {
     private volatile boolean done;
 
     /** @param queuesOfListeners the queues that are declared with {@link KvListener#declare} */
-    KvDeclarations(BeanFactory beans, KvProperties properties, Supplier<Set<String>> queuesOfListeners) {
+    public KvDeclarations(BeanFactory beans, KvProperties properties, Supplier<Set<String>> queuesOfListeners) {
         this.beans = beans;
         this.properties = properties;
         this.queuesOfListeners = queuesOfListeners;
@@ -56,7 +56,7 @@ final class KvDeclarations implements SmartLifecycle {
      * Returns when everything has been declared once. Concurrent callers do not wait for each other: each step is
      * idempotent, and during an outage they would each wait for the deadlines of the others.
      */
-    void ensure() {
+    public void ensure() {
         if (done || !isNeeded()) {
             return;
         }
@@ -121,7 +121,7 @@ final class KvDeclarations implements SmartLifecycle {
         properties.queues().forEach((queue, settings) -> {
             try {
                 if (settings.declare()) {
-                    add(all, settings.spec(queue));
+                    add(all, specOf(queue, settings));
                 }
             } catch (InvalidRequestException invalid) {
                 throw new KvSetupException(
@@ -129,9 +129,32 @@ final class KvDeclarations implements SmartLifecycle {
                         "Correct the property.",
                         invalid);
             }
-            all.bindings().addAll(settings.bindingsOf(queue));
+            all.bindings().addAll(bindingsOf(queue, settings));
         });
         return all;
+    }
+
+    private static QueueSpec specOf(String queue, KvQueueProperties settings) {
+        QueueSpec spec = QueueSpec.of(queue)
+                .messagesMax(settings.messagesMax())
+                .bytesMax(settings.bytesMax().toBytes())
+                .failuresMax(settings.failuresMax())
+                .handlerTime(settings.handlerTime())
+                .dedupeTime(settings.dedupeTime())
+                .deadLetterQueue(settings.deadLetterQueue())
+                .overflow(settings.overflow());
+        spec = settings.keepsExpired() ? spec.keepingExpired() : spec;
+        spec = settings.holdsGroups() ? spec.holdingGroups() : spec;
+        KvQueueProperties.Backoff backoff = settings.backoff();
+        spec = backoff == null ? spec : spec.backoff(backoff.first(), backoff.max(), backoff.multiplier());
+        return settings.timeToLive() == null ? spec : spec.timeToLive(settings.timeToLive());
+    }
+
+    private static List<Binding> bindingsOf(String queue, KvQueueProperties settings) {
+        return settings.bindings().entrySet().stream()
+                .flatMap(topic -> (topic.getValue().isEmpty() ? List.of(Binding.ALL) : topic.getValue())
+                        .stream().map(pattern -> new Binding(topic.getKey(), queue, pattern)))
+                .toList();
     }
 
     /** A declaration without settings only names the queue, so one with settings takes precedence. */

@@ -65,7 +65,7 @@ public final class KvJson {
     }
 
     @SuppressWarnings("unchecked") // the mapper returns an instance of the type
-    <T> Codec<T> codecOf(Type type) {
+    private <T> Codec<T> codecOf(Type type) {
         return Codec.of(value -> format.write(value, type), json -> {
             Object value = read(json, type);
             if (value == null) {

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -38,14 +38,15 @@ import org.springframework.util.function.SingletonSupplier;
  * Finds the methods with {@link KvListener}, keeps their consumers and watches open while the application runs, and
  * reports those that are stalled.
  */
-final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton, SmartLifecycle {
+public final class KvListeners
+        implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton, SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(KvListener.class);
 
     private final ObjectProvider<KvClient> client;
     private final ObjectProvider<KvProperties> properties;
     private final Environment environment;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-    private final List<Consumer<Listener>> observers = new ArrayList<>();
+    private final List<BiConsumer<String, String>> observers = new ArrayList<>();
     /** The listeners whose last attempt to open has failed, with the reason. */
     private final Map<Listener, String> notStarted = new ConcurrentHashMap<>();
 
@@ -53,14 +54,15 @@ final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartIni
     private final Supplier<KvJson> json = SingletonSupplier.of(() -> beans().getBean(KvJson.class));
     private @Nullable ConfigurableListableBeanFactory beans;
 
-    KvListeners(ObjectProvider<KvClient> client, ObjectProvider<KvProperties> properties, Environment environment) {
+    public KvListeners(
+            ObjectProvider<KvClient> client, ObjectProvider<KvProperties> properties, Environment environment) {
         this.client = client;
         this.properties = properties;
         this.environment = environment;
     }
 
     /** Returns the listener methods of a class. */
-    static Map<Method, KvListener> methods(Class<?> type) {
+    public static Map<Method, KvListener> methods(Class<?> type) {
         return AnnotationUtils.isCandidateClass(type, KvListener.class)
                 ? MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<KvListener>)
                         method -> AnnotatedElementUtils.findMergedAnnotation(method, KvListener.class))
@@ -141,17 +143,17 @@ final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartIni
 
     private synchronized void add(Listener listener) {
         listeners.add(listener);
-        observers.forEach(observer -> observer.accept(listener));
+        observers.forEach(observer -> observer.accept(listener.name(), listener.source()));
     }
 
-    /** Passes every listener to the observer, including those that are found later. */
-    synchronized void observe(Consumer<Listener> observer) {
+    /** Passes the name and source of every listener to the observer, including those that are found later. */
+    public synchronized void observe(BiConsumer<String, String> observer) {
         observers.add(observer);
-        listeners.forEach(observer);
+        listeners.forEach(listener -> observer.accept(listener.name(), listener.source()));
     }
 
     /** The queues that listeners create with {@link KvListener#declare}. */
-    Set<String> declaredQueues() {
+    public Set<String> declaredQueues() {
         return listeners.stream()
                 .filter(listener -> listener instanceof QueueListener queue && queue.declares())
                 .map(Listener::source)
@@ -159,7 +161,7 @@ final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartIni
     }
 
     /** Returns the reason for each stalled listener, for the health indicator. */
-    Map<String, String> problems() {
+    public Map<String, String> problems() {
         Map<String, String> problems = new TreeMap<>();
         listeners.forEach(listener -> trouble(listener)
                 .ifPresent(reason -> problems.put(listener.name() + " (" + listener.source() + ")", reason)));
@@ -167,7 +169,7 @@ final class KvListeners implements BeanPostProcessor, BeanFactoryAware, SmartIni
     }
 
     /** Whether a listener with this name and source is stalled. Several beans of one class share both. */
-    boolean isStalled(String name, String source) {
+    public boolean isStalled(String name, String source) {
         return listeners.stream()
                 .filter(listener ->
                         listener.name().equals(name) && listener.source().equals(source))

@@ -1,18 +1,13 @@
 package io.ratiskv.spring;
 
-import io.ratiskv.client.InvalidArgumentException;
-import io.ratiskv.client.KvClient;
-import io.ratiskv.client.KvClientBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.boot.ssl.SslBundles;
 
 /**
  * The properties {@code ratis-kv.*}. Their descriptions for IDEs are in {@code spring-configuration-metadata.json}.
@@ -187,7 +182,7 @@ public record KvProperties(
             @DefaultValue("false") boolean join,
             @DefaultValue(INBOX) String inboxTable,
             @DefaultValue("") String namespace) {
-        static final String INBOX = "inbox";
+        private static final String INBOX = "inbox";
 
         /** The constructor that Spring uses to bind the properties. */
         @ConstructorBinding
@@ -210,113 +205,6 @@ public record KvProperties(
      * @param enabled whether this process runs them
      */
     public record Sagas(@DefaultValue("true") boolean enabled) {}
-
-    KvClientBuilder builder(String applicationName) {
-        return builder(applicationName, null);
-    }
-
-    /**
-     * Returns a builder with the settings of the properties.
-     *
-     * @param applicationName the name of the client if {@code ratis-kv.name} is not set
-     * @param bundles null if Spring has none, as while it imports configuration
-     * @throws KvSetupException if a property is missing or invalid; the message names it
-     */
-    KvClientBuilder builder(String applicationName, @Nullable SslBundles bundles) {
-        if (endpoints.isEmpty()) {
-            throw new KvSetupException(
-                    "The property ratis-kv.endpoints is missing.",
-                    "Set ratis-kv.endpoints to one or more members, for example 127.0.0.1:7101 for a cluster"
-                            + " that 'kvctl up' has started.",
-                    null);
-        }
-        if (certificates != null && authorities != null) {
-            throw new KvSetupException(
-                    "Both ratis-kv.certificates and ratis-kv.authorities are set.",
-                    "Keep ratis-kv.certificates if the application has its own certificate; otherwise keep"
-                            + " ratis-kv.authorities.",
-                    null);
-        }
-        if (transactions.group() == null
-                && (transactions.join() || !transactions.databases().isEmpty())) {
-            throw new KvSetupException(
-                    "The property ratis-kv.transactions.group is missing.",
-                    "Set ratis-kv.transactions.group to one name for all services that take part in each other's"
-                            + " transactions, or remove the other properties of ratis-kv.transactions.*.",
-                    null);
-        }
-        KvClientBuilder builder = KvClient.builder()
-                .endpoints(endpoints)
-                .name(name == null ? applicationName : name)
-                .deadline(deadline);
-        if (clusterId != null) {
-            builder.clusterId(clusterId);
-        }
-        if (identity != null) {
-            builder.identity(identity);
-        }
-        if (certificates != null) {
-            builder.certificates(certificates);
-        }
-        if (authorities != null) {
-            builder.trust(authorities);
-        }
-        if (sslBundle != null) {
-            builder.keyStores(keyStores(sslBundle, bundles));
-        }
-        if (user != null) {
-            if (password == null) {
-                throw new KvSetupException(
-                        "ratis-kv.user is set, but ratis-kv.password is not.",
-                        "Set ratis-kv.password, or remove ratis-kv.user if the certificate names the user.",
-                        null);
-            }
-            builder.login(user, () -> password);
-        }
-        return builder;
-    }
-
-    private SslBundleKeyStores keyStores(String bundle, @Nullable SslBundles bundles) {
-        if (certificates != null || authorities != null) {
-            throw new KvSetupException(
-                    "ratis-kv.ssl-bundle is set together with ratis-kv.certificates or ratis-kv.authorities.",
-                    "Keep only one of these properties.",
-                    null);
-        }
-        if (bundles == null) {
-            throw new KvSetupException(
-                    "ratis-kv.ssl-bundle is set, but Spring's SSL bundles are not available: they need"
-                            + " SslAutoConfiguration, and do not exist yet while spring.config.import=ratis-kv: is read.",
-                    "Use ratis-kv.certificates or ratis-kv.authorities instead.",
-                    null);
-        }
-        return new SslBundleKeyStores(bundles, bundle);
-    }
-
-    /**
-     * Builds the client.
-     *
-     * @throws KvSetupException if the client rejects a value
-     */
-    static KvClient build(KvClientBuilder builder) {
-        try {
-            return builder.build();
-        } catch (InvalidArgumentException wrong) {
-            throw new KvSetupException(
-                    "A property of ratis-kv.* has an invalid value: " + wrong.getMessage(),
-                    "Correct " + propertyOf(wrong.field()) + ".",
-                    wrong);
-        }
-    }
-
-    private static String propertyOf(String field) {
-        return switch (field) {
-            case "keyStores" -> "the SSL bundle that ratis-kv.ssl-bundle names";
-            case "trust" -> "ratis-kv.authorities";
-            case "login" -> "ratis-kv.user, which also requires ratis-kv.authorities";
-            default -> "ratis-kv." + field.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
-        };
-    }
 
     /** Returns a summary that omits the password. */
     @Override

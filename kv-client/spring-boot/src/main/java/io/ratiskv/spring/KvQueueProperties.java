@@ -1,6 +1,5 @@
 package io.ratiskv.spring;
 
-import io.ratiskv.client.Binding;
 import io.ratiskv.client.QueueSpec;
 import java.time.Duration;
 import java.util.List;
@@ -52,26 +51,4 @@ public record KvQueueProperties(
             @DefaultValue("1s") Duration first,
             @DefaultValue("5m") Duration max,
             @DefaultValue("2") double multiplier) {}
-
-    QueueSpec spec(String queue) {
-        QueueSpec spec = QueueSpec.of(queue)
-                .messagesMax(messagesMax)
-                .bytesMax(bytesMax.toBytes())
-                .failuresMax(failuresMax)
-                .handlerTime(handlerTime)
-                .dedupeTime(dedupeTime)
-                .deadLetterQueue(deadLetterQueue)
-                .overflow(overflow);
-        spec = keepsExpired ? spec.keepingExpired() : spec;
-        spec = holdsGroups ? spec.holdingGroups() : spec;
-        spec = backoff == null ? spec : spec.backoff(backoff.first(), backoff.max(), backoff.multiplier());
-        return timeToLive == null ? spec : spec.timeToLive(timeToLive);
-    }
-
-    List<Binding> bindingsOf(String queue) {
-        return bindings.entrySet().stream()
-                .flatMap(topic -> (topic.getValue().isEmpty() ? List.of(Binding.ALL) : topic.getValue())
-                        .stream().map(pattern -> new Binding(topic.getKey(), queue, pattern)))
-                .toList();
-    }
 }

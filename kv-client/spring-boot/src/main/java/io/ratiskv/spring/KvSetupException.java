@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 public final class KvSetupException extends RuntimeException {
     private final String remedy;
 
-    KvSetupException(String problem, String remedy, @Nullable Throwable cause) {
+    /** Creates an exception with a sentence that describes the problem, and one that says how to solve it. */
+    public KvSetupException(String problem, String remedy, @Nullable Throwable cause) {
         super(problem, cause);
         this.remedy = remedy;
     }

@@ -21,11 +21,6 @@ import org.springframework.core.ParameterizedTypeReference;
 public class KvTemplate {
     private static final String CONTENT_TYPE = "content-type";
 
-    /** The transaction of the calling thread. */
-    interface CurrentTransaction {
-        Optional<? extends Transaction> get();
-    }
-
     private final KvClient client;
     private final Supplier<KvJson> json;
     private final Runnable declareQueues;

@@ -22,7 +22,7 @@ import org.springframework.core.env.Environment;
  * that cannot be opened because the cluster is unavailable is retried in the background. The retry thread also keeps
  * the process running if the application has no other non-daemon thread.
  */
-final class Openings {
+public final class Openings {
     private static final Logger LOG = LoggerFactory.getLogger(Openings.class);
 
     /** The pause between attempts, each of which can take as long as the client's deadline. */
@@ -44,10 +44,10 @@ final class Openings {
      * @param name identifies the resource in the log
      * @param open opens the resource; returns null if there is nothing to close
      */
-    record Opening(String name, Supplier<@Nullable AutoCloseable> open) {}
+    public record Opening(String name, Supplier<@Nullable AutoCloseable> open) {}
 
     /** @param name the suffix of the thread's name */
-    Openings(String name) {
+    public Openings(String name) {
         this(name, false);
     }
 
@@ -57,12 +57,12 @@ final class Openings {
     }
 
     /** Returns an instance that does not keep the process running. */
-    static Openings inBackground(String name) {
+    public static Openings inBackground(String name) {
         return new Openings(name, true);
     }
 
     /** Returns how long Spring waits for running work at shutdown. */
-    static Duration shutdownTimeout(Environment environment) {
+    public static Duration shutdownTimeout(Environment environment) {
         return Binder.get(environment)
                 .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
                 .orElse(SHUTDOWN_TIMEOUT);
@@ -74,7 +74,7 @@ final class Openings {
      *
      * @throws RuntimeException if a resource cannot be opened for another reason
      */
-    synchronized void start(List<Opening> all) {
+    public synchronized void start(List<Opening> all) {
         running = true;
         for (Opening opening : all) {
             try {
@@ -140,7 +140,7 @@ final class Openings {
         }
     }
 
-    synchronized void stop() {
+    public synchronized void stop() {
         running = false;
         try {
             if (opener != null) {
@@ -165,7 +165,7 @@ final class Openings {
     }
 
     /** Like {@link #stop()}, but asynchronous, so that other beans can stop at the same time. */
-    void stop(Runnable ended) {
+    public void stop(Runnable ended) {
         execute(() -> {
             try {
                 stop();
@@ -187,7 +187,7 @@ final class Openings {
         }
     }
 
-    boolean isRunning() {
+    public boolean isRunning() {
         return running;
     }
 }

@@ -9,10 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
 
 /** The encoding of message bodies and values: text and bytes are stored unchanged, and all other types as JSON. */
-final class Payloads {
+public final class Payloads {
     private static final Codec<Bytes> BYTES = Codec.of(Bytes::toArray, Bytes::of);
 
     /** Type variables may refer to themselves. */
@@ -20,15 +21,15 @@ final class Payloads {
 
     private Payloads() {}
 
-    static boolean isJson(Type type) {
+    public static boolean isJson(Type type) {
         return type != String.class && type != byte[].class && type != Bytes.class;
     }
 
     /** @param json called only for a type that needs it */
     @SuppressWarnings("unchecked") // the caller's T is the type
-    static <T> Codec<T> codec(Type type, Supplier<KvJson> json) {
+    public static <T> Codec<T> codec(Type type, Supplier<KvJson> json) {
         if (isJson(type)) {
-            return json.get().codecOf(type);
+            return json.get().codec(ParameterizedTypeReference.<T>forType(type));
         }
         return (Codec<T>) (type == String.class ? Codec.TEXT : type == Bytes.class ? BYTES : Codec.BYTES);
     }
@@ -38,7 +39,7 @@ final class Payloads {
      *
      * @return empty for {@code Object}, a raw type, or a variable that is not bound: the mapper would produce maps
      */
-    static Optional<Type> concrete(ResolvableType type) {
+    public static Optional<Type> concrete(ResolvableType type) {
         return concrete(type, NESTING_MAX).filter(found -> found != Object.class);
     }
 

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 public final class UndecodableMessageException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    UndecodableMessageException(String reason, @Nullable Throwable cause) {
+    /** Creates an exception whose message becomes part of the dead letter's reason. */
+    public UndecodableMessageException(String reason, @Nullable Throwable cause) {
         super(reason, cause);
     }
 }

@@ -12,6 +12,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -71,7 +72,8 @@ class KvAutoConfigurationTest {
     @Test
     void an_application_with_sagas_starts_though_its_client_is_a_mock() {
         try (ConfigurableApplicationContext application = run(WithSaga.class)) {
-            assertThat(application.getBean(KvSagaRunners.class).isRunning()).isTrue();
+            assertThat(application.getBean("kvSagaRunners", Lifecycle.class).isRunning())
+                    .isTrue();
             assertThat(application.getBeansOfType(LockRegistry.class)).hasSize(1);
         }
     }
@@ -79,7 +81,7 @@ class KvAutoConfigurationTest {
     @Test
     void a_job_that_only_starts_sagas_has_nothing_that_keeps_it_running() {
         try (ConfigurableApplicationContext job = run(WithSaga.class, "--ratis-kv.sagas.enabled=false")) {
-            assertThat(job.getBeansOfType(KvSagaRunners.class)).isEmpty();
+            assertThat(job.containsBean("kvSagaRunners")).isFalse();
         }
     }
 

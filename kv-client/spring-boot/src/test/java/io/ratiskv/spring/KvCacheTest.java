@@ -28,7 +28,7 @@ class KvCacheTest {
                 throw new IllegalStateException("no store");
             });
 
-    private final KvCacheManager caches = new KvCacheManager(
+    private final Caches caches = new Caches(
             BROKEN,
             new KvProperties.Cache("cache/", Duration.ZERO),
             types -> new JavaObjects(null, null),
@@ -37,7 +37,7 @@ class KvCacheTest {
 
     @AfterEach
     void close() {
-        caches.destroy();
+        caches.close();
     }
 
     @Test

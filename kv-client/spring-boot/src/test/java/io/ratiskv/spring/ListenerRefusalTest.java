@@ -226,7 +226,7 @@ class ListenerRefusalTest {
         KvListeners listeners = register(type);
 
         List<String> names = new ArrayList<>();
-        listeners.observe(listener -> names.add(listener.name()));
+        listeners.observe((name, source) -> names.add(name));
         assertThat(names).containsExactly(type.getSimpleName() + ".handle");
     }
 
