@@ -2,6 +2,7 @@ package io.ratiskv.spring;
 
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.spring.internal.cache.Caches;
 import java.time.Duration;
 import java.util.Collection;
 import org.springframework.beans.factory.BeanFactory;

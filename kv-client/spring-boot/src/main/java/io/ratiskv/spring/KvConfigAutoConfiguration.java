@@ -1,5 +1,6 @@
 package io.ratiskv.spring;
 
+import io.ratiskv.spring.internal.config.ImportConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Import;
 

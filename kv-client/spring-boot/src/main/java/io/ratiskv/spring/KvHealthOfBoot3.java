@@ -1,5 +1,6 @@
 package io.ratiskv.spring;
 
+import io.ratiskv.spring.internal.listener.KvListeners;
 import java.util.Map;
 import java.util.TreeMap;
 import org.springframework.beans.factory.ListableBeanFactory;

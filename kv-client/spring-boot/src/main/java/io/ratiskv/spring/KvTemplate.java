@@ -5,6 +5,8 @@ import io.ratiskv.client.Codec;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.Transaction;
+import io.ratiskv.spring.internal.support.CurrentTransaction;
+import io.ratiskv.spring.internal.support.Payloads;
 import java.lang.reflect.Type;
 import java.util.Optional;
 import java.util.function.Supplier;

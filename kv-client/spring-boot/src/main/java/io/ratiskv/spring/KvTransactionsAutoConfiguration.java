@@ -1,5 +1,6 @@
 package io.ratiskv.spring;
 
+import io.ratiskv.spring.internal.transaction.TransactionConfiguration;
 import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.saga.Saga;
 import io.ratiskv.transactions.saga.Sagas;

@@ -22,10 +22,10 @@ import org.springframework.beans.factory.ListableBeanFactory;
  */
 final class Reachability {
     /** Longer than a leader election takes. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(3);
 
     private static final String START =
-            "Start the cluster ('kvctl status' shows its members), or correct" + " ratis-kv.endpoints";
+            "Start the cluster ('kvctl status' shows its members), or correct ratis-kv.endpoints";
 
     private Reachability() {}
 
@@ -36,15 +36,15 @@ final class Reachability {
      */
     record Problem(String sentence, String remedy) {}
 
-    static Optional<Problem> problem(KvClient db, Duration patience) {
+    static Optional<Problem> problem(KvClient db, Duration timeout) {
         try {
             // Every user may send this request, regardless of roles.
-            db.async().leases().timeToLive(Long.MAX_VALUE, false).get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            db.async().leases().timeToLive(Long.MAX_VALUE, false).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             return Optional.empty();
-        } catch (ExecutionException answer) {
-            return problem(answer.getCause());
-        } catch (TimeoutException silence) {
-            return Optional.of(new Problem("no member responded within " + patience.toMillis() + " ms", START));
+        } catch (ExecutionException failure) {
+            return problem(failure.getCause());
+        } catch (TimeoutException timedOut) {
+            return Optional.of(new Problem("no member responded within " + timeout.toMillis() + " ms", START));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.of(new Problem("interrupted", START));
@@ -57,7 +57,7 @@ final class Reachability {
         // Prototypes are excluded, because each health check would create a client.
         beans.getBeansOfType(KvClient.class, false, true)
                 .forEach((bean, client) ->
-                        problem(client, PATIENCE).ifPresent(problem -> found.put(bean, problem.sentence())));
+                        problem(client, HEALTH_TIMEOUT).ifPresent(problem -> found.put(bean, problem.sentence())));
         return found;
     }
 

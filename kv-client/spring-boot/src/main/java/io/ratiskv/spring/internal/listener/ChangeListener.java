@@ -1,0 +1,118 @@
+package io.ratiskv.spring.internal.listener;
+
+import io.ratiskv.client.Codec;
+import io.ratiskv.client.Event;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Watch;
+import io.ratiskv.client.WatchHandle;
+import io.ratiskv.client.WatchItem;
+import io.ratiskv.spring.KvChange;
+import io.ratiskv.spring.KvJson;
+import io.ratiskv.spring.KvListener;
+import io.ratiskv.spring.internal.support.Payloads;
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.MethodParameter;
+
+/** Calls a method with the changes of the keys that have a prefix. */
+final class ChangeListener implements Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(KvListener.class);
+
+    private final ListenerMethod method;
+    private final String prefix;
+    private final boolean wantsItems;
+    /** Null unless the method takes a {@link KvChange}. */
+    private final @Nullable Type valueType;
+
+    private final Supplier<KvJson> json;
+    private volatile @Nullable WatchCalls calls;
+
+    /** @throws io.ratiskv.spring.KvSetupException if the method or the settings do not fit a watch */
+    ChangeListener(ListenerMethod method, KvListener settings, String prefix, Supplier<KvJson> json) {
+        this.json = json;
+        this.method = method;
+        this.prefix = prefix;
+        List<Class<?>> parameters = method.parameters().stream()
+                .<Class<?>>map(MethodParameter::getParameterType)
+                .toList();
+        this.wantsItems = parameters.equals(List.of(WatchItem.class));
+        this.valueType = parameters.equals(List.of(KvChange.class))
+                ? method.payloadType(method.typeOf(method.parameters().get(0)).getGeneric(0))
+                : null;
+        if (!wantsItems && valueType == null && !parameters.equals(List.of(Event.class))) {
+            throw method.refusal(
+                    "has parameters that are not supported.",
+                    "A watch listener takes one parameter: KvChange<YourType>, Event or WatchItem.");
+        }
+        if (settings.declare()
+                || settings.noRetryOn().length > 0
+                || settings.prefetch() != 0
+                || !settings.errorHandler().isEmpty()
+                || settings.batchSize() != 0
+                || !settings.batchWait().isEmpty()
+                || !settings.extendUpTo().isEmpty()) {
+            throw method.refusal(
+                    "names a watch, but has settings for a queue.",
+                    "Remove declare, prefetch, errorHandler, noRetryOn, extendUpTo, batchSize and batchWait.");
+        }
+        if (settings.workers() != 1) {
+            LOG.warn("{} ignores workers: a watch delivers its changes one after the other", method.name());
+        }
+    }
+
+    @Override
+    public String name() {
+        return method.name();
+    }
+
+    @Override
+    public String source() {
+        return prefix;
+    }
+
+    @Override
+    public AutoCloseable open(KvClient db, Duration shutdownTimeout) {
+        Watch changes = Watch.prefix(prefix).named(method.name());
+        WatchCalls opened = new WatchCalls(method, wantsItems, argument(), shutdownTimeout);
+        WatchHandle watch = db.watch(wantsItems ? changes.fromSnapshot() : changes, opened);
+        calls = opened;
+        return () -> {
+            calls = null;
+            if (watch != null) { // The client is a mock.
+                watch.close();
+            }
+            opened.close();
+        };
+    }
+
+    private Function<Event, Object> argument() {
+        if (valueType == null) {
+            return event -> event;
+        }
+        Codec<Object> codec = Payloads.codec(valueType, json);
+        return event -> {
+            String key = event.key().utf8();
+            try {
+                Optional<Object> value = event.isPut()
+                        ? Optional.of(codec.decode(event.keyValue().value().toArray()))
+                        : Optional.empty();
+                return new KvChange<>(key, value, event.revision());
+            } catch (IllegalArgumentException malformed) {
+                throw new IllegalArgumentException(
+                        "cannot decode the value of '" + key + "' at revision " + event.revision(), malformed);
+            }
+        };
+    }
+
+    @Override
+    public Optional<String> trouble() {
+        return Optional.ofNullable(calls).flatMap(WatchCalls::failure).map(cause -> "the watch has ended: " + cause);
+    }
+}

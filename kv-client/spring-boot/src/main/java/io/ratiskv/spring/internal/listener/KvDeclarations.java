@@ -1,0 +1,203 @@
+package io.ratiskv.spring.internal.listener;
+
+import io.ratiskv.client.Binding;
+import io.ratiskv.client.InvalidRequestException;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.client.QueueNotFoundException;
+import io.ratiskv.client.QueueSpec;
+import io.ratiskv.client.Queues;
+import io.ratiskv.spring.KvProperties;
+import io.ratiskv.spring.KvQueueProperties;
+import io.ratiskv.spring.KvSetupException;
+import io.ratiskv.spring.internal.support.ManagedResources;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Creates the queues and bindings that the application declares as beans or properties. It never changes or removes
+ * what exists. If the cluster is unreachable at startup, it retries in the background. Thread-safe.
+ */
+public final class KvDeclarations implements SmartLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(KvDeclarations.class);
+
+    private record Declared(Map<String, QueueSpec> queues, Set<Binding> bindings) {
+        boolean isEmpty() {
+            return queues.isEmpty() && bindings.isEmpty();
+        }
+    }
+
+    private final BeanFactory beans;
+    private final KvProperties properties;
+    private final Supplier<Set<String>> queuesOfListeners;
+    private final SingletonSupplier<Declared> declared = SingletonSupplier.of(this::collect);
+    private final ManagedResources resources = ManagedResources.inBackground("declarations");
+    private volatile boolean done;
+
+    /** @param queuesOfListeners the queues that are declared with {@link io.ratiskv.spring.KvListener#declare} */
+    public KvDeclarations(BeanFactory beans, KvProperties properties, Supplier<Set<String>> queuesOfListeners) {
+        this.beans = beans;
+        this.properties = properties;
+        this.queuesOfListeners = queuesOfListeners;
+    }
+
+    /** The declared settings of a queue, or else the defaults. */
+    QueueSpec spec(String queue) {
+        return declared.obtain().queues().getOrDefault(queue, QueueSpec.of(queue));
+    }
+
+    /**
+     * Returns when everything has been declared once. Concurrent callers do not wait for each other: each step is
+     * idempotent, and during an outage they would each wait for the deadlines of the others.
+     */
+    public void ensure() {
+        if (done || !isNeeded()) {
+            return;
+        }
+        KvClient client = beans.getBeanProvider(KvClient.class).getIfUnique();
+        if (client == null) {
+            LOG.warn("Queues and bindings are not declared: there are several KvClient beans, and none is primary");
+        } else if (client.queues() != null) { // Null if the client is a mock in a test.
+            Queues queues = client.queues();
+            Set<String> visited = new HashSet<>();
+            declared.obtain().queues().values().forEach(spec -> declare(queues, spec, visited));
+            declared.obtain().bindings().forEach(binding -> bind(queues, binding));
+        }
+        done = true;
+    }
+
+    private boolean isNeeded() {
+        return properties.declarations().enabled() && !declared.obtain().isEmpty();
+    }
+
+    private void declare(Queues queues, QueueSpec spec, Set<String> visited) {
+        if (!visited.add(spec.name())) {
+            return;
+        }
+        // The dead-letter queue is created first; otherwise the cluster would create it implicitly, with the defaults.
+        QueueSpec deadLetters = declared.obtain()
+                .queues()
+                .get(spec.deadLetterQueue().isEmpty() ? spec.name() + ".dead" : spec.deadLetterQueue());
+        if (deadLetters != null) {
+            declare(queues, deadLetters, visited);
+        }
+        try {
+            // Reading needs fewer permissions than declaring, and writes nothing to the log.
+            if (queues.find(spec.name()).isEmpty() && queues.declare(spec)) {
+                LOG.info("Created the queue '{}'", spec.name());
+            } else if (!spec.equals(QueueSpec.of(spec.name()))) {
+                LOG.info("The queue '{}' exists and keeps its settings", spec.name());
+            }
+        } catch (PermissionDeniedException denied) {
+            // A sender may share its declarations with the consumer. If the queue is missing, each use of it fails.
+            LOG.warn("The queue '{}' is not declared: {}", spec.name(), denied.getMessage());
+        }
+    }
+
+    private void bind(Queues queues, Binding binding) {
+        if (queuesOfListeners.get().contains(binding.queue())) {
+            queues.declare(spec(binding.queue()));
+        }
+        try {
+            queues.bind(binding.topic(), binding.queue(), binding.pattern());
+        } catch (QueueNotFoundException missing) {
+            throw new KvSetupException(
+                    "There is no queue '" + binding.queue() + "' to bind to the topic '" + binding.topic() + "'.",
+                    "Declare the queue with a QueueSpec bean or under ratis-kv.queues, or correct the binding.",
+                    missing);
+        }
+    }
+
+    private Declared collect() {
+        Declared all = new Declared(new LinkedHashMap<>(), new LinkedHashSet<>());
+        beans.getBeanProvider(QueueSpec.class).forEach(spec -> add(all, spec));
+        beans.getBeanProvider(Binding.class).forEach(all.bindings()::add);
+        properties.queues().forEach((queue, settings) -> {
+            try {
+                if (settings.declare()) {
+                    add(all, specOf(queue, settings));
+                }
+            } catch (InvalidRequestException invalid) {
+                throw new KvSetupException(
+                        "ratis-kv.queues." + queue + " has an invalid setting: " + invalid.getMessage(),
+                        "Correct the property.",
+                        invalid);
+            }
+            all.bindings().addAll(bindingsOf(queue, settings));
+        });
+        return all;
+    }
+
+    private static QueueSpec specOf(String queue, KvQueueProperties settings) {
+        QueueSpec spec = QueueSpec.of(queue)
+                .messagesMax(settings.messagesMax())
+                .bytesMax(settings.bytesMax().toBytes())
+                .failuresMax(settings.failuresMax())
+                .handlerTime(settings.handlerTime())
+                .dedupeTime(settings.dedupeTime())
+                .deadLetterQueue(settings.deadLetterQueue())
+                .overflow(settings.overflow());
+        spec = settings.keepsExpired() ? spec.keepingExpired() : spec;
+        spec = settings.holdsGroups() ? spec.holdingGroups() : spec;
+        KvQueueProperties.Backoff backoff = settings.backoff();
+        spec = backoff == null ? spec : spec.backoff(backoff.first(), backoff.max(), backoff.multiplier());
+        return settings.timeToLive() == null ? spec : spec.timeToLive(settings.timeToLive());
+    }
+
+    private static List<Binding> bindingsOf(String queue, KvQueueProperties settings) {
+        return settings.bindings().entrySet().stream()
+                .flatMap(topic -> (topic.getValue().isEmpty() ? List.of(Binding.ALL) : topic.getValue())
+                        .stream().map(pattern -> new Binding(topic.getKey(), queue, pattern)))
+                .toList();
+    }
+
+    /** A declaration without settings only names the queue, so one with settings takes precedence. */
+    private static void add(Declared all, QueueSpec spec) {
+        QueueSpec defaults = QueueSpec.of(spec.name());
+        all.queues().merge(spec.name(), spec, (first, second) -> {
+            if (!first.equals(second) && !first.equals(defaults) && !second.equals(defaults)) {
+                throw new KvSetupException(
+                        "The queue '" + spec.name() + "' is declared several times with different settings.",
+                        "Keep its settings in one QueueSpec bean, or under ratis-kv.queues.",
+                        null);
+            }
+            return first.equals(defaults) ? second : first;
+        });
+    }
+
+    @Override
+    public void start() {
+        if (isNeeded()) {
+            resources.start(List.of(new ManagedResources.Resource("The declaration of queues and bindings", () -> {
+                ensure();
+                return null;
+            })));
+        }
+    }
+
+    /** Before web servers, schedulers and the application's own lifecycle beans, which may send. */
+    @Override
+    public int getPhase() {
+        return -1;
+    }
+
+    @Override
+    public void stop() {
+        resources.stop();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return resources.isRunning();
+    }
+}

@@ -1,0 +1,95 @@
+package io.ratiskv.spring.internal.listener;
+
+import io.ratiskv.client.Event;
+import io.ratiskv.client.WatchItem;
+import io.ratiskv.client.WatchListener;
+import io.ratiskv.spring.KvListener;
+import io.ratiskv.spring.internal.support.AsyncResults;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Calls a method for each change of a watch. Closing waits for the running call, and no further calls follow. */
+final class WatchCalls implements WatchListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(KvListener.class);
+
+    private final ListenerMethod method;
+    private final boolean wantsItems;
+    private final Function<Event, Object> argument;
+    private final Duration shutdownTimeout;
+    private final ReentrantLock calling = new ReentrantLock();
+    private volatile boolean closed;
+    private volatile @Nullable Throwable failure;
+
+    /**
+     * @param wantsItems the method takes everything that a watch delivers, not only changes
+     * @param argument converts a change for the method
+     */
+    WatchCalls(ListenerMethod method, boolean wantsItems, Function<Event, Object> argument, Duration shutdownTimeout) {
+        this.argument = argument;
+        this.method = method;
+        this.wantsItems = wantsItems;
+        this.shutdownTimeout = shutdownTimeout;
+    }
+
+    @Override
+    public void told(WatchItem item) {
+        if (wantsItems) {
+            call(() -> item);
+        } else if (item instanceof WatchItem.Changes changes) {
+            for (Event event : changes.events()) {
+                call(() -> argument.apply(event));
+            }
+        } else if (item instanceof WatchItem.Reset reset && reset.last()) {
+            LOG.warn(
+                    "{} fell too far behind and has missed changes up to revision {}", method.name(), reset.revision());
+        }
+    }
+
+    private void call(Supplier<Object> change) {
+        calling.lock();
+        try {
+            if (!closed) {
+                // Does not wait: this is a thread of the client's executor, which the result may need in order to
+                // complete.
+                AsyncResults.follow(method.call(change.get()), this::failed);
+            }
+        } catch (Exception | Error theirs) {
+            failed(theirs);
+        } finally {
+            calling.unlock();
+        }
+    }
+
+    private void failed(Throwable theirs) {
+        LOG.error("{} failed to process a change; continuing with the next one", method.name(), theirs);
+    }
+
+    @Override
+    public void ended(Optional<Throwable> reason) {
+        failure = reason.orElse(null);
+        reason.ifPresent(
+                cause -> LOG.error("{} receives no more changes, because its watch has failed", method.name(), cause));
+    }
+
+    /** Why the watch has ended without being closed. */
+    Optional<Throwable> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        closed = true;
+        if (calling.tryLock(shutdownTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
+            calling.unlock();
+        } else {
+            LOG.warn("{} is still processing a change after {}", method.name(), shutdownTimeout);
+        }
+    }
+}

@@ -1,0 +1,9 @@
+package io.ratiskv.spring.internal.support;
+
+import io.ratiskv.client.Transaction;
+import java.util.Optional;
+
+/** Finds the transaction of the calling thread, without a dependency on the optional {@code kv-transactions}. */
+public interface CurrentTransaction {
+    Optional<? extends Transaction> get();
+}

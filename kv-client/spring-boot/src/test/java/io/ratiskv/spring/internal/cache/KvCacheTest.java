@@ -1,0 +1,106 @@
+package io.ratiskv.spring.internal.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ratiskv.client.AsyncKvClient;
+import io.ratiskv.client.AsyncLeases;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Leases;
+import io.ratiskv.spring.KvProperties;
+import java.lang.reflect.Proxy;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.cache.Cache;
+
+class KvCacheTest {
+    /** Fails every call, so that each value is loaded. */
+    private static final KvClient BROKEN = (KvClient) Proxy.newProxyInstance(
+            KvClient.class.getClassLoader(), new Class<?>[] {KvClient.class}, (self, method, args) -> {
+                throw new IllegalStateException("no store");
+            });
+
+    private final Caches caches = new Caches(
+            BROKEN,
+            new KvProperties.Cache("cache/", Duration.ZERO),
+            types -> new JavaCacheFormat(null, null),
+            new CachedMethods(),
+            Clock.systemUTC());
+
+    @AfterEach
+    void close() {
+        caches.close();
+    }
+
+    @Test
+    void too_many_pending_evictions_become_one_clear() {
+        KvCache cache = (KvCache) caches.getCache("names");
+        for (int key = 0; key < CacheWriter.PENDING_MAX; key++) {
+            cache.evict(key);
+        }
+        assertThat(cache.writer().pendingEvictions()).isEqualTo(CacheWriter.PENDING_MAX);
+
+        cache.evict("one more");
+
+        assertThat(cache.writer().pendingEvictions()).isLessThan(CacheWriter.PENDING_MAX);
+        assertThat(cache.writer().isEvictionPending(new CacheLayout("cache/", "names", true).keyOf(0)))
+                .isTrue();
+    }
+
+    @Test
+    void the_lease_of_a_long_lived_entry_is_renewed_until_it_outlasts_the_entry() {
+        List<Object> renewed = new ArrayList<>();
+        AsyncLeases store = answering(AsyncLeases.class, args -> {
+            renewed.add(args[0]);
+            return CompletableFuture.completedFuture(Leases.TTL_MAX);
+        });
+        KvClient client = answering(KvClient.class, none -> answering(AsyncKvClient.class, also -> store));
+        Instant now = Instant.parse("2026-01-31T00:00:00Z");
+        CacheLeases leases = new CacheLeases(client, Duration.ofDays(7), Clock.fixed(now, ZoneOffset.UTC));
+        leases.retain(1, now.toEpochMilli());
+        leases.retain(2, now.minus(Duration.ofHours(6 * 24 + 1)).toEpochMilli());
+        leases.retain(3, now.minus(Duration.ofDays(8)).toEpochMilli());
+
+        leases.renew().join();
+        leases.renew().join();
+
+        assertThat(renewed).containsExactlyInAnyOrder(1L, 1L, 2L);
+    }
+
+    private static <T> T answering(Class<T> type, Function<Object[], Object> answer) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> answer.apply(args)));
+    }
+
+    @Test
+    void loads_that_need_others_do_not_wait_for_unrelated_ones() throws Exception {
+        Cache cache = caches.getCache("names");
+        CyclicBarrier bothLoad = new CyclicBarrier(2);
+
+        CompletableFuture<String> one = load(cache, bothLoad, 0, 64_001);
+        CompletableFuture<String> other = load(cache, bothLoad, 1, 64_000);
+
+        assertThat(one.get(10, TimeUnit.SECONDS)).isEqualTo("needed");
+        assertThat(other.get(10, TimeUnit.SECONDS)).isEqualTo("needed");
+    }
+
+    private static CompletableFuture<String> load(Cache cache, CyclicBarrier bothLoad, int key, int needed) {
+        CompletableFuture<String> loaded = new CompletableFuture<>();
+        Thread thread = new Thread(() -> loaded.complete(cache.get(key, () -> {
+            bothLoad.await();
+            return cache.get(needed, () -> "needed");
+        })));
+        thread.setDaemon(true);
+        thread.start();
+        return loaded;
+    }
+}

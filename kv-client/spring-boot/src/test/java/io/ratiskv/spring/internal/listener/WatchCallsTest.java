@@ -1,0 +1,54 @@
+package io.ratiskv.spring.internal.listener;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ratiskv.client.WatchItem;
+import io.ratiskv.spring.KvListener;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+
+class WatchCallsTest {
+    static final class Slow {
+        final List<Long> seen = new CopyOnWriteArrayList<>();
+        final CountDownLatch goOn = new CountDownLatch(1);
+
+        @KvListener(watch = "prices/")
+        void changed(WatchItem item) throws InterruptedException {
+            seen.add(item.revision());
+            goOn.await();
+        }
+    }
+
+    @Test
+    void the_call_that_runs_at_the_end_is_waited_for_and_is_the_last() throws Exception {
+        Slow bean = new Slow();
+        var method = Slow.class.getDeclaredMethod("changed", WatchItem.class);
+        WatchCalls calls =
+                new WatchCalls(new ListenerMethod(bean, method), true, event -> event, Duration.ofMinutes(1));
+        CompletableFuture<Void> items = CompletableFuture.runAsync(() -> {
+            calls.told(new WatchItem.Progress(1));
+            calls.told(new WatchItem.Progress(2));
+        });
+        await().until(() -> bean.seen.size() == 1);
+
+        Thread end = new Thread(() -> {
+            try {
+                calls.close();
+            } catch (InterruptedException e) {
+                throw new AssertionError(e);
+            }
+        });
+        end.start();
+        await().until(() -> end.getState() == Thread.State.TIMED_WAITING);
+        bean.goOn.countDown();
+        end.join();
+        items.join();
+
+        assertThat(bean.seen).containsExactly(1L);
+    }
+}
