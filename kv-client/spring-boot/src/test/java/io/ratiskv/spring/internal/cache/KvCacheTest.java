@@ -1,11 +1,18 @@
 package io.ratiskv.spring.internal.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.client.AsyncKvClient;
 import io.ratiskv.client.AsyncLeases;
+import io.ratiskv.client.Delete;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Leases;
+import io.ratiskv.client.Op;
+import io.ratiskv.client.Put;
+import io.ratiskv.client.RateLimitedException;
+import io.ratiskv.client.Txn;
+import io.ratiskv.client.TxnResult;
 import io.ratiskv.spring.KvProperties;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
@@ -59,11 +66,11 @@ class KvCacheTest {
     @Test
     void the_lease_of_a_long_lived_entry_is_renewed_until_it_outlasts_the_entry() {
         List<Object> renewed = new ArrayList<>();
-        AsyncLeases store = answering(AsyncLeases.class, args -> {
+        AsyncLeases store = stub(AsyncLeases.class, args -> {
             renewed.add(args[0]);
             return CompletableFuture.completedFuture(Leases.TTL_MAX);
         });
-        KvClient client = answering(KvClient.class, none -> answering(AsyncKvClient.class, also -> store));
+        KvClient client = stub(KvClient.class, none -> stub(AsyncKvClient.class, also -> store));
         Instant now = Instant.parse("2026-01-31T00:00:00Z");
         CacheLeases leases = new CacheLeases(client, Duration.ofDays(7), Clock.fixed(now, ZoneOffset.UTC));
         leases.retain(1, now.toEpochMilli());
@@ -76,9 +83,34 @@ class KvCacheTest {
         assertThat(renewed).containsExactlyInAnyOrder(1L, 1L, 2L);
     }
 
-    private static <T> T answering(Class<T> type, Function<Object[], Object> answer) {
+    @Test
+    void an_eviction_whose_marker_is_rate_limited_deletes_the_entry_and_fails_so_that_it_is_retried() {
+        RateLimitedException limited =
+                new RateLimitedException("too many writes", 1, Duration.ofSeconds(1), List.of(), null);
+        List<Op> applied = new ArrayList<>();
+        AsyncKvClient cluster = stub(AsyncKvClient.class, args -> {
+            List<Op> ops = ((Txn) args[0]).success();
+            if (ops.stream().anyMatch(Put.class::isInstance)) {
+                return CompletableFuture.failedFuture(limited);
+            }
+            applied.addAll(ops);
+            return CompletableFuture.completedFuture(new TxnResult(1, true, List.of()));
+        });
+        KvClient client = stub(KvClient.class, none -> cluster);
+        CacheLayout layout = new CacheLayout("cache/", "names", false);
+        CacheLeases leases = new CacheLeases(client, Duration.ZERO, Clock.systemUTC());
+        CacheStore store = new CacheStore(client, layout, leases, Duration.ofSeconds(1), Clock.systemUTC());
+        CacheKey key = layout.keyOf("apples");
+
+        CompletableFuture<Boolean> eviction = store.evict(key);
+
+        assertThat(applied).containsExactly(Delete.key(key.entry()));
+        assertThatThrownBy(eviction::join).cause().isSameAs(limited);
+    }
+
+    private static <T> T stub(Class<T> type, Function<Object[], Object> response) {
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> answer.apply(args)));
+                type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> response.apply(args)));
     }
 
     @Test
