@@ -533,7 +533,7 @@ class TransactionsIT {
 
         assertThatThrownBy(() -> tx.run(t -> client.take()))
                 .isInstanceOf(RolledBackException.class)
-                .hasMessageContaining("not answered with a vote");
+                .hasMessageContaining("returned no vote");
 
         assertThat(headers).hasSize(2).doesNotHaveDuplicates();
     }

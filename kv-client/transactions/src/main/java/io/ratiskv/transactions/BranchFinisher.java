@@ -8,18 +8,18 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Finishes a branch on the session that prepared it, and finds out what became of it after an error. Finishing a branch
- * twice is harmless. Thread-safe.
+ * Commits or rolls back a branch on the session that prepared it, and determines the branch's state after an error.
+ * Finishing a branch is idempotent. Thread-safe.
  */
 final class BranchFinisher {
     private final Database database;
 
-    /** What became of a branch. */
+    /** The result of an attempt to finish a branch. */
     enum Ended {
         AS_DECIDED,
         /** It is still prepared. */
         LATER,
-        /** It was ended against the decision, by hand or by a failover that lost it. */
+        /** It was ended contrary to the decision, either manually or by a failover that lost it. */
         OTHERWISE;
 
         static Ended of(Found found, boolean commits) {
@@ -36,8 +36,8 @@ final class BranchFinisher {
     }
 
     /**
-     * Whether a branch counts as prepared although preparing it has thrown this exception. Never if the session is lost:
-     * the server lists a branch before a synchronous replica has confirmed it, so a failover could still lose it.
+     * Whether a branch counts as prepared although preparing it has thrown this exception. Never if the session is
+     * lost: the server lists a branch before a synchronous replica has confirmed it, so a failover could still lose it.
      */
     boolean isPreparedDespite(SQLException failure, Connection session, String name) throws SQLException {
         return !Database.isRejection(failure) && Sessions.isAlive(session) && database.isPrepared(session, name);
@@ -49,8 +49,9 @@ final class BranchFinisher {
             database.finish(session, name, commits);
             return Ended.AS_DECIDED;
         } catch (SQLException e) {
-            // The error does not tell what has happened: the database's list does, and then the branch's row.
-            Transactions.LOG.log(Level.DEBUG, "branch " + name + " was not finished at once", e);
+            // The error does not show what happened, so check the list of prepared branches, and then the branch's
+            // inbox row.
+            Transactions.LOG.log(Level.DEBUG, "the first attempt to finish branch " + name + " failed", e);
             return database.sessions().onLive(session, live -> {
                 Ended ended = Ended.of(database.find(live, name), commits);
                 return ended == Ended.LATER ? finishAgain(live, name, commits) : ended;
@@ -58,7 +59,7 @@ final class BranchFinisher {
         }
     }
 
-    /** The session may have been lost, and not the database. */
+    /** Retries on another session, because only the session may have been lost, and not the database. */
     private Ended finishAgain(Connection session, String name, boolean commits) {
         try {
             database.finish(session, name, commits);

@@ -6,12 +6,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Name under which a database lists a prepared branch. It holds what a stranger needs to finish it, so that branches are
- * registered nowhere. At most 197 characters of the 199 that PostgreSQL allows.
+ * The name under which a database lists a prepared branch. It contains everything that another process needs to finish
+ * the branch, so branches need not be registered anywhere. It uses at most 197 of the 199 characters that PostgreSQL
+ * allows.
  *
- * @param group services that take part in each other's transactions: {@link ServiceGroup#name}
- * @param number by the process that prepared it; a call that was repeated has another one
- * @param deadlineMillis clock of the process that began the transaction
+ * @param group the services that take part in each other's transactions; see {@link ServiceGroup#name}
+ * @param number assigned by the process that prepared the branch; a retried call gets a different one
+ * @param deadlineMillis the transaction's deadline, by the clock of the process that started it
  */
 record BranchName(String group, TransactionId transaction, String database, TransactionId number, long deadlineMillis) {
     private static final int NAME_MAX = 40;
@@ -21,7 +22,7 @@ record BranchName(String group, TransactionId transaction, String database, Tran
     private static final Pattern TEXT = Pattern.compile("kv:(" + GROUP_PATTERN + "):(" + TransactionId.PATTERN
             + "):([A-Za-z0-9_.-]+):(" + TransactionId.PATTERN + "):([0-9]{1,15})");
 
-    /** Names of groups and databases become part of keys, of SQL and of headers. */
+    /** Validates the name of a group or database, which becomes part of keys, SQL and headers. */
     static String checkName(String field, String name) {
         if (!NAME.matcher(name).matches()) {
             throw new InvalidArgumentException(
@@ -31,20 +32,20 @@ record BranchName(String group, TransactionId transaction, String database, Tran
         return name;
     }
 
-    /** Of all branches. */
+    /** The prefix of all branch names. */
     static final String PREFIX = "kv:";
 
-    /** Of the branches of a group. */
+    /** Returns the prefix of the branch names of one group. */
     static String prefix(String group) {
         return PREFIX + group + ":";
     }
 
-    /** Of the branches of all clusters' groups that have chosen the same name. */
+    /** Returns the prefix of the branch names of all groups with this configured name, in any cluster. */
     static String prefixOfAll(String chosen) {
         return PREFIX + chosen + "/";
     }
 
-    /** Whether that cluster decides this branch. */
+    /** Whether the given cluster decides this branch. */
     boolean isOfCluster(String cluster) {
         return group.equals(ServiceGroup.name(group.substring(0, group.indexOf('/')), cluster));
     }
@@ -54,7 +55,7 @@ record BranchName(String group, TransactionId transaction, String database, Tran
         return deadlineMillis < System.currentTimeMillis();
     }
 
-    /** Empty if somebody else has chosen the name. */
+    /** Returns empty if the name was not created by this library. */
     static Optional<BranchName> parse(String text) {
         Matcher parts = TEXT.matcher(text);
         return parts.matches()

@@ -30,11 +30,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * One pass of recovery over the branches of one database, on one session: finishes them as the store has decided.
- * Passes of any number of processes may run concurrently.
+ * Makes one recovery pass over the branches of one database, on one session, and finishes them as the store has
+ * decided. Any number of processes may run passes concurrently.
  *
- * <p>A pass first finishes every branch that is prepared, which needs no lock. Only then does it read the inbox table to
- * judge the branches that are missing, because the table may be locked by a session that waits for a prepared branch.
+ * <p>A pass first finishes every prepared branch, which needs no lock. Only then does it read the inbox table to
+ * determine the outcome of the missing branches, because the table may be locked by a session that waits for a prepared
+ * branch.
  */
 final class BranchRecovery {
     private static final String OVERDUE = "a prepared branch was found past its deadline";
@@ -66,7 +67,7 @@ final class BranchRecovery {
     }
 
     /**
-     * @param results receives each result at once, so that a failure later in the pass loses none
+     * @param results receives each result immediately, so that a later failure in the pass loses none
      * @param cleanUp applies the deletions of records whose work is done; it need not wait for them
      */
     BranchRecovery(
@@ -125,7 +126,8 @@ final class BranchRecovery {
     }
 
     /**
-     * Finishes these prepared branches, and judges those that the records name and that are not prepared.
+     * Finishes the given prepared branches, and determines the outcome of those that the records name and that are not
+     * prepared.
      *
      * @param isDue false for a record that is left to the process that prepared its branches
      */
@@ -202,7 +204,7 @@ final class BranchRecovery {
         return decided;
     }
 
-    /** Returns the message of an error that concerns one branch, so that the pass can go on with the others. */
+    /** Returns the message of an error that concerns only one branch, so that the pass can continue with the others. */
     private String survivable(SQLException e) throws SQLException {
         if (!Sessions.isAlive(session)) {
             throw e;
@@ -210,7 +212,7 @@ final class BranchRecovery {
         return String.valueOf(e.getMessage());
     }
 
-    /** Judges the branches that were not finished, and deletes the record if nothing of it is left to do. */
+    /** Determines the outcome of the branches that were not finished, and deletes the record if no work remains. */
     private void conclude(Decided decided) throws SQLException {
         TransactionId id = Keys.idOf(decided.toDo.keyText());
         boolean isOver = !decided.hasRefused;

@@ -23,7 +23,7 @@ final class Callbacks {
         registered.add(callback);
     }
 
-    /** Refuses further callbacks, and returns whether there are any. */
+    /** Rejects further callbacks, and returns whether there are any. */
     synchronized boolean seal() {
         sealed = true;
         return !registered.isEmpty();

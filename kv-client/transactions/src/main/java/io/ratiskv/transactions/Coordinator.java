@@ -20,11 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Ends transactions: prepares this process's databases, decides for those that it began, and finishes its own branches. What it
- * leaves behind, for whatever reason, is finished by {@link Keeper}s.
+ * Runs the two-phase commit protocol for this process. It prepares the local databases, records the decision for the
+ * transactions that this process started, and finishes the local branches. Any branch that it cannot finish is left to
+ * a {@link Keeper}.
  */
 final class Coordinator implements AutoCloseable {
-    /** A decision gets so long even if the transaction's time is nearly over. */
+    /** The minimum time allowed for recording a decision, even if the transaction is about to time out. */
     private static final Duration DECISION_MIN = Duration.ofSeconds(1);
 
     private final KvClient store;
@@ -42,9 +43,9 @@ final class Coordinator implements AutoCloseable {
         }
     }
 
-    /** What kept a part from being prepared. */
+    /** The reason why a part could not be prepared. */
     private record Failure(Part part, Exception reason) {
-        /** After any other error it may be prepared, or be about to. */
+        /** Whether the part is certainly not prepared. After any other error it may be prepared, or become so. */
         boolean isFinal() {
             return reason instanceof UnpreparableException;
         }
@@ -60,9 +61,9 @@ final class Coordinator implements AutoCloseable {
     }
 
     /**
-     * The block of a transaction that this process began has returned: all of it happens, or nothing.
+     * Commits a transaction that this process started, after its block has returned.
      *
-     * @throws TransactionException if it was not committed, or nobody knows
+     * @throws TransactionException if it did not commit, or if the outcome is unknown
      */
     void commit(OpenTransaction t) {
         List<Part> parts = sealed(t);
@@ -82,22 +83,22 @@ final class Coordinator implements AutoCloseable {
         }
     }
 
-    /** The transaction has committed, whatever becomes of this. */
+    /** Only logs a failure, because the transaction has already committed. */
     private void awaitOthers(OpenTransaction t) {
         try {
             upkeep.awaitBranches(t, t.calls().branches());
         } catch (KvException e) {
             Transactions.LOG.log(
                     Level.WARNING,
-                    "transaction " + t.id() + " has committed, but nobody tells when other services have followed: "
+                    "transaction " + t.id() + " has committed, but waiting for the other services to commit failed: "
                             + e.getMessage());
         }
     }
 
     /**
-     * The block of a service that was called has returned.
+     * Prepares the local branches of a joined transaction, after its block has returned.
      *
-     * @return the branches for its vote: everything is prepared, and stays so until the transaction is decided
+     * @return the branches for the vote; all are prepared, and remain so until the transaction is decided
      */
     List<BranchName> prepare(OpenTransaction t) {
         List<Part> parts = sealed(t);
@@ -111,7 +112,7 @@ final class Coordinator implements AutoCloseable {
         return branches;
     }
 
-    /** Rolls back what is not prepared, and lets others know that they need not wait. */
+    /** Rolls back what is not prepared, and records an abort so that other services need not wait for the timeout. */
     void abort(OpenTransaction t, String reason) {
         t.branches().values().forEach(Branch::release);
         List<BranchName> others = t.calls().branches();
@@ -120,15 +121,18 @@ final class Coordinator implements AutoCloseable {
                     .txn(decisions.abort(t.context().id(), others, reason, System.currentTimeMillis()))
                     .exceptionally(e -> {
                         Transactions.LOG.log(
-                                Level.DEBUG, "others find out that " + t.id() + " is aborted by its time", e);
+                                Level.DEBUG,
+                                "could not record the abort of " + t.id()
+                                        + "; other services roll back after its timeout",
+                                e);
                         return null;
                     });
         }
     }
 
-    /** Ends the local transactions; databases that were only read are left out. */
+    /** Ends the local transactions, and returns the parts to commit. Databases that were only read are omitted. */
     private List<Part> sealed(OpenTransaction t) {
-        String refusal = t.isExpired(System.currentTimeMillis()) ? "its time is over" : t.refusal();
+        String refusal = t.isExpired(System.currentTimeMillis()) ? "it has timed out" : t.refusal();
         if (refusal != null) {
             throw new RolledBackException("transaction " + t.id() + " is rolled back: " + refusal, null);
         }
@@ -180,7 +184,7 @@ final class Coordinator implements AutoCloseable {
                 e);
     }
 
-    /** One database and nothing else: its own commit decides. */
+    /** Commits in one phase: if only one database is involved, its own commit is the decision. */
     private void commitAlone(OpenTransaction t, Part part) {
         try {
             part.keeper().database().commit(part.branch().sealed(), part.name().toString(), part.timeLeft());
@@ -195,9 +199,8 @@ final class Coordinator implements AutoCloseable {
             } catch (SQLException again) {
                 e.addSuppressed(again);
                 throw new DecisionUnknownException(
-                        "database '" + part.keeper().database()
-                                + "' does not tell whether it has committed transaction " + t.id() + ": "
-                                + e.getMessage(),
+                        "it is unknown whether database '" + part.keeper().database() + "' has committed transaction "
+                                + t.id() + ": " + e.getMessage(),
                         part.name().toString(),
                         e);
             }
@@ -208,7 +211,7 @@ final class Coordinator implements AutoCloseable {
         part.branch().release();
     }
 
-    /** Prepares all parts. If one cannot be, the others are rolled back, as the store has decided by then. */
+    /** Prepares all parts. If one fails, this records an abort in the store and then rolls back the others. */
     private void prepare(OpenTransaction t, List<Part> parts) {
         List<Failure> failures = databases.map(parts, Coordinator::prepare).stream()
                 .flatMap(Optional::stream)
@@ -238,7 +241,7 @@ final class Coordinator implements AutoCloseable {
         } catch (UnpreparableException e) {
             return Optional.of(new Failure(part, e));
         } catch (SQLException e) {
-            // The driver may say that a prepared branch has failed: the database's own list knows.
+            // The driver may report a failure although the branch is prepared, so check the database's own list.
             try {
                 if (!part.keeper().finisher().isPreparedDespite(e, part.branch().sealed(), name)) {
                     return Optional.of(new Failure(part, e));
@@ -251,7 +254,7 @@ final class Coordinator implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Aborts, and then rolls back branches that are prepared. What cannot be done now is left to keepers. */
+    /** Records an abort, and then rolls back the prepared branches. What fails now is left to recovery. */
     private void rollBack(OpenTransaction t, List<Part> prepared, String reason) {
         if (prepared.isEmpty()) {
             return;
@@ -263,7 +266,7 @@ final class Coordinator implements AutoCloseable {
         } catch (KvException e) {
             Transactions.LOG.log(
                     Level.WARNING,
-                    "transaction " + t.id() + " is rolled back, but its databases hold locks until the store answers: "
+                    "transaction " + t.id() + " is rolled back, but its databases hold locks until the store responds: "
                             + e.getMessage());
         }
     }
@@ -309,7 +312,10 @@ final class Coordinator implements AutoCloseable {
         throw new RolledBackException("transaction " + id + " is rolled back: " + whyNot(t, answer), null);
     }
 
-    /** The answer was lost: whichever decision comes first counts, so another one finds out. */
+    /**
+     * Determines the outcome after the response to the commit request was lost. The first decision wins, so an attempt
+     * to abort either takes effect or returns the existing decision.
+     */
     private long decideAnew(OpenTransaction t, List<Part> parts, KvException lost) {
         TransactionId id = t.context().id();
         t.decided();
@@ -320,15 +326,16 @@ final class Coordinator implements AutoCloseable {
         } catch (KvException e) {
             lost.addSuppressed(e);
             throw new DecisionUnknownException(
-                    "the store does not tell whether transaction " + id + " has committed: " + lost.getMessage(),
+                    "it is unknown whether transaction " + id + " has committed, because the store does not respond: "
+                            + lost.getMessage(),
                     id.toString(),
                     lost);
         }
         if (!answer.succeeded()) {
             KeyValue decision = answer.get(0)
                     .orElseThrow(() -> new DecisionUnknownException(
-                            "this process was silent for so long that the store may have forgotten whether transaction "
-                                    + id + " has committed; its databases know, and end it as it was decided",
+                            "this process was unresponsive for so long that the decision of transaction " + id
+                                    + " may have been deleted; its databases still finish it as it was decided",
                             id.toString(),
                             lost));
             if (isCommit(decision)) {
@@ -371,12 +378,12 @@ final class Coordinator implements AutoCloseable {
         }
         if (!damaged.isEmpty()) {
             throw new DamagedException(
-                    "transaction " + t.id() + " was committed, but somebody has rolled it back by hand in " + damaged,
+                    "transaction " + t.id() + " has committed, but its branch was rolled back manually in " + damaged,
                     t.id());
         }
     }
 
-    /** Ends branches as it was decided, each on the session that prepared it. */
+    /** Finishes the branches as decided, each on the session that prepared it. */
     private List<Ended> finish(List<Part> parts, boolean commits) {
         return databases.map(parts, part -> finish(part, commits));
     }
@@ -389,7 +396,7 @@ final class Coordinator implements AutoCloseable {
         } catch (SQLException e) {
             Transactions.LOG.log(
                     Level.WARNING,
-                    "database '" + part.keeper().database() + "' does not answer; branch " + part.name() + " is "
+                    "database '" + part.keeper().database() + "' does not respond; branch " + part.name() + " will be "
                             + (commits ? "committed" : "rolled back") + " once it does: " + e.getMessage());
             return Ended.LATER;
         } finally {
@@ -397,7 +404,7 @@ final class Coordinator implements AutoCloseable {
         }
     }
 
-    /** Transactions that are open end all the same. */
+    /** Open transactions can still finish afterwards. */
     @Override
     public void close() {
         databases.close();

@@ -119,7 +119,7 @@ final class DatabaseName {
             throw new NotPreparableException(
                     "another database takes part under the name '" + database.name()
                             + "': choose another name, or delete the key " + known.keyText()
-                            + " if that database is gone for good",
+                            + " if that database no longer exists",
                     null);
         }
     }

@@ -4,20 +4,21 @@ import io.ratiskv.client.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transaction was to commit, and no answer came that tells whether it did. It ends the same way everywhere, without the
- * caller; {@link Transactions#outcome} tells how.
+ * Thrown if the commit was requested, but no response shows whether it took effect. The transaction still ends with the
+ * same outcome in all databases, without any action by the caller. Use {@link Transactions#outcome} to find out which.
  */
 public final class DecisionUnknownException extends TransactionException {
     private static final long serialVersionUID = 1;
 
     private final String id;
 
+    /** Creates an exception with the ID under which the outcome can be queried. */
     public DecisionUnknownException(String message, String id, @Nullable Throwable cause) {
         super(message, Outcome.UNKNOWN, cause);
         this.id = id;
     }
 
-    /** What to ask {@link Transactions#outcome} for. */
+    /** Returns the ID to pass to {@link Transactions#outcome}. */
     public String id() {
         return id;
     }

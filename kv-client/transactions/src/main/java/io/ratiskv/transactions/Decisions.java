@@ -22,11 +22,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The decision table: what one commit of the store compares and writes at each step. Nothing else writes decisions.
+ * Builds the store transactions that record, resolve and clean up decisions. No other class writes decisions.
  *
- * <p>A transaction commits if and only if {@link #commit} was applied for it. That needs the key of the process that began it,
- * which ends with its lease and never comes back, and that nobody has decided before. So a root that was paused, or a late copy
- * of its request, can decide nothing once somebody else has.
+ * <p>A transaction commits if and only if {@link #commit} was applied for it. That requires two conditions: no decision
+ * exists yet, and the key of the root (the process that started the transaction) still exists. That key is deleted when
+ * the root's lease expires, and is never recreated. A root that was paused, or a delayed copy of its request, therefore
+ * cannot override an existing decision.
  */
 final class Decisions {
     private final Keys keys;
@@ -36,10 +37,11 @@ final class Decisions {
     }
 
     /**
-     * The root decides to commit these branches. If it may not, the same commit aborts.
+     * Returns the root's request to commit these branches. If its conditions do not hold, the same request records an
+     * abort.
      *
-     * @param reads must hold
-     * @param writes happen with the decision
+     * @param reads the comparisons that must hold
+     * @param writes the operations that are applied atomically with the decision
      */
     Txn commit(TransactionId id, Collection<BranchName> branches, List<Compare> reads, List<Op> writes, long now) {
         List<Compare> compares = new ArrayList<>();
@@ -66,11 +68,12 @@ final class Decisions {
     }
 
     /**
-     * Finds out what became of a {@link #commit} without an answer: if there is no decision it is aborted, and the commit cannot be
-     * applied any more. Else the answer holds the decision. If it holds none, the process was silent for so long that others may have
-     * deleted it: nobody knows.
+     * Returns a request that determines the outcome of a {@link #commit} whose response was lost. If there is no
+     * decision, the request records an abort, after which the commit can no longer be applied. Otherwise the response
+     * contains the decision. If it contains none, the process was unresponsive for so long that the decision may have
+     * been deleted, and the outcome is unknown.
      *
-     * @param branches that may be prepared
+     * @param branches the branches that may be prepared
      */
     Txn resolve(TransactionId id, Collection<BranchName> branches, long now) {
         Txn abort = abort(id, branches, "its root had no answer from the store", now);
@@ -80,9 +83,10 @@ final class Decisions {
     }
 
     /**
-     * Whoever took part decides to abort, unless somebody has decided before: then the answer holds that decision.
+     * Returns a request with which any participant records an abort. If a decision already exists, the response
+     * contains it instead.
      *
-     * @param branches that may be prepared: their databases need not wait for the deadline
+     * @param branches the branches that may be prepared, so that their databases need not wait for the deadline
      */
     Txn abort(TransactionId id, Collection<BranchName> branches, String reason, long now) {
         List<Op> success = new ArrayList<>();
@@ -101,8 +105,8 @@ final class Decisions {
     }
 
     /**
-     * Replaces {@link #presumeAbort} when the store or a quota is full. It deletes the key of the root's process, as the
-     * expiry of its lease would, so that none of that process's open transactions can commit.
+     * Replaces {@link #presumeAbort} when the store or a quota is full. It deletes the key of the root's process, as
+     * the expiry of its lease would, so that none of that process's open transactions can commit.
      */
     Txn fenceRoot(TransactionId id, String database) {
         Txn lookUp = lookUp(id, database);
@@ -118,12 +122,12 @@ final class Decisions {
                 records.stream().<Op>map(Range::key).toList());
     }
 
-    /** The database has done what it was to do about the transaction, as it was written then. */
+    /** Returns a request that deletes a record of pending work, provided that it still has the given revision. */
     static Txn done(String toDo, long revision) {
         return Txn.when(Compare.modRevision(toDo).equalTo(revision)).then(Delete.key(toDo));
     }
 
-    /** As {@link #done}, but somebody has ended branches by hand, and not as it was decided. */
+    /** Like {@link #done}, but also records that branches were ended contrary to the decision. */
     Txn damaged(String toDo, long revision, Damage damage) {
         TransactionId id = Keys.idOf(toDo);
         return done(toDo, revision).then(Put.of(keys.damage(damage.getDatabase(), id), damage.toByteArray()));
@@ -158,8 +162,8 @@ final class Decisions {
     }
 
     /**
-     * What {@link #presumeAbort} has answered about a branch: whether it commits. Empty: the database has a record of what to do, which
-     * says more.
+     * Returns whether a branch commits, according to the response to {@link #presumeAbort}. The result is empty if the
+     * database has a record of pending work, which is more precise.
      */
     static Optional<Boolean> verdict(TxnResult presumed, BranchName branch) {
         if (presumed.succeeded()) {
@@ -198,7 +202,7 @@ final class Decisions {
         return Txn.when(Compare.modRevision(key).equalTo(record.modRevision())).then(change);
     }
 
-    /** Whether a branch commits, by the record of what its database has yet to do. */
+    /** Returns whether a branch commits, according to its database's record of pending work. */
     static boolean commits(KeyValue toDo, String branch) {
         return branches(toDo).getNamesList().contains(branch);
     }
@@ -231,7 +235,7 @@ final class Decisions {
         try {
             return parser.parseFrom(entry.value().asBuffer());
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("somebody else has written to " + entry.key(), e);
+            throw new IllegalStateException("an unexpected value was written to " + entry.key(), e);
         }
     }
 }

@@ -5,59 +5,69 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a block that changes several databases and the store together. Databases are changed through the {@code
- * DataSource}s of {@link Transactions#database}; what is written, sent and settled here happens in the revision of the decision
- * to commit, or not at all. Keys that were read here must not have changed until then, or all is rolled back.
+ * A running transaction that changes several databases and the store atomically. Change the databases through the
+ * {@code DataSource}s from {@link Transactions#database}. The keys that are written, and the messages that are sent and
+ * settled, through this object take effect in the same revision as the decision to commit, or not at all. If a key that
+ * was read through this object changes before that decision, the whole transaction is rolled back.
  *
- * <p>Bound to the thread that runs the block, and of no use after it. In a service that was called ({@link Transactions#join})
- * the methods that write to the store throw {@link IllegalStateException}: only the service that began the transaction does that.
+ * <p>This object is bound to the thread that runs the block, and must not be used after the block has ended. In a
+ * called service (see {@link Transactions#join}), the methods that write to the store throw
+ * {@link IllegalStateException}: only the service that started the transaction can write to the store in it.
  */
 public interface GlobalTransaction extends Transaction {
-    /** Names it for {@link Transactions#outcome}, logs and {@code kvctl tx show}. */
+    /**
+     * Returns the ID of the transaction, as used by {@link Transactions#outcome}, in logs and by {@code kvctl tx show}.
+     */
     String id();
 
     /**
-     * Lets another service take part. What this returns travels with the call, as a header or field; the service gives it to
-     * {@link Transactions#join}. Ask anew for each call, and give the vote in its answer to {@link #vote}: a call without a vote
-     * lets the transaction roll back.
+     * Returns a header that lets another service take part. Send it with the call, as a header or a field; the called
+     * service passes it to {@link Transactions#join}. Get a new header for each call, and pass the vote in the response
+     * to {@link #vote}. If a call returns no vote, the transaction is rolled back.
      *
      * @throws IllegalStateException if the block has ended
      */
     String header();
 
     /**
-     * Takes the vote that came with another service's answer.
+     * Records the vote from the response of another service.
      *
-     * @param vote null: the answer had none, so that the transaction can only roll back
-     * @throws RolledBackException if the answer had none, or one of another transaction
+     * @param vote the vote, or null if the response had none, in which case the transaction can only roll back
+     * @throws RolledBackException if there is no vote, or if it belongs to another transaction
      */
     void vote(@Nullable String vote);
 
-    /** Whatever the block returns, the transaction rolls back: {@link RolledBackException} has this reason. */
+    /**
+     * Marks the transaction for rollback, regardless of what the block returns. The {@link RolledBackException}
+     * contains the given reason.
+     */
     void rollBack(String reason);
 
     /**
-     * Lets the call that runs the block return only when the databases of all services have committed, not just those of this
-     * process; at the transaction's deadline at the latest.
+     * Makes the call that runs the block wait until the databases of all services have committed, not only those of
+     * this process. It waits no longer than until the transaction's deadline.
      */
     void awaitAll();
 
     /**
-     * Registers a callback for the outcome of the whole transaction. Callbacks run once, in the order of registration and
-     * outside the transaction; an exception is logged. They are held in memory, so work that must survive a crash needs a
-     * {@linkplain #send message} instead.
+     * Registers a callback for the outcome of the whole transaction. Callbacks run once, in the order of registration
+     * and outside the transaction; an exception is logged. They are held in memory, so work that must survive a crash
+     * needs a {@linkplain #send message} instead.
      *
-     * <p>In the service that began the transaction they run on its thread, before {@link Transactions#call} returns. In a
-     * service that has {@linkplain Transactions#join joined} and voted, they run later on a background thread.
+     * <p>In the service that started the transaction, they run on its thread before {@link Transactions#call} returns.
+     * In a service that has {@linkplain Transactions#join joined} and voted, they run later on a background thread.
      *
-     * @param callback receives {@link TransactionOutcome#UNDECIDED} if this process cannot learn the outcome
+     * @param callback receives {@link TransactionOutcome#UNDECIDED} if this process cannot determine the outcome
      * @throws IllegalStateException if the block has ended
      */
     default void afterCompletion(Consumer<TransactionOutcome> callback) {
         throw new UnsupportedOperationException("afterCompletion");
     }
 
-    /** As {@link #afterCompletion}, only for a commit. If the outcome is unknown, a warning is logged instead. */
+    /**
+     * Registers a callback like {@link #afterCompletion}, but runs it only after a commit. If the outcome is unknown, a
+     * warning is logged instead.
+     */
     default void afterCommit(Runnable callback) {
         afterCompletion(outcome -> {
             if (outcome == TransactionOutcome.COMMITTED) {

@@ -3,7 +3,7 @@ package io.ratiskv.transactions;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 
-/** The application's metrics, whose failures are logged and change nothing. */
+/** Wraps the application's metrics, so that their failures are logged and do not affect transactions. */
 record GuardedMetrics(TransactionMetrics metrics) implements TransactionMetrics {
     @Override
     public void ended(TransactionOutcome outcome, Duration elapsed) {
@@ -24,7 +24,7 @@ record GuardedMetrics(TransactionMetrics metrics) implements TransactionMetrics 
         try {
             report.run();
         } catch (RuntimeException e) {
-            Transactions.LOG.log(Level.WARNING, "metrics of transactions have failed", e);
+            Transactions.LOG.log(Level.WARNING, "a TransactionMetrics callback has failed", e);
         }
     }
 }

@@ -3,9 +3,11 @@ package io.ratiskv.transactions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service did within another's transaction.
+ * The result of {@link Transactions#join}.
  *
- * @param value result of its block
- * @param vote travels back with the answer, for {@link GlobalTransaction#vote}; without it all is rolled back
+ * @param <T> the type of the block's result
+ * @param value the result of the block
+ * @param vote the vote to return in the response, which the caller passes to {@link GlobalTransaction#vote}; without
+ *     it, the whole transaction is rolled back
  */
 public record Joined<T extends @Nullable Object>(T value, String vote) {}

@@ -30,20 +30,24 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs {@link BranchRecovery} for one database in the background: at once for branches that this process has prepared
- * for other services, and every few seconds (a sweep) for all others. Every instance of a service has one.
+ * Runs {@link BranchRecovery} for one database in the background: immediately after the decision for branches that this
+ * process has prepared for other services, and every few seconds (a sweep) for all others. Every instance of a service
+ * has one for each database.
  *
- * <p>It has its own thread, so that a database that hangs delays no other. It keeps one connection of the pool, because
- * all others may be waiting for a lock that a prepared branch holds.
+ * <p>It has its own thread, so that a database that hangs delays no other. It reserves one connection of the pool,
+ * because all others may be waiting for a lock that a prepared branch holds.
  */
 final class Keeper implements AutoCloseable {
-    /** Events that wait; those beyond are found by the next sweep. */
+    /** The limit on queued decisions; the next sweep finds those beyond it. */
     private static final int WAITING_MAX = 10_000;
 
-    /** Longer than a branch may wait for the store, or for its database. */
+    /** How long inbox rows are kept: longer than a branch may wait for the store or for its database. */
     private static final Duration ROWS_RETENTION = Duration.ofDays(7);
 
-    /** So long after its deadline a transaction's row is still there: the transaction may have ended well before it. */
+    /**
+     * How long after its deadline a transaction's row certainly still exists. The transaction may have ended well
+     * before the deadline.
+     */
     private static final Duration ROWS_KNOWN = ROWS_RETENTION.minus(Duration.ofHours(1));
 
     private static final long FORGET_EVERY_NANOS = Duration.ofHours(1).toNanos();
@@ -58,9 +62,12 @@ final class Keeper implements AutoCloseable {
     private final OtherClusters others;
     private final long sweepNanos;
     private final BlockingQueue<KeyValue> decided = new LinkedBlockingQueue<>(WAITING_MAX);
-    /** Prepared by this process for another's transaction. */
+    /** The branches that this process has prepared for the transactions of other services. */
     private final Map<TransactionId, Set<BranchName>> own = new ConcurrentHashMap<>();
-    /** Revisions of the records that the last sweep saw. Newer ones are left to the processes that prepared the branches. */
+    /**
+     * Revisions of the records that the last sweep saw. Newer ones are left to the processes that prepared the
+     * branches.
+     */
     private Set<Long> seen = Set.of();
     /** Problems of branches that have been logged, and those that the current sweep has found. */
     private Set<String> reported = new HashSet<>();
@@ -101,7 +108,7 @@ final class Keeper implements AutoCloseable {
     }
 
     /**
-     * Call before each use: at first the database may not have responded.
+     * Verifies the database. Call it before each use, because the database may have been unavailable so far.
      *
      * @throws NotPreparableException if the database cannot take part
      */
@@ -118,12 +125,12 @@ final class Keeper implements AutoCloseable {
         return databaseName.checkIfUsed();
     }
 
-    /** For branches that other threads have prepared. */
+    /** Returns the finisher for branches that other threads have prepared. */
     BranchFinisher finisher() {
         return finisher;
     }
 
-    /** What became of a plain commit whose response was lost, by the row that it was to leave. */
+    /** Returns the outcome of a one-phase commit whose response was lost, based on whether its inbox row exists. */
     TransactionOutcome outcome(BranchName row) {
         if (System.currentTimeMillis() - row.deadlineMillis() > ROWS_KNOWN.toMillis()) {
             return TransactionOutcome.UNDECIDED;
@@ -132,12 +139,16 @@ final class Keeper implements AutoCloseable {
             open();
             return database.resolve(row.toString()) ? TransactionOutcome.COMMITTED : TransactionOutcome.ROLLED_BACK;
         } catch (SQLException | KvException | NotPreparableException e) {
-            Transactions.LOG.log(Level.DEBUG, "database '" + database.name() + "' does not tell the outcome yet", e);
+            Transactions.LOG.log(
+                    Level.DEBUG, "the outcome cannot be read from database '" + database.name() + "' yet", e);
             return TransactionOutcome.UNDECIDED;
         }
     }
 
-    /** This process has prepared the branch for another's transaction, and finishes it as soon as that is decided. */
+    /**
+     * Registers a branch that this process has prepared for another service's transaction, so that it is finished as
+     * soon as that is decided.
+     */
     void prepared(BranchName branch) {
         own.computeIfAbsent(branch.transaction(), any -> ConcurrentHashMap.newKeySet())
                 .add(branch);
@@ -255,7 +266,7 @@ final class Keeper implements AutoCloseable {
     }
 
     private void sweep() throws SQLException {
-        // What another instance has finished, or a sweep will.
+        // Drop the overdue branches: another instance has finished them, or a sweep will.
         own.values().removeIf(branches -> branches.stream().allMatch(BranchName::isOverdue));
         watch();
         boolean isUsed;
@@ -331,7 +342,7 @@ final class Keeper implements AutoCloseable {
         return reported.add(problem);
     }
 
-    /** Deletes inbox rows that are no longer needed, until there is something else to do. */
+    /** Deletes inbox rows that are no longer needed, until other work arrives. */
     private void forget() throws SQLException {
         if (System.nanoTime() - forgetNanos < 0) {
             return;

@@ -2,7 +2,7 @@ package io.ratiskv.transactions;
 
 import io.ratiskv.client.KeyRange;
 
-/** The keys that hold the transactions of one namespace. */
+/** Defines the keys that hold the transactions of one namespace. */
 final class Keys {
     private final String root;
 
@@ -10,7 +10,7 @@ final class Keys {
         this.root = namespace.keyPrefix();
     }
 
-    /** Exists while a process may decide. */
+    /** The key that exists for as long as a process may record decisions. */
     String process(long process) {
         return root + "c/" + Long.toHexString(process);
     }
@@ -19,7 +19,7 @@ final class Keys {
         return root + "d/" + id.processText() + "/" + id.numberText();
     }
 
-    /** Decisions of transactions that the process began before that one. */
+    /** The decisions of the transactions that the same process started before the given one. */
     KeyRange decisionsBefore(TransactionId id) {
         return KeyRange.between(root + "d/" + id.processText() + "/", decision(id));
     }
@@ -28,7 +28,7 @@ final class Keys {
         return KeyRange.prefix(root + "d/");
     }
 
-    /** What a database has yet to do about a decided transaction. */
+    /** The record of a database's pending work for a decided transaction. */
     String branches(String database, TransactionId id) {
         return branches(database) + id;
     }
@@ -37,7 +37,7 @@ final class Keys {
         return root + "b/" + database + "/";
     }
 
-    /** Which database goes by that name. */
+    /** The key that identifies the database with this name. */
     String database(String database) {
         return root + "r/" + database;
     }
@@ -47,12 +47,12 @@ final class Keys {
         return root + "l/" + database;
     }
 
-    /** All that have ever taken part. */
+    /** The registrations of all databases that have ever taken part. */
     KeyRange databases() {
         return KeyRange.prefix(database(""));
     }
 
-    /** Of a key of {@link #databases}. */
+    /** The database name in a key of {@link #databases}. */
     String nameOf(String database) {
         return database.substring(database("").length());
     }
@@ -65,12 +65,12 @@ final class Keys {
         return KeyRange.prefix(root + "x/tx/");
     }
 
-    /** What all databases have yet to do. */
+    /** The records of pending work of all databases. */
     KeyRange branches() {
         return KeyRange.prefix(root + "b/");
     }
 
-    /** Of a key of {@link #branches}. */
+    /** The database name in a key of {@link #branches}. */
     String databaseOf(String key) {
         return key.substring(root.length() + 2, key.lastIndexOf('/'));
     }
@@ -80,7 +80,7 @@ final class Keys {
         return Long.parseUnsignedLong(decision.substring(root.length() + 2, decision.lastIndexOf('/')), 16);
     }
 
-    /** Decisions of all transactions that the process has begun. */
+    /** The decisions of all transactions that the process has started. */
     KeyRange decisions(long process) {
         return KeyRange.prefix(root + "d/" + Long.toHexString(process) + "/");
     }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Separates one team's transactions and sagas from those of other teams. Each namespace has a key prefix and a queue prefix
- * that no other namespace's names begin with, so a role can be granted exactly one.
+ * Separates one team's transactions and sagas from those of other teams. Each namespace has a key prefix and a queue
+ * prefix that do not overlap with those of any other namespace, so a role can be granted access to exactly one.
  *
  * @param name up to 32 lowercase letters, digits, dashes and underscores; empty for {@link #DEFAULT}
  */
@@ -24,10 +24,14 @@ public record Namespace(String name) {
     /** Bounds the reads of {@link #list}. */
     private static final int LISTED_MAX = 100;
 
-    /** Has the keys {@code tx/…} and the queues {@code saga.…}. */
+    /** The default namespace, which uses the keys {@code tx/…} and the queues {@code saga.…}. */
     public static final Namespace DEFAULT = new Namespace("");
 
-    /** @throws InvalidArgumentException if the name is not valid */
+    /**
+     * Validates the name.
+     *
+     * @throws InvalidArgumentException if the name is not valid
+     */
     public Namespace {
         if (!NAME.matcher(name).matches()) {
             throw new InvalidArgumentException(
@@ -36,12 +40,15 @@ public record Namespace(String name) {
         }
     }
 
-    /** The namespace with the keys {@code tx-NAME/…} and the queues {@code saga-NAME.…}. */
+    /** Returns the namespace that uses the keys {@code tx-NAME/…} and the queues {@code saga-NAME.…}. */
     public static Namespace of(String name) {
         return new Namespace(name);
     }
 
-    /** The first 100 namespaces other than the default one that have keys. Needs {@code read} over the prefix {@code tx-}. */
+    /**
+     * Returns the first 100 namespaces that have keys, excluding the default one. Requires the permission {@code read}
+     * on the prefix {@code tx-}.
+     */
     public static List<Namespace> list(Kv store) {
         List<Namespace> found = new ArrayList<>();
         Bytes from = Bytes.of(NAMED_KEYS);
@@ -69,16 +76,17 @@ public record Namespace(String name) {
         return Bytes.of(Arrays.copyOf(key.toArray(), key.length() + 1));
     }
 
+    /** Returns whether this is {@link #DEFAULT}. */
     public boolean isDefault() {
         return name.isEmpty();
     }
 
-    /** The beginning of all keys of its transactions and sagas. */
+    /** Returns the prefix of all keys of the namespace's transactions and sagas. */
     public String keyPrefix() {
         return isDefault() ? "tx/" : NAMED_KEYS + name + "/";
     }
 
-    /** The beginning of the names of its sagas' queues. */
+    /** Returns the prefix of the names of the namespace's saga queues. */
     public String queuePrefix() {
         return isDefault() ? "saga." : "saga-" + name + ".";
     }

@@ -16,7 +16,10 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The transaction that a thread is in: what it has done so far, in this process and by calls of others. */
+/**
+ * Holds the state of the transaction that a thread is running: its branches in this process, its calls to other
+ * services, and its work in the store.
+ */
 final class OpenTransaction implements GlobalTransaction {
     private final Context context;
     private final @Nullable StoreWork store;
@@ -47,12 +50,12 @@ final class OpenTransaction implements GlobalTransaction {
         return callbacks;
     }
 
-    /** In the order in which they were first used. */
+    /** Returns the branches in the order in which their databases were first used. */
     Map<Keeper, Branch> branches() {
         return branches;
     }
 
-    /** The database's part, begun if need be. */
+    /** Returns the database's branch, and starts it if necessary. */
     Branch branch(Keeper keeper) throws SQLException {
         keeper.open();
         synchronized (branches) {
@@ -61,7 +64,7 @@ final class OpenTransaction implements GlobalTransaction {
         }
     }
 
-    /** The store has been asked for a decision; nobody need be notified of another one. */
+    /** Notes that a decision has been requested from the store, so that no separate abort needs to be recorded. */
     void decided() {
         decided = true;
     }
@@ -74,11 +77,11 @@ final class OpenTransaction implements GlobalTransaction {
         return awaitsAll;
     }
 
-    /** Why it can only roll back; null if nothing speaks against a commit. */
+    /** Returns why the transaction can only roll back, or null if it can still commit. */
     @Nullable
     String refusal() {
         String known = refusal;
-        return known == null && calls.isOpen() ? "a call was not answered with a vote" : known;
+        return known == null && calls.isOpen() ? "a call to another service returned no vote" : known;
     }
 
     boolean isExpired(long nowMillis) {
@@ -87,7 +90,7 @@ final class OpenTransaction implements GlobalTransaction {
 
     /** The transaction has timed out: stops its statements and releases its locks. Any thread; never waits. */
     void expire() {
-        refuse("its time is over");
+        refuse("it has timed out");
         synchronized (branches) {
             branches.values().forEach(Branch::expire);
         }
@@ -135,8 +138,8 @@ final class OpenTransaction implements GlobalTransaction {
 
     StoreWork store() {
         if (store == null) {
-            throw new IllegalStateException("only the service that began transaction " + context.id()
-                    + " writes to the store in it: let the answer say what to write");
+            throw new IllegalStateException("only the service that started transaction " + context.id()
+                    + " can write to the store in it: return the data in the response, and write it there");
         }
         return store;
     }

@@ -8,13 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reports branches that are prepared in a database for transactions of another cluster, each once. If that cluster lives, it ends them
- * itself. If it is gone, and this one was restored from its backup, only people can find out how they were decided.
+ * Reports, once each, the branches that are prepared in a database for transactions of another cluster. If that cluster
+ * is running, its services finish them. If it no longer exists and this cluster was restored from its backup, only an
+ * operator can determine how they were decided.
  *
- * <p>Used by one thread.
+ * <p>Not thread-safe.
  */
 final class OtherClusters {
-    /** Time that the other cluster's keepers have after the deadline. */
+    /** How long after the deadline the other cluster's services have to finish a branch. */
     private static final long PATIENCE_MILLIS = Duration.ofMinutes(1).toMillis();
 
     private final String database;
@@ -26,7 +27,7 @@ final class OtherClusters {
         this.metrics = metrics;
     }
 
-    /** @param names of all their branches that the database lists now */
+    /** @param names the names of all branches of other clusters that the database currently lists */
     void report(List<String> names) {
         reported.retainAll(names);
         for (String name : names) {
@@ -35,9 +36,10 @@ final class OtherClusters {
             if (branch.isPresent() && reported.add(name)) {
                 Transactions.LOG.log(
                         Level.ERROR,
-                        "database '" + database + "' holds locks for branch " + name + " of another cluster. If that"
-                                + " cluster is gone, end the branch by hand, as other databases have: it has committed if"
-                                + " one of them has a row of the transaction in its table inbox");
+                        "database '" + database + "' holds locks for branch " + name
+                                + " of another cluster. If that cluster no longer exists, finish the branch manually with"
+                                + " the same outcome as in the other databases: the transaction has committed if one of"
+                                + " them has a row for it in its inbox table");
                 metrics.damaged(database, branch.get().transaction().toString());
             }
         }

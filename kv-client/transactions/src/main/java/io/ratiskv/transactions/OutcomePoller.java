@@ -16,8 +16,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the callbacks of transactions that this process has joined, once the store has their decision. It polls, because a
- * watch for each transaction would exceed the limit of watches under load. Its threads start on first use. Thread-safe.
+ * Runs the callbacks of transactions that this process has joined, once the store has their decision. It polls, because
+ * a watch for each transaction would exceed the limit of watches under load. Its threads start on first use.
+ * Thread-safe.
  */
 final class OutcomePoller implements AutoCloseable {
     private static final int WAITING_MAX = 10_000;

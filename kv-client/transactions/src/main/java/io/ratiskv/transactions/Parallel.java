@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Does the same in several databases at once, so that a transaction waits for the slowest of them and not for their sum. One is always
- * left to the calling thread; so are the others while all threads are busy.
+ * Runs an action in several databases concurrently, so that a transaction waits only for the slowest of them. The
+ * calling thread always runs one of the actions, and runs the others too while all threads are busy.
  */
 final class Parallel implements AutoCloseable {
     private static final int THREADS_MAX = 64;
@@ -31,7 +31,10 @@ final class Parallel implements AutoCloseable {
             },
             (task, busy) -> task.run());
 
-    /** Returns what came of each, in their order, when all have ended. If one has thrown something, that is thrown then. */
+    /**
+     * Returns the results in the order of the inputs, when all actions have ended. If an action has thrown an
+     * exception, it is rethrown at that point.
+     */
     <T, R> List<R> map(List<T> all, Function<T, R> action) {
         List<CompletableFuture<R>> results = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
@@ -54,7 +57,7 @@ final class Parallel implements AutoCloseable {
         }
     }
 
-    /** What is done afterwards is done by the calling threads. */
+    /** Later actions run on the calling threads. */
     @Override
     public void close() {
         threads.shutdown();

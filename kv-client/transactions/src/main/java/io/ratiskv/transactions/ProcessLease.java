@@ -14,30 +14,31 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names this process by a lease, and its transactions by that and a number. A process that was silent for longer than the lease
- * lives has lost its name for good, and with it the right to decide what it had begun; it goes on under a new one.
+ * Identifies this process by a lease, and creates transaction IDs from the lease ID and a sequence number. If the
+ * process is unresponsive until the lease expires, it permanently loses that identity, and with it the right to decide
+ * the transactions that it had started. It then continues with a new lease.
  *
  * <p>Thread-safe.
  */
 final class ProcessLease {
-    /** How long a process may be silent: shorter pauses than these happen to healthy ones. */
+    /** How long a process may be unresponsive. Shorter pauses also occur in healthy processes. */
     static final Duration TIME_TO_LIVE = Duration.ofSeconds(10);
 
-    /** Why its transactions are rolled back afterwards. */
+    /** The reason why its transactions are rolled back after that time. */
     static final String SILENT =
             "its process was silent for longer than " + TIME_TO_LIVE.toSeconds() + " s and may not decide any more";
 
     private final KvClient store;
     private final Keys keys;
     private final String group;
-    /** Held while the store is asked; names are given meanwhile. */
+    /** Held while a new lease is requested; IDs can still be created in the meantime. */
     private final Object renewal = new Object();
 
     private @Nullable Lease lease;
     private boolean isLost;
     private boolean isClosed;
     private long number;
-    /** Whether the log says that the name is lost; only while {@link #renewal} is held. */
+    /** Whether the failure to get a new lease has been logged. Guarded by {@link #renewal}. */
     private boolean isReported;
 
     ProcessLease(KvClient store, Keys keys, String group) {
@@ -47,10 +48,10 @@ final class ProcessLease {
     }
 
     /**
-     * A new name for a transaction or branch. Only the first ones wait for the store: work in one database does not need it, and a
-     * name that was lost still is nobody else's.
+     * Returns a new ID for a transaction or branch. Only the first calls wait for the store: work in a single database
+     * does not need the store, and IDs from a lost lease are still unique.
      *
-     * @throws KvException if this process has never had a name and the store does not answer
+     * @throws KvException if this process has never had a lease and the store does not respond
      */
     TransactionId next() {
         Optional<TransactionId> name = given();
@@ -63,14 +64,17 @@ final class ProcessLease {
                 }
             }
         }
-        return name.orElseThrow(() -> new IllegalStateException("transactions of this process are closed"));
+        return name.orElseThrow(() -> new IllegalStateException("this Transactions instance is closed"));
     }
 
     private synchronized Optional<TransactionId> given() {
         return lease == null ? Optional.empty() : Optional.of(new TransactionId(lease.id(), ++number));
     }
 
-    /** If the name is lost, gets a new one. Waits for the store; may be called again and again while that does not answer. */
+    /**
+     * Gets a new lease if the current one is lost. Waits for the store, and may be called repeatedly while the store is
+     * unavailable.
+     */
     void renewIfLost() {
         synchronized (renewal) {
             if (isLost()) {
@@ -84,7 +88,7 @@ final class ProcessLease {
         }
     }
 
-    /** Once, until there is a name again; and not to whoever closes the client, or all of this. */
+    /** Logs a failure once, until there is a lease again. Failures that are caused by closing are not logged. */
     private void report(KvException failure) {
         boolean isEnd = failure instanceof ClientClosedException
                 || Thread.currentThread().isInterrupted();
@@ -114,7 +118,7 @@ final class ProcessLease {
         }
         if (!isNew) {
             made.close();
-            throw new IllegalStateException("lease " + made.id() + " has named a process before");
+            throw new IllegalStateException("lease " + made.id() + " has already identified another process");
         }
         if (!use(made)) {
             made.close();
@@ -138,17 +142,19 @@ final class ProcessLease {
         return isLost || current.state() == Lease.State.LOST;
     }
 
-    /** The store has refused a decision because this name's time is over: the client may not know yet. */
+    /**
+     * Notes that the store has rejected a decision because the lease has expired, which the client may not know yet.
+     */
     synchronized void lost(TransactionId id) {
         isLost |= lease != null && lease.id() == id.process();
     }
 
-    /** The last name that was given; empty if there was none. */
+    /** Returns the most recently created ID; empty if there is none. */
     synchronized Optional<TransactionId> newest() {
         return lease == null ? Optional.empty() : Optional.of(new TransactionId(lease.id(), number));
     }
 
-    /** Whether this process may still decide what goes by that name. */
+    /** Whether this process may still decide the transaction with this ID. */
     synchronized boolean isCurrent(TransactionId id) {
         return lease != null && lease.id() == id.process() && !isLost(lease);
     }

@@ -4,13 +4,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A branch that {@link TransactionRecovery} has found, and what was done about it.
+ * A branch that {@link TransactionRecovery} has found, and the action that it took.
  *
- * @param name as in {@code pg_prepared_xacts}
- * @param transaction its ID
- * @param decision for this branch: a branch of a repeated call rolls back although its transaction commits
- * @param age since the branch was prepared; empty if it was no longer prepared
- * @param detail the reason, or what to do; may be empty
+ * @param name the name of the branch, as in {@code pg_prepared_xacts}
+ * @param transaction the ID of its transaction
+ * @param decision the decision for this branch; the branch of a repeated call rolls back even if its transaction
+ *     commits
+ * @param state the state in which the branch was left
+ * @param age the time since the branch was prepared; empty if it was no longer prepared
+ * @param detail the reason, or the action to take; may be empty
  */
 public record RecoveredBranch(
         String name,
@@ -28,7 +30,7 @@ public record RecoveredBranch(
         PREPARED,
         /** Still prepared, because this login is not permitted to finish it. */
         REFUSED,
-        /** Ended against the decision. */
+        /** Ended contrary to the decision. */
         DAMAGED,
         /** Still prepared, because another cluster decides it. */
         OTHER_CLUSTER

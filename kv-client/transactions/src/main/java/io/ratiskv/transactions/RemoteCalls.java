@@ -10,16 +10,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls of other services within a transaction, and the branches that they have prepared. Only branches whose vote arrived
- * commit; a call whose vote is missing may have left one, so the transaction cannot commit at all.
+ * Tracks the calls to other services within a transaction, and the branches that they have prepared. Only branches
+ * whose vote has arrived commit. A call without a vote may have left a branch, so the transaction then cannot commit at
+ * all.
  *
- * <p>As text, a call is {@code 1;GROUP;TRANSACTION;DEADLINE;CALL}, a vote {@code 1;TRANSACTION;CALL;DATABASE:NUMBER,...}; the first
- * field is the version.
+ * <p>A header has the form {@code 1;GROUP;TRANSACTION;DEADLINE;CALL}, and a vote the form
+ * {@code 1;TRANSACTION;CALL;DATABASE:NUMBER,...}. The first field is the version.
  *
- * <p>Thread: any. Calls are made at the same time, and their answers come on threads of the HTTP client.
+ * <p>Thread-safe: calls can be concurrent, and their responses arrive on threads of the HTTP client.
  */
 final class RemoteCalls {
-    /** Databases of one transaction, in all services. */
+    /** The maximum number of databases in one transaction, across all services. */
     static final int BRANCHES_MAX = 20;
 
     private static final String VERSION = "1";
@@ -39,15 +40,15 @@ final class RemoteCalls {
     private boolean isSealed;
 
     /**
-     * What travels with a call.
+     * The content of a header.
      *
-     * @param call unique within the transaction; empty for its root
+     * @param call unique within the transaction; empty in the service that started it
      */
     record Context(String group, TransactionId id, long deadlineMillis, String call) {
         static Context parse(String header) {
             Matcher fields = HEADER.matcher(header);
             if (!fields.matches()) {
-                throw new InvalidArgumentException("header", "'" + header + "' names no transaction");
+                throw new InvalidArgumentException("header", "'" + header + "' is not a transaction header");
             }
             return new Context(
                     fields.group(1),
@@ -67,14 +68,14 @@ final class RemoteCalls {
     }
 
     /**
-     * The header of a further call.
+     * Registers a new call and returns its header.
      *
-     * @throws IllegalStateException once the block has ended: nobody would wait for the vote
+     * @throws IllegalStateException if the block has ended, because the vote would be ignored
      */
     synchronized String begin() {
         if (isSealed) {
             throw new IllegalStateException("the block of transaction " + context.id()
-                    + " has ended, so that a further call cannot take part: await all answers within the block");
+                    + " has ended, so a further call cannot take part: wait for all responses inside the block");
         }
         String call = context.call().isEmpty() ? String.valueOf(++calls) : context.call() + "." + ++calls;
         open.add(call);
@@ -82,20 +83,20 @@ final class RemoteCalls {
     }
 
     /**
-     * Takes the vote of a call.
+     * Records the vote of a call.
      *
-     * @return why the transaction cannot commit any more; null if it can
+     * @return why the transaction can no longer commit; null if it can
      */
     synchronized @Nullable String end(@Nullable String vote) {
         if (vote == null || vote.isEmpty()) {
-            return "an answer came without a vote: the call has failed, or that service does not take part";
+            return "a response came without a vote: the call has failed, or the called service does not take" + " part";
         }
         Matcher fields = VOTE.matcher(vote);
         if (!fields.matches() || !fields.group(1).equals(context.id().toString())) {
-            return "'" + vote + "' is no vote of this transaction";
+            return "'" + vote + "' is not a vote of this transaction";
         }
         if (!open.remove(fields.group(2))) {
-            return "a call was answered twice: one vote belongs to each header";
+            return "a call returned two votes: each header allows one vote";
         }
         Matcher prepared = BRANCH.matcher(fields.group(3));
         while (prepared.find()) {
@@ -109,22 +110,22 @@ final class RemoteCalls {
         return null;
     }
 
-    /** The block has ended: there are no further calls. */
+    /** Rejects further calls, because the block has ended. */
     synchronized void seal() {
         isSealed = true;
     }
 
-    /** Whether a call's vote has not come. */
+    /** Whether the vote of any call is still missing. */
     synchronized boolean isOpen() {
         return !open.isEmpty();
     }
 
-    /** Prepared in other services, as far as votes have come. */
+    /** Returns the branches that other services have prepared, according to the votes so far. */
     synchronized List<BranchName> branches() {
         return List.copyOf(branches);
     }
 
-    /** The vote of a service that was called. */
+    /** Returns the vote that a called service sends back. */
     static String vote(Context context, List<BranchName> branches) {
         return String.join(
                 ";",

@@ -3,10 +3,11 @@ package io.ratiskv.transactions;
 import io.ratiskv.client.Outcome;
 import org.jspecify.annotations.Nullable;
 
-/** Nothing of the transaction has happened, in no database and not in the store. The same call may succeed later. */
+/** Thrown if a transaction was rolled back: it has no effect in any database or in the store. A retry may succeed. */
 public final class RolledBackException extends TransactionException {
     private static final long serialVersionUID = 1;
 
+    /** Creates an exception whose message gives the reason for the rollback. */
     public RolledBackException(String message, @Nullable Throwable cause) {
         super(message, Outcome.NOT_APPLIED, cause);
     }

@@ -8,9 +8,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the services that take part in each other's transactions: those that use one cluster and have chosen the same name. A cluster
- * that was restored from a backup is another one. Its store does not know what was decided after the backup, and must not end branches
- * of those transactions.
+ * Identifies the services that take part in each other's transactions: those that use the same cluster and the same
+ * configured name. A cluster that was restored from a backup counts as a different cluster. Its store lacks the
+ * decisions that were made after the backup, so it must not finish the branches of those transactions.
  *
  * <p>Thread-safe.
  */
@@ -28,15 +28,15 @@ final class ServiceGroup {
         this.chosen = BranchName.checkName("group", chosen);
     }
 
-    /** The name that was chosen: all clusters' groups of that name. */
+    /** Returns the configured name, which groups in other clusters may share. */
     String chosen() {
         return chosen;
     }
 
     /**
-     * The chosen name and the cluster's.
+     * Returns the full name, which combines the configured name and the cluster's.
      *
-     * @throws KvException if the store has never answered, and does not
+     * @throws KvException if the cluster's name is not known yet and the store does not respond
      */
     String name() {
         String known = name;
@@ -52,8 +52,8 @@ final class ServiceGroup {
     }
 
     /**
-     * Identifies where decisions are stored. Each namespace counts as a cluster of its own: it cannot see the decisions of
-     * another one, so it must neither join that one's transactions nor roll back their branches.
+     * Identifies where decisions are stored. Each namespace counts as a cluster of its own: it cannot see the decisions
+     * of another one, so it must neither join that one's transactions nor roll back their branches.
      */
     static String decider(KvClient store, Namespace namespace) {
         String cluster = store.admin().clusterId();
@@ -76,7 +76,7 @@ final class ServiceGroup {
         return full.substring(0, CLUSTER_MAX - digest.length() - 1) + "." + digest;
     }
 
-    /** Names of clusters may be longer than there is space for in the name of a branch. */
+    /** Shortens the cluster's name if necessary, because the length of a branch name is limited. */
     static String name(String chosen, String cluster) {
         String suffix = String.format(".%08x", cluster.hashCode());
         return chosen

@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Local transactions of Spring, in an application that has it. */
+/** Detects Spring's local transactions, if the application uses Spring. */
 final class SpringTransactions {
     private static final boolean IS_PRESENT = isPresent();
 
@@ -24,20 +24,20 @@ final class SpringTransactions {
     }
 
     /**
-     * Within a {@code @Transactional} method Spring gives everybody the connection that it has opened before, so that their work would
-     * not be part of a transaction that begins now.
+     * Checks that the thread is not in a local transaction. Inside a {@code @Transactional} method, Spring hands out
+     * the connection that it opened earlier, whose work would not be part of a transaction that starts now.
      *
      * @throws IllegalStateException if this thread has such a connection to a database that takes part
      */
     static void checkNone() {
         if (IS_PRESENT && Bound.hasDatabase()) {
             throw new IllegalStateException(
-                    "a transaction across databases cannot begin within a @Transactional method,"
-                            + " whose work would commit by itself: call the method within the block, not the block within the method");
+                    "a transaction across databases cannot start within a @Transactional method, whose work"
+                            + " would commit independently: call the method inside the block instead");
         }
     }
 
-    /** Apart, since it can only be loaded with Spring. */
+    /** A separate class, because it can be loaded only if Spring is present. */
     private static final class Bound {
         static boolean hasDatabase() {
             return TransactionSynchronizationManager.getResourceMap().keySet().stream()
@@ -48,7 +48,7 @@ final class SpringTransactions {
             try {
                 return source.isWrapperFor(BranchDataSource.class);
             } catch (SQLException e) {
-                throw new IllegalStateException("a DataSource does not tell what it is: " + source, e);
+                throw new IllegalStateException("cannot determine what a DataSource wraps: " + source, e);
             }
         }
     }

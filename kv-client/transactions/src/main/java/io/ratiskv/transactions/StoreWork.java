@@ -24,15 +24,15 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * What a transaction reads in the store, and wants to write with its decision. All reads are of one revision, that of the first;
- * the decision compares that none of the keys has changed.
+ * Records what a transaction reads from the store, and buffers the writes that are applied with its decision. All reads
+ * use the revision of the first one, and the decision verifies that none of the keys has changed.
  */
 final class StoreWork implements Transaction {
-    /** Reads, writes, messages and settlements together. */
+    /** The limit on reads, writes, messages and settlements together. */
     static final int OPERATIONS_MAX = 100;
 
     private final Kv store;
-    /** Key to the revision at which it was last written; 0: it did not exist. */
+    /** The revision at which each key was last written, or 0 if it did not exist. */
     private final Map<Bytes, Long> reads = new LinkedHashMap<>();
 
     private final Map<Bytes, Op> writes = new TreeMap<>();
@@ -47,7 +47,7 @@ final class StoreWork implements Transaction {
         return reads.isEmpty() && writes.isEmpty() && messages.isEmpty();
     }
 
-    /** Must hold when the transaction commits. */
+    /** Returns the comparisons that must hold when the transaction commits. */
     List<Compare> compares() {
         List<Compare> all = new ArrayList<>();
         reads.forEach((key, revision) ->
@@ -55,14 +55,14 @@ final class StoreWork implements Transaction {
         return all;
     }
 
-    /** Keys in ascending order, then messages and settlements in the order in which they came. */
+    /** Returns the writes in ascending key order, followed by messages and settlements in the order of the calls. */
     List<Op> operations() {
         List<Op> all = new ArrayList<>(writes.values());
         all.addAll(messages);
         return all;
     }
 
-    /** Why the comparisons did not hold, for people. */
+    /** Describes why the comparisons failed. */
     String conflict() {
         for (Map.Entry<Bytes, Long> read : reads.entrySet()) {
             long now = store.get(read.getKey()).map(KeyValue::modRevision).orElse(0L);
@@ -76,8 +76,8 @@ final class StoreWork implements Transaction {
     private void count() {
         if (reads.size() + writes.size() + messages.size() >= OPERATIONS_MAX) {
             throw new RolledBackException(
-                    "a transaction can read and write " + OPERATIONS_MAX
-                            + " keys and messages in the store; put more into one value, or into one message",
+                    "a transaction can read and write at most " + OPERATIONS_MAX
+                            + " keys and messages in the store; combine more data in one value or one message",
                     null);
         }
     }
@@ -100,11 +100,11 @@ final class StoreWork implements Transaction {
         return entry;
     }
 
-    /** A range can change in ways that a comparison of its keys does not find. */
+    /** Not supported, because a range can change in ways that comparing its keys does not detect. */
     @Override
     public RangeResult range(Range range) {
         throw new UnsupportedOperationException(
-                "a transaction with databases reads single keys; read the range before it");
+                "a transaction across databases can read only single keys; read the range before the" + " transaction");
     }
 
     @Override

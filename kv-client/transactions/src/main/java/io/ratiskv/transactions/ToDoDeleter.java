@@ -11,20 +11,23 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * Deletes records of what databases had to do, once this process has done it for the transactions that it began. Many go in one write, now
- * and then: a write for each would be in the way of the next decision, and nobody waits for it. Keepers find those that it has not
- * deleted, whatever the reason, and see in the database that they are done.
+ * Deletes the records of pending work after this process has finished the branches of a transaction that it started.
+ * Deletions are batched and asynchronous, because one write for each would delay the next decision. If a record is not
+ * deleted here, recovery finds it, sees in the database that the work is done, and deletes it.
  *
  * <p>Thread-safe.
  */
 final class ToDoDeleter {
-    /** So that a sweep seldom looks at one that is done. */
+    /** Short enough that a sweep rarely examines a record whose work is done. */
     static final Duration EVERY = Duration.ofMillis(500);
 
-    /** In one write: each is a transaction with a comparison and a deletion, and members allow 128 operations. */
+    /**
+     * The deletions in one write. Each is a transaction with a comparison and a deletion, and members allow 128
+     * operations.
+     */
     private static final int AT_ONCE = 50;
 
-    /** Those beyond are left to keepers. */
+    /** Records beyond this limit are left to recovery. */
     private static final int WAITING_MAX = 20_000;
 
     private final KvClient store;
@@ -34,21 +37,22 @@ final class ToDoDeleter {
         this.store = store;
     }
 
-    /** The database has done what the record of that revision says. */
+    /** Schedules the deletion of the record with this revision, whose work is done. */
     void done(String toDo, long revision) {
         waiting.offer(Decisions.done(toDo, revision));
     }
 
-    /** Deletes what waits. Does not wait for the store. */
+    /** Sends the scheduled deletions, without waiting for the store. */
     void flush() {
-        // Not those that come meanwhile: each would get a write of its own.
+        // Excludes the deletions that arrive in the meantime, each of which would get a write of its own.
         for (int left = waiting.size(); left > 0; left -= AT_ONCE) {
             List<Op> next = new ArrayList<>();
             if (waiting.drainTo(next, AT_ONCE) == 0) {
                 return;
             }
             store.async().txn(new Txn(List.of(), next, List.of())).exceptionally(e -> {
-                Transactions.LOG.log(Level.DEBUG, "keepers delete what is done", e);
+                Transactions.LOG.log(
+                        Level.DEBUG, "could not delete records of finished work; recovery deletes them later", e);
                 return null;
             });
         }

@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What operators see of transactions over several databases, and can do about them: {@code kvctl tx}. Needs nothing but the store.
+ * Lets operators inspect transactions across databases and settle damaged ones, as {@code kvctl tx} does. It needs
+ * access only to the store.
  *
- * <p>A branch that is prepared for an undecided transaction is only known to its database: see {@link TransactionRecovery}.
+ * <p>A branch that is prepared for an undecided transaction is known only to its database; see
+ * {@link TransactionRecovery}.
  */
 public final class TransactionAdmin {
-    /** Most entries of one kind that a list holds. */
+    /** The maximum number of damaged entries, and of other entries, that {@link #unfinished} returns. */
     public static final int ENTRIES_MAX = 1_000;
 
     private final Kv store;
@@ -31,38 +33,51 @@ public final class TransactionAdmin {
         this.keys = new Keys(namespace);
     }
 
+    /** Returns an instance for the transactions of the default namespace. */
     public static TransactionAdmin of(Kv store) {
         return of(store, Namespace.DEFAULT);
     }
 
-    /** For the transactions of one namespace. */
+    /** Returns an instance for the transactions of the given namespace. */
     public static TransactionAdmin of(Kv store, Namespace namespace) {
         return new TransactionAdmin(store, namespace);
     }
 
-    /** Why a transaction is not over in a database. */
+    /** Why a transaction is unfinished in a database. */
     public enum State {
-        /** Somebody has ended its branches there by hand, against the decision. People must repair the data, then settle it. */
+        /**
+         * Its branches in the database were ended manually, contrary to the decision. An operator must repair the data
+         * and then settle the transaction.
+         */
         DAMAGED,
-        /** It is decided to commit, and the database has not done so yet. */
+        /** The decision is to commit, and the database has not committed yet. */
         COMMITTING,
-        /** It is decided to roll back, and the database has not done so yet. */
+        /** The decision is to roll back, and the database has not rolled back yet. */
         ROLLING_BACK
     }
 
     /**
-     * A decided transaction that is not over in one database.
+     * A decided transaction that is unfinished in one database.
      *
-     * @param branches those that commit; of a damaged one: those that were ended otherwise
-     * @param since when it was decided or, of a damaged one, found; by the clock of the process that wrote it
+     * @param id the ID of the transaction
+     * @param database the name of the database
+     * @param state why the transaction is unfinished there
+     * @param branches the branches that commit or, if it is damaged, those that were ended contrary to the decision
+     * @param since when it was decided or, if it is damaged, when the damage was found; by the clock of the process
+     *     that recorded it
      */
     public record Unfinished(String id, String database, State state, List<String> branches, Instant since) {}
 
     /**
-     * All that the store knows of one transaction.
+     * Everything that the store knows about one transaction.
      *
+     * @param id the ID of the transaction
+     * @param outcome the outcome, as far as the store knows it
+     * @param decided when it was decided; empty if the store has no decision
      * @param reason why it was rolled back; empty if it was not
-     * @param isRootAlive whether the process that began it can still decide
+     * @param branches the names of the branches that commit
+     * @param isRootAlive whether the process that started it can still record a decision
+     * @param unfinished the databases in which it is unfinished
      */
     public record Details(
             String id,
@@ -73,17 +88,17 @@ public final class TransactionAdmin {
             boolean isRootAlive,
             List<Unfinished> unfinished) {}
 
-    /** What {@link #settle} has done. */
+    /** The result of {@link #settle}. */
     public enum Settled {
-        /** The damage is not listed any more. */
+        /** The damage is no longer listed. */
         DAMAGE_FORGOTTEN,
-        /** It is decided and not damaged: its databases do the rest by themselves. */
+        /** The transaction is decided and not damaged; its databases finish it without intervention. */
         NOTHING,
-        /** It was never decided, or has been over for so long that its decision is deleted. */
+        /** The transaction was never decided, or it ended so long ago that its decision has been deleted. */
         NOT_KNOWN
     }
 
-    /** What is not over: damaged ones first, then the oldest. */
+    /** Returns the unfinished transactions: damaged ones first, and the oldest first within each state. */
     public List<Unfinished> unfinished() {
         List<Unfinished> all = new ArrayList<>();
         store.range(Range.of(keys.damages()).limit(ENTRIES_MAX)).entries().forEach(entry -> all.add(damaged(entry)));
@@ -113,9 +128,9 @@ public final class TransactionAdmin {
     }
 
     /**
-     * One transaction, by its id.
+     * Returns the details of one transaction.
      *
-     * @throws io.ratiskv.client.InvalidArgumentException if that is no id
+     * @throws io.ratiskv.client.InvalidArgumentException if the ID is malformed
      */
     public Details details(String id) {
         TransactionId transaction = TransactionId.parse(id);
@@ -134,10 +149,11 @@ public final class TransactionAdmin {
     }
 
     /**
-     * Forgets damage that was repaired. Writes no decision: that of a committed transaction is deleted after a while, so that none proves
-     * nothing, and undecided ones roll back when their time is over.
+     * Removes the damage records of a transaction whose data has been repaired. It never writes a decision: the
+     * decision of a committed transaction is deleted after some time, so a missing decision proves nothing, and
+     * undecided transactions roll back when they time out.
      *
-     * @throws io.ratiskv.client.InvalidArgumentException if that is no id
+     * @throws io.ratiskv.client.InvalidArgumentException if the ID is malformed
      */
     public Settled settle(String id) {
         TransactionId transaction = TransactionId.parse(id);
@@ -153,7 +169,7 @@ public final class TransactionAdmin {
         return isKnown ? Settled.NOTHING : Settled.NOT_KNOWN;
     }
 
-    /** Of one transaction, however many others wait. */
+    /** Returns the entries of one transaction, regardless of how many others are unfinished. */
     private List<Unfinished> unfinished(TransactionId id) {
         List<Unfinished> own = new ArrayList<>();
         store.scan(Range.of(keys.databases()).withKeysOnly()).forEach(entry -> {
@@ -165,7 +181,7 @@ public final class TransactionAdmin {
         return own;
     }
 
-    /** What is left to do in a database was decided, although the decision itself may be deleted by now. */
+    /** Pending work implies a decision, even if the decision itself has been deleted. */
     private TransactionOutcome outcome(TransactionId transaction, Unfinished entry) {
         return switch (entry.state()) {
             case COMMITTING -> TransactionOutcome.COMMITTED;

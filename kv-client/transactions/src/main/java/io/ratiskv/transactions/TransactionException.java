@@ -6,8 +6,8 @@ import io.ratiskv.client.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a transaction has not ended as it should. {@link #outcome} answers what matters: did it happen? Messages are
- * for people; programs look at the type.
+ * The base class of the exceptions that report why a transaction did not commit normally. {@link #outcome} says whether
+ * it took effect. Messages are meant for humans; programs should use the exception's type.
  */
 public abstract sealed class TransactionException extends RuntimeException
         permits RolledBackException, DecisionUnknownException, DamagedException, NotPreparableException {
@@ -20,7 +20,7 @@ public abstract sealed class TransactionException extends RuntimeException
         this.outcome = requireNonNull(outcome);
     }
 
-    /** What became of it. */
+    /** Returns whether the transaction took effect. */
     public final Outcome outcome() {
         return outcome;
     }

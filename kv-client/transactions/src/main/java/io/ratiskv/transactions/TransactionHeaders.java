@@ -5,7 +5,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names of the HTTP headers that carry a transaction to another service and its vote back, for any client and server:
+ * Defines the HTTP headers that carry a transaction to another service and its vote back. They work with any HTTP
+ * client and server:
  *
  * <pre>{@code
  * HttpRequest.Builder request = HttpRequest.newBuilder(stock);
@@ -14,23 +15,23 @@ import org.jspecify.annotations.Nullable;
  * TransactionHeaders.readVote(t, name -> answer.headers().firstValue(name).orElse(null));
  * }</pre>
  *
- * <p>They are for your own services: let the gateway remove them from requests that come from outside.
+ * <p>These headers are meant for your own services only. Configure your gateway to remove them from external requests.
  */
 public final class TransactionHeaders {
-    /** Of a request: {@link GlobalTransaction#header}, for {@link Transactions#join}. */
+    /** The request header that carries {@link GlobalTransaction#header} to {@link Transactions#join}. */
     public static final String TRANSACTION = "Ratis-Kv-Transaction";
 
-    /** Of its answer: {@link Joined#vote}, for {@link GlobalTransaction#vote}. */
+    /** The response header that carries {@link Joined#vote} to {@link GlobalTransaction#vote}. */
     public static final String VOTE = "Ratis-Kv-Vote";
 
     private TransactionHeaders() {}
 
-    /** Puts the transaction into a request's headers. */
+    /** Adds the transaction's header to a request. */
     public static void write(GlobalTransaction t, BiConsumer<String, String> request) {
         request.accept(TRANSACTION, t.header());
     }
 
-    /** Takes the vote from an answer's headers. */
+    /** Reads the vote from the headers of a response, and passes it to {@link GlobalTransaction#vote}. */
     public static void readVote(GlobalTransaction t, Function<String, @Nullable String> answer) {
         t.vote(answer.apply(VOTE));
     }

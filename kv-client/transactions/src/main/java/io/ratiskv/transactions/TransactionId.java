@@ -5,10 +5,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names a transaction, or a branch, once and for ever.
+ * Uniquely identifies a transaction or a branch. An ID is never reused.
  *
- * @param process lease of the process that gave the name, which no other process ever had
- * @param number rises; of fixed length as text, so that keys are in its order
+ * @param process the lease ID of the process that created it, which no other process has ever had
+ * @param number a sequence number; its text has a fixed length, so that keys sort in numeric order
  */
 record TransactionId(long process, long number) {
     static final String PATTERN = "[0-9a-f]{1,16}-[0-9a-f]{10}";
@@ -17,7 +17,7 @@ record TransactionId(long process, long number) {
     static TransactionId parse(String text) {
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {
-            throw new InvalidArgumentException("transaction", "'" + text + "' is no id of a transaction");
+            throw new InvalidArgumentException("transaction", "'" + text + "' is not a transaction ID");
         }
         return new TransactionId(Long.parseUnsignedLong(parts.group(1), 16), Long.parseLong(parts.group(2), 16));
     }

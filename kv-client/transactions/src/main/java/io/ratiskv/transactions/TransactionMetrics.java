@@ -3,30 +3,31 @@ package io.ratiskv.transactions;
 import java.time.Duration;
 
 /**
- * Receives what {@link Transactions} does, for the application's own metrics. Called on the threads that do it: must be quick and
- * thread-safe, and what it throws is logged and ignored.
+ * Receives measurements from {@link Transactions}, for the application's metrics. The methods are called on the threads
+ * that do the work, so they must be fast and thread-safe. An exception from them is logged and ignored.
  */
 public interface TransactionMetrics {
-    /** Ignores everything. */
+    /** An implementation that ignores all measurements. */
     TransactionMetrics NONE = new TransactionMetrics() {};
 
     /**
-     * A transaction that this process began has ended.
+     * Called when a transaction that this process started has ended.
      *
-     * @param elapsed from its begin until its caller knows
+     * @param elapsed the time from its start until the caller learned the outcome
      */
     default void ended(TransactionOutcome outcome, Duration elapsed) {}
 
     /**
-     * Branches that are prepared in a database, as found every five seconds. Alert if one is older than a minute: it holds locks.
+     * Called every five seconds with the number of branches that are prepared in a database. Alert if one is older than
+     * a minute, because it holds locks.
      *
-     * @param oldest since when the oldest is prepared; zero if there is none
+     * @param oldest the age of the oldest branch; zero if there is none
      */
     default void prepared(String database, int branches, Duration oldest) {}
 
     /**
-     * A branch needs an operator: it was ended against the decision, it belongs to a cluster that does not end it, or this login
-     * is not permitted to end it. The log says what to do.
+     * Called when a branch needs an operator: it was ended contrary to the decision, it belongs to another cluster that
+     * does not finish it, or this login is not permitted to finish it. The log says what to do.
      */
     default void damaged(String database, String transaction) {}
 }

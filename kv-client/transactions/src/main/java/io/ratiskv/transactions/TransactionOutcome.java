@@ -1,11 +1,14 @@
 package io.ratiskv.transactions;
 
-/** What became of a transaction, as far as the store knows. */
+/** The outcome of a transaction, as far as the store knows it. */
 public enum TransactionOutcome {
-    /** Each database has committed its part or will; the store's part is there. */
+    /** The changes to the store are applied, and each database has committed its part or will do so. */
     COMMITTED,
-    /** Nothing has happened, and nothing will. */
+    /** The transaction has no effect, and never will. */
     ROLLED_BACK,
-    /** No decision is there: it is still running, or was forgotten, which is ten minutes after its deadline at the earliest. */
+    /**
+     * There is no decision. Either the transaction is still running, or its decision has been deleted, which happens
+     * ten minutes after its deadline at the earliest.
+     */
     UNDECIDED
 }

@@ -14,10 +14,10 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 /**
- * Lists and finishes the branches of one database from outside its service: {@code kvctl tx recover}. It runs the same
- * recovery as the service does, once, and is safe while instances of the service are running.
+ * Lists and finishes the branches of one database from outside its service, as {@code kvctl tx recover} does. It runs
+ * one pass of the same recovery that the service runs, and is safe while instances of the service are running.
  *
- * <p>Each call to the database has a timeout. Thread-safe.
+ * <p>Each call to the database has a timeout. This class is thread-safe.
  */
 public final class TransactionRecovery {
     private final KvClient store;
@@ -33,16 +33,16 @@ public final class TransactionRecovery {
     }
 
     /**
-     * Does not connect to the database yet.
+     * Returns an instance for a database in the default namespace. It does not connect to the database yet.
      *
-     * @param name under which the database takes part: {@link Transactions#database}
+     * @param name the name under which the database takes part; see {@link Transactions#database}
      * @throws InvalidArgumentException if no database is registered under that name
      */
     public static TransactionRecovery of(KvClient store, String name, DataSource source) {
         return of(store, Namespace.DEFAULT, name, source);
     }
 
-    /** As {@link #of(KvClient, String, DataSource)}, for a database that is registered in this namespace. */
+    /** Like {@link #of(KvClient, String, DataSource)}, for a database that is registered in the given namespace. */
     public static TransactionRecovery of(KvClient store, Namespace namespace, String name, DataSource source) {
         Keys keys = new Keys(namespace);
         BranchName.checkName("database", name);
@@ -71,7 +71,7 @@ public final class TransactionRecovery {
 
     /**
      * Finishes decided branches, and rolls back undecided ones whose deadline has passed or whose transaction's process
-     * is gone. After an exception, the results reported so far stand, and the call can be repeated.
+     * is gone. After an exception, the results reported so far remain valid, and the call can be repeated.
      *
      * @throws NotPreparableException if the connection reaches another database than the registered one
      * @throws SQLException if the database does not respond, or is a standby

@@ -17,7 +17,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions that change several databases, in one service or several, and the store: all of it happens, or nothing.
+ * Runs atomic transactions across the store and several databases, in one service or in several, using two-phase
+ * commit.
  *
  * <pre>{@code
  * Transactions tx = Transactions.of(db, "shop");
@@ -30,17 +31,19 @@ import org.jspecify.annotations.Nullable;
  * });
  * }</pre>
  *
- * <p>The decision is a key of the store. Whoever dies, others read it and finish; nobody guesses. One per process; thread-safe;
- * close it before its client.
+ * <p>The decision to commit or roll back is a key in the store. After a crash, another instance reads the decision and
+ * completes the transaction.
+ *
+ * <p>Create one instance for each process, and close it before its client. This class is thread-safe.
  */
 public final class Transactions implements AutoCloseable {
-    /** How long a transaction may take if nothing else is said. */
+    /** The default timeout of a transaction. */
     public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** Longest time-out: databases hold locks for so long. */
+    /** The maximum timeout of a transaction. Databases can hold locks for this long. */
     public static final Duration TIMEOUT_MAX = Duration.ofMinutes(10);
 
-    /** Differences between clocks of services that are no reason to refuse a call. */
+    /** The clock skew between services that is tolerated when a header's deadline is checked. */
     private static final Duration CLOCKS_APART_MAX = Duration.ofMinutes(1);
 
     static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
@@ -61,15 +64,15 @@ public final class Transactions implements AutoCloseable {
     private final OutcomePoller outcomes;
     private final Map<String, Keeper> keepers = new ConcurrentHashMap<>();
 
-    @SuppressWarnings("ThreadLocalUsage") // Transactions of one instance are not those of another.
+    @SuppressWarnings("ThreadLocalUsage") // Each instance tracks its own transactions.
     private final ThreadLocal<@Nullable OpenTransaction> current = new ThreadLocal<>();
 
     /**
-     * How often and how long; tests are faster.
+     * The intervals and timeouts, which tests shorten.
      *
-     * @param sweep between two looks at what databases have prepared
-     * @param retention of decisions, from the begin of their transactions
-     * @param databaseTimeout for each call that recovery makes to a database
+     * @param sweep the interval between two checks for prepared branches
+     * @param retention how long decisions are kept, from the start of their transactions
+     * @param databaseTimeout the timeout of each call that recovery makes to a database
      */
     record Timing(Duration sweep, Duration retention, Duration databaseTimeout) {
         static final Duration DATABASE_TIMEOUT = Duration.ofSeconds(15);
@@ -94,44 +97,61 @@ public final class Transactions implements AutoCloseable {
         upkeep.start();
     }
 
-    /** @param group the same name for all services that take part in each other's transactions: 1 to 40 letters, digits, dots, dashes, underscores */
+    /**
+     * Creates an instance in the default namespace.
+     *
+     * @param store the client, which the caller must close after this instance
+     * @param group the name that is shared by all services that take part in each other's transactions: 1 to 40
+     *     letters, digits, dots, dashes or underscores
+     */
     public static Transactions of(KvClient store, String group) {
         return of(store, group, TransactionMetrics.NONE);
     }
 
+    /** Like {@link #of(KvClient, String)}, and reports to the given metrics. */
     public static Transactions of(KvClient store, String group, TransactionMetrics metrics) {
         return of(store, Namespace.DEFAULT, group, metrics);
     }
 
-    /** As {@link #of(KvClient, String)}, in a namespace. All services of the group must use the same one. */
+    /**
+     * Like {@link #of(KvClient, String)}, in the given namespace. All services of the group must use the same
+     * namespace.
+     */
     public static Transactions of(KvClient store, Namespace namespace, String group) {
         return of(store, namespace, group, TransactionMetrics.NONE);
     }
 
-    /** See {@link #of(KvClient, Namespace, String)}. */
+    /** Like {@link #of(KvClient, Namespace, String)}, and reports to the given metrics. */
     public static Transactions of(KvClient store, Namespace namespace, String group, TransactionMetrics metrics) {
         return new Transactions(store, namespace, group, metrics, Timing.STANDARD);
     }
 
     /**
-     * Lets a database take part. Within a transaction, connections of the result work in it, whoever asks for them: JDBC, Spring, JPA.
-     * Outside one they behave like the pool's own, and cannot be used in a transaction that begins later.
+     * Registers a database as a participant, and returns the {@code DataSource} that the application must use for it.
+     * Inside a transaction, its connections take part in that transaction, whether they are used through JDBC, Spring
+     * or JPA. Outside a transaction they behave like the pool's own connections, and cannot be used in a transaction
+     * that starts later.
      *
-     * <p>The first transaction makes the table {@code inbox} there ({@link io.ratiskv.client.recipes.JdbcInbox}), after the
-     * application's migrations. One of the pool's connections is kept, which finishes prepared transactions. Each transaction leaves a row in that table for a week.
+     * <p>The first transaction creates the table {@code inbox} in the database (see
+     * {@link io.ratiskv.client.recipes.JdbcInbox}), which is after the application's migrations have run. Each
+     * transaction leaves a row in that table for a week. One connection of the pool is reserved for finishing prepared
+     * transactions.
      *
-     * @param name of the database, the same for all that use it, and no other's
-     * @throws NotPreparableException if the database answers and cannot take part; if it does not answer, the first connection
-     *     within a transaction throws that
+     * @param name the name of the database; all instances that use it must use this name, and no other database may
+     *     have it
+     * @param pool the application's connection pool
+     * @throws NotPreparableException if the database responds and cannot take part; if it does not respond now, the
+     *     first connection inside a transaction throws this exception instead
      */
     public DataSource database(String name, DataSource pool) {
         return database(name, pool, INBOX);
     }
 
     /**
-     * As {@link #database(String, DataSource)}, with another name for the inbox table.
+     * Like {@link #database(String, DataSource)}, with another name for the inbox table.
      *
-     * @param inboxTable letters, digits and underscores, optionally with a schema; the same in all instances of the service
+     * @param inboxTable letters, digits and underscores, optionally with a schema; it must be the same in all instances
+     *     of the service
      */
     public DataSource database(String name, DataSource pool, String inboxTable) {
         BranchName.checkName("database", name);
@@ -144,14 +164,16 @@ public final class Transactions implements AutoCloseable {
         Database database = new Database(name, pool, inboxTable, timing.databaseTimeout());
         Keeper keeper = new Keeper(store, group, database, metrics, timing.sweep());
         if (keepers.putIfAbsent(name, keeper) != null) {
-            throw new InvalidArgumentException("database", "'" + name + "' takes part already");
+            throw new InvalidArgumentException("database", "'" + name + "' is already registered");
         }
         try {
             if (!keeper.openIfUsed()) {
-                LOG.log(System.Logger.Level.DEBUG, "the first transaction makes the table of database '" + name + "'");
+                LOG.log(
+                        System.Logger.Level.DEBUG,
+                        "the first transaction creates the inbox table of database '" + name + "'");
             }
         } catch (SQLException | KvException e) {
-            // A service starts without them, and its first transaction tries again.
+            // A service can start while the database or the store is unavailable; its first transaction retries.
             LOG.log(System.Logger.Level.WARNING, "database '" + name + "' cannot be verified yet: " + e.getMessage());
         } catch (RuntimeException e) {
             keepers.remove(name);
@@ -164,12 +186,12 @@ public final class Transactions implements AutoCloseable {
         });
     }
 
-    /** As {@link #call}, for a block that returns nothing. */
+    /** Like {@link #call(TransactionWork)}, for a block that returns no result. */
     public <E extends Exception> void run(TransactionBlock<E> block) throws E {
         run(TIMEOUT, block);
     }
 
-    /** As {@link #run(TransactionBlock)}, with a time-out of its own, up to {@link #TIMEOUT_MAX}. */
+    /** Like {@link #run(TransactionBlock)}, with the given timeout, up to {@link #TIMEOUT_MAX}. */
     public <E extends Exception> void run(Duration timeout, TransactionBlock<E> block) throws E {
         this.<Boolean, E>call(timeout, t -> {
             block.run(t);
@@ -178,22 +200,26 @@ public final class Transactions implements AutoCloseable {
     }
 
     /**
-     * Runs the block once, on this thread, and commits what it did: in the databases of this process before this returns, in others'
-     * soon after. What the block throws comes out as it is, and nothing has happened. Within a transaction, a further block is part
-     * of it; if it throws, all rolls back.
+     * Runs the block once, on the calling thread, and commits its work. The databases of this process commit before
+     * this method returns, and those of other services shortly afterwards. If the block throws an exception, the
+     * transaction is rolled back and the exception propagates unchanged.
      *
-     * @throws IllegalStateException inside a local transaction, such as a {@code @Transactional} method, of a database that
-     *     takes part
-     * @throws RolledBackException if nothing has happened, for another reason
-     * @throws NotPreparableException likewise, and it never will
-     * @throws DecisionUnknownException if nobody knows yet
-     * @throws DamagedException if it has happened, and somebody has undone a part by hand
+     * <p>If a transaction is already running on this thread, the block becomes part of it, and an exception from the
+     * block rolls back the whole transaction.
+     *
+     * @return the result of the block
+     * @throws IllegalStateException if called inside a local transaction, such as a {@code @Transactional} method, of a
+     *     database that takes part
+     * @throws RolledBackException if the transaction was rolled back for another reason; a retry may succeed
+     * @throws NotPreparableException if the transaction was rolled back, and a retry would fail too
+     * @throws DecisionUnknownException if the outcome is not known yet
+     * @throws DamagedException if the transaction has committed, but a part of it was rolled back manually
      */
     public <T extends @Nullable Object, E extends Exception> T call(TransactionWork<T, E> work) throws E {
         return call(TIMEOUT, work);
     }
 
-    /** As {@link #call(TransactionWork)}, with a time-out of its own, up to {@link #TIMEOUT_MAX}. */
+    /** Like {@link #call(TransactionWork)}, with the given timeout, up to {@link #TIMEOUT_MAX}. */
     public <T extends @Nullable Object, E extends Exception> T call(Duration timeout, TransactionWork<T, E> work)
             throws E {
         if (timeout.isNegative() || timeout.isZero() || timeout.compareTo(TIMEOUT_MAX) > 0) {
@@ -239,7 +265,7 @@ public final class Transactions implements AutoCloseable {
             return new Context(group.name(), names.next(), System.currentTimeMillis() + timeout.toMillis(), "");
         } catch (KvException e) {
             throw new RolledBackException(
-                    "the store does not answer, so that no transaction can begin: " + e.getMessage(), e);
+                    "cannot start a transaction, because the store does not respond: " + e.getMessage(), e);
         }
     }
 
@@ -252,20 +278,23 @@ public final class Transactions implements AutoCloseable {
             return result;
         } finally {
             if (!returned) {
-                outer.rollBack("a part of it has thrown an exception");
+                outer.rollBack("a nested block has thrown an exception");
             }
         }
     }
 
     /**
-     * Takes part in another service's transaction: runs the block, and prepares what it did. The vote must travel back with the
-     * answer; {@link TransactionHeaders} names headers for that. If this throws, answer without a vote.
+     * Takes part in another service's transaction: runs the block and prepares its work. Return the vote in the
+     * response; {@link TransactionHeaders} defines HTTP headers for this. If this method throws an exception, respond
+     * without a vote.
      *
-     * <p>Take headers from your own services alone: what is prepared for a transaction that nobody has begun holds its locks until
-     * the deadline in the header, up to 11 minutes.
+     * <p>Accept headers only from your own services. Work that is prepared for a transaction that was never started
+     * holds its locks until the deadline in the header, for up to 11 minutes.
      *
-     * @param header {@link GlobalTransaction#header}
-     * @throws InvalidArgumentException if the header is none, of another group or cluster, or has a deadline that no transaction has
+     * @param header the value of {@link GlobalTransaction#header} in the calling service
+     * @return the result of the block, and the vote
+     * @throws InvalidArgumentException if the header is malformed, belongs to another group or cluster, or has a
+     *     deadline that is too far in the future
      */
     public <T extends @Nullable Object, E extends Exception> Joined<T> join(String header, TransactionWork<T, E> work)
             throws E {
@@ -273,18 +302,18 @@ public final class Transactions implements AutoCloseable {
         if (!context.group().equals(group.name())) {
             throw new InvalidArgumentException(
                     "header",
-                    "the transaction is one of group and cluster '" + context.group() + "', this service of '"
-                            + group.name() + "'");
+                    "the transaction belongs to group and cluster '" + context.group()
+                            + "', but this service belongs to '" + group.name() + "'");
         }
         long left = context.deadlineMillis() - System.currentTimeMillis();
         if (left > TIMEOUT_MAX.plus(CLOCKS_APART_MAX).toMillis()) {
             throw new InvalidArgumentException(
                     "header",
-                    "the transaction ends in " + Duration.ofMillis(left) + ", and may take " + TIMEOUT_MAX
-                            + ": somebody else has written the header, or the clocks differ");
+                    "the transaction's deadline is in " + Duration.ofMillis(left) + ", but the maximum timeout is "
+                            + TIMEOUT_MAX + ": the header is forged, or the clocks differ");
         }
         if (current.get() != null) {
-            throw new IllegalStateException("this thread is in a transaction already");
+            throw new IllegalStateException("this thread is already in a transaction");
         }
         SpringTransactions.checkNone();
         BranchDataSource.checkNoLocalTransaction();
@@ -326,9 +355,9 @@ public final class Transactions implements AutoCloseable {
             return result;
         } catch (Throwable e) {
             if (!(e instanceof TransactionException) && !t.isDecided() && t.isExpired(System.currentTimeMillis())) {
-                // Perhaps the reason for that: a pool without a free connection, for instance.
+                // The exception may explain the timeout, for example if the pool had no free connection.
                 throw new RolledBackException(
-                        "transaction " + t.id() + " is rolled back: its time is over; its block ended with " + e, e);
+                        "transaction " + t.id() + " is rolled back: it has timed out; its block ended with " + e, e);
             }
             throw e;
         } finally {
@@ -341,15 +370,18 @@ public final class Transactions implements AutoCloseable {
         }
     }
 
-    /** The transaction that this thread is in. */
+    /** Returns the transaction that is running on the calling thread, if any. */
     public Optional<GlobalTransaction> current() {
         return Optional.ofNullable(current.get());
     }
 
     /**
-     * What became of a transaction, by its {@link GlobalTransaction#id} or by {@link DecisionUnknownException#id}. If it has worked in one
-     * database alone, only the latter finds it: that database is asked, which must take part in this process. Undecided is also what
-     * has been forgotten: one database remembers for a week.
+     * Returns the outcome of a transaction, given its {@link GlobalTransaction#id} or a
+     * {@link DecisionUnknownException#id}.
+     *
+     * <p>A transaction that used only one database can be found only with the ID from the exception. That database is
+     * then queried, so it must be registered in this instance; it keeps the outcome for a week. The result is
+     * {@link TransactionOutcome#UNDECIDED} also if the outcome is no longer recorded.
      */
     public TransactionOutcome outcome(String id) {
         Optional<BranchName> alone = BranchName.parse(id);
@@ -362,7 +394,10 @@ public final class Transactions implements AutoCloseable {
                 .orElse(TransactionOutcome.UNDECIDED);
     }
 
-    /** Ends the keepers; open transactions of this process can only roll back. Pools and the client stay open. */
+    /**
+     * Stops recovery and the other background work. Open transactions of this process can then only roll back. The
+     * pools and the client stay open.
+     */
     @Override
     public void close() {
         outcomes.close();

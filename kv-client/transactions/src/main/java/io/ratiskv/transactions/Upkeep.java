@@ -26,18 +26,19 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Background work of a process for the transactions that it began: stops those whose time is over, and deletes records and
- * decisions that nobody needs any more.
+ * Runs the background work for the transactions that this process started: it expires those that time out, and deletes
+ * records and decisions that are no longer needed.
  *
- * <p>A decision may only go when no copy of a request to commit can be applied after it: as long as the process lives, the decision
- * is what refuses that. So those without an answer are resolved first.
+ * <p>A decision may be deleted only when no copy of a commit request can be applied any more, because while the
+ * process's lease is alive, only the decision blocks such a request. Requests without a response are therefore resolved
+ * first.
  */
 final class Upkeep implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(200);
     private static final Duration RENEW_EVERY = Duration.ofSeconds(1);
     private static final Duration RESOLVE_EVERY = Duration.ofSeconds(5);
 
-    /** Of decisions of processes that are gone. */
+    /** How long the decisions of terminated processes are kept. */
     private static final Duration DEAD_RETENTION = Duration.ofDays(1);
 
     private static final int DELETED_AT_ONCE = 1_000;
@@ -50,20 +51,20 @@ final class Upkeep implements AutoCloseable {
     private final ProcessLease names;
     private final ToDoDeleter done;
     private final Duration retention;
-    /** Never waits: databases hold locks until it stops a transaction. */
+    /** Its tasks never block, because databases hold their locks until it expires a transaction. */
     private final ScheduledExecutorService timer = thread("kv-transactions-timer");
-    /** Waits for the store. */
+    /** Runs the tasks that wait for the store. */
     private final ScheduledExecutorService worker = thread("kv-transactions");
 
     private final Set<OpenTransaction> open = ConcurrentHashMap.newKeySet();
     private final Map<TransactionId, RequestId> unresolved = new ConcurrentHashMap<>();
-    /** Touched by the worker's thread alone. */
+    /** Accessed only by the worker's thread. */
     private final Deque<Mark> marks = new ArrayDeque<>();
 
-    /** Transactions before this one have begun by then. */
+    /** All transactions before this ID had started by this time. */
     private record Mark(TransactionId id, long nanos) {}
 
-    /** @param retention of decisions, from the begin of their transactions */
+    /** @param retention how long decisions are kept, from the start of their transactions */
     Upkeep(KvClient store, Keys keys, ProcessLease names, ToDoDeleter done, Duration retention) {
         this.store = store;
         this.keys = keys;
@@ -108,7 +109,7 @@ final class Upkeep implements AutoCloseable {
         try {
             task.run();
         } catch (KvException e) {
-            Transactions.LOG.log(Level.DEBUG, "old decisions stay until the store answers", e);
+            Transactions.LOG.log(Level.DEBUG, "old decisions are kept until the store responds", e);
         } catch (RuntimeException e) {
             Transactions.LOG.log(Level.ERROR, "background work of transactions has failed", e);
         }
@@ -122,7 +123,7 @@ final class Upkeep implements AutoCloseable {
         open.remove(t);
     }
 
-    /** The request to commit may be applied later, unless there is a decision. */
+    /** Registers a commit request without a response. It may still be applied later, unless there is a decision. */
     void unresolved(TransactionId id, KvException lost) {
         lost.requestId().ifPresent(request -> unresolved.put(id, request));
     }
@@ -132,7 +133,10 @@ final class Upkeep implements AutoCloseable {
         open.stream().filter(t -> t.isExpired(now)).forEach(OpenTransaction::expire);
     }
 
-    /** Decides what nobody knows the end of, and makes sure that no request to commit it is still on its way. */
+    /**
+     * Decides the transactions whose outcome is unknown, and verifies that their commit requests are no longer in
+     * flight.
+     */
     private void resolve() {
         unresolved.forEach((id, request) -> {
             store.txn(decisions.resolve(id, List.of(), System.currentTimeMillis()));
@@ -153,7 +157,10 @@ final class Upkeep implements AutoCloseable {
         }
     }
 
-    /** Decisions of processes that are gone: nobody can decide for them any more, so these are only kept for those who ask. */
+    /**
+     * Deletes old decisions of terminated processes. These can no longer commit, so their decisions are kept only for
+     * queries.
+     */
     void forgetDead(Duration age) {
         KeyRange left = keys.decisions();
         List<KeyValue> first = store.range(Range.of(left).limit(1)).entries();

@@ -1,9 +1,11 @@
 /**
- * Transactions that change several databases and the store: all of it, or nothing. Start with {@link Transactions}.
+ * Atomic transactions across the store and several databases, using two-phase commit. Start with {@link Transactions}.
  *
- * <p>Invariant: a transaction has one decision, a key of the store that is written once; no prepared branch is committed or
- * rolled back before it was read.
- * <p>Not here: JDBC connections ({@code jdbc}); work that takes longer than a database can hold its locks ({@code saga}).
+ * <p>Invariant: a transaction has one decision, which is a key in the store that is written once. No prepared branch is
+ * committed or rolled back before that decision has been read.
+ *
+ * <p>Not here: JDBC connections ({@code jdbc}), and work that takes longer than a database can hold its locks
+ * ({@code saga}).
  */
 @NullMarked
 package io.ratiskv.transactions;

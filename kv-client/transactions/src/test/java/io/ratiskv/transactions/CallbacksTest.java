@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Callbacks for the outcome, in the service that begins a transaction and in one that joins it. */
+/** Callbacks for the outcome, in the service that starts a transaction and in one that joins it. */
 final class CallbacksTest {
     @TempDir
     static Path directory;

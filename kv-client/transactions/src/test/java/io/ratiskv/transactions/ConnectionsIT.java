@@ -431,7 +431,7 @@ final class ConnectionsIT {
                                     .allMatch(pool -> pool.getHikariPoolMXBean().getActiveConnections() <= 1));
                 }))
                 .isInstanceOf(RolledBackException.class)
-                .hasMessageEndingWith("its time is over");
+                .hasMessageEndingWith("it has timed out");
         assertThat(databases.amounts()).isEqualTo("90 90");
     }
 

@@ -25,9 +25,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Searches every order of events of one transaction: two databases whose votes have arrived, a branch whose vote was lost, two keepers
- * that may pause between looking and acting, a root that dies, pauses past its lease or loses answers, and a request that is applied
- * late. The requests are the product's own.
+ * Explores every order of the events of one transaction: two databases whose votes have arrived, a branch whose vote
+ * was lost, two recovery workers that may pause between reading and acting, a root that crashes, pauses until its lease
+ * expires or loses responses, and a request that is applied late. The requests are those of the production code.
  */
 final class DecisionsTest {
     private static final Keys KEYS = new Keys(Namespace.DEFAULT);
@@ -116,7 +116,7 @@ final class DecisionsTest {
         VOTES_IGNORED("-"),
         FORGOTTEN_TOO_EARLY("-");
 
-        /** Begin of the keys that are not compared. */
+        /** The prefix of the keys that are not compared. */
         private final String forgotten;
 
         Omission(String forgotten) {
@@ -190,7 +190,7 @@ final class DecisionsTest {
         root(state, omissions, to);
         state.request().ifPresent(request -> {
             ModelStore.Applied applied = state.store().apply(request);
-            // The answer may arrive, or be lost: then the root acts without it.
+            // The response may arrive, or be lost, in which case the root acts without it.
             to.accept(new State(
                     applied.after(),
                     state.root(),
@@ -199,8 +199,8 @@ final class DecisionsTest {
                     state.branches(),
                     state.keepers()));
         });
-        // A day after the process has lost its lease, anybody deletes its decisions. It may be paused, and go on
-        // afterwards.
+        // A day after the process has lost its lease, any process deletes its decisions. It may only be paused, and
+        // continue afterwards.
         if (state.store().get(Bytes.of(KEYS.process(ID.process()))).isEmpty()) {
             to.accept(state.store(
                     state.store().apply(Txn.of(Delete.key(KEYS.decision(ID)))).after()));
@@ -217,7 +217,7 @@ final class DecisionsTest {
     private static void root(State state, Set<Omission> omissions, Consumer<State> to) {
         if (state.root() == Root.ACTIVE || state.root() == Root.WAITS) {
             to.accept(state.root(Root.DEAD));
-            // Gives up, or does without an answer: what the store says now counts.
+            // The root aborts, or continues without a response: the store's current state decides.
             Txn request = state.root() == Root.ACTIVE ? abort() : DECISIONS.resolve(ID, LISTED, 0);
             ModelStore.Applied asked = state.store().apply(without(request, omissions));
             boolean isKnown =
@@ -305,7 +305,7 @@ final class DecisionsTest {
         }
     }
 
-    /** The request as it would be if somebody had forgotten a comparison. */
+    /** Returns the request as it would be with a comparison missing. */
     private static Txn without(Txn request, Set<Omission> omissions) {
         List<Compare> compares = request.compares().stream()
                 .filter(compare -> omissions.stream()

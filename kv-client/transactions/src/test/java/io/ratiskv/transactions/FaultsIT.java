@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Processes die or pause in the middle of a transaction, databases and sessions end, answers are lost; another instance of the same
- * service finds what they left.
+ * Processes crash or pause in the middle of a transaction, databases and sessions fail, and responses are lost. Another
+ * instance of the same service recovers the remaining branches.
  */
 final class FaultsIT {
     /** Long enough for a transfer on a busy machine; the time until other instances may abort. */
@@ -81,8 +81,8 @@ final class FaultsIT {
     }
 
     /**
-     * Steps of a transfer between two databases: two for each prepare, two for the decision, two for each commit. The databases work at the
-     * same time, so that only the first and the last step of each phase are known.
+     * Steps of a transfer between two databases: two for each prepare, two for the decision, two for each commit. The
+     * databases work at the same time, so that only the first and the last step of each phase are known.
      */
     private static final int BEFORE_DECISION = 4;
 
@@ -168,7 +168,7 @@ final class FaultsIT {
     void what_a_dead_root_has_prepared_need_not_wait_for_its_time_to_end() throws Exception {
         assertThatThrownBy(() -> transfer(Duration.ofMinutes(10), process -> process.dieBefore(BEFORE_DECISION)))
                 .isInstanceOf(MortalProcess.Killed.class);
-        // As the store does it 10 s after the process was killed, or at once if its client has closed the lease.
+        // The store does this 10 s after the process was killed, or immediately if its client has closed the lease.
         db.leases().list().forEach(lease -> db.leases().revoke(lease.id()));
         awaitNothingPrepared();
         assertThat(databases.amounts()).isEqualTo("100 100");

@@ -16,7 +16,10 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Keys, values, names and headers as they are in stores, databases and calls of running services: a later build must read them. */
+/**
+ * Keys, values, names and headers as they are in stores, databases and calls of running services: a later build must
+ * read them.
+ */
 final class FormatsTest {
     private static final Keys KEYS = new Keys(Namespace.DEFAULT);
     private static final Decisions DECISIONS = new Decisions(KEYS);
@@ -107,7 +110,7 @@ final class FormatsTest {
         assertThat(root.end(vote)).isNull();
         assertThat(root.isOpen()).isFalse();
         assertThat(root.branches()).containsExactly(BRANCH, BRANCH);
-        assertThat(root.end(vote)).contains("answered twice");
+        assertThat(root.end(vote)).contains("returned two votes");
     }
 
     @Test

@@ -32,7 +32,8 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Random sequences of JDBC calls leave the same rows inside a transaction as on plain connections to PostgreSQL, or the
- * transaction is refused and leaves none. Each row records the schema, role and custom setting that it was written with.
+ * transaction is refused and leaves none. Each row records the schema, role and custom setting that it was written
+ * with.
  */
 final class JdbcEquivalenceIT {
     private static final String TABLES = """
@@ -312,7 +313,7 @@ final class JdbcEquivalenceIT {
                 if (isPlain) {
                     hasLeftStatementsOpen |= hasOpenStatements;
                     hasDroppedRows |= !closing.getAutoCommit() && rollBackDropsRows();
-                    // The pool does not undo SET, and each connection is to begin like a new one.
+                    // The pool does not undo SET, and each connection must start like a new one.
                     closing.setAutoCommit(true);
                     execute("RESET ROLE; RESET search_path; SET app.label = ''");
                 }

@@ -22,13 +22,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The store as far as decisions use it: single keys, whether they exist, and whether they have changed. Immutable, so that a search can
- * go on from each state. A key's revision follows from its value, so that the number of states is finite: decisions never write the
- * same value to a key twice.
+ * A model of the store features that decisions use: single keys, whether they exist, and whether they have changed. It
+ * is immutable, so that a search can continue from each state. A key's revision follows from its value, which keeps the
+ * number of states finite: decisions never write the same value to a key twice.
  */
 record ModelStore(SortedMap<Bytes, Bytes> entries) {
 
-    /** What a request has answered, and the state afterwards. */
+    /** The response to a request, and the state afterwards. */
     record Applied(ModelStore after, TxnResult answer) {}
 
     static ModelStore empty() {

@@ -13,8 +13,9 @@ import java.util.List;
 import javax.sql.DataSource;
 
 /**
- * A process that can be stopped between any two steps that others notice: each request that it sends to the store, and each prepare,
- * finish and plain commit of a branch. Something else happens then, or it dies: afterwards nothing of it does anything any more.
+ * A process that can be stopped between any two steps that others notice: each request that it sends to the store, and
+ * each prepare, finish and plain commit of a branch. Something else happens then, or it dies: afterwards nothing of it
+ * does anything any more.
  */
 final class MortalProcess {
     private final List<Connection> sessions = new ArrayList<>();
@@ -31,12 +32,18 @@ final class MortalProcess {
         }
     }
 
-    /** What happens while it is stopped. What it throws, the process gets instead of an answer. */
+    /**
+     * What happens while the process is stopped. If it throws an exception, the process receives that instead of a
+     * response.
+     */
     interface Event {
         void happen() throws Exception;
     }
 
-    /** It dies before the step with this number from now on, 0 = the next. A request is one step, its answer the next. */
+    /**
+     * Makes the process crash before the step with this number, where 0 is the next one. A request is one step, and its
+     * response is the next.
+     */
     void dieBefore(int step) {
         before(step, () -> {
             synchronized (this) {

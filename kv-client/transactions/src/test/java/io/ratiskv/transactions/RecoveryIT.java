@@ -44,7 +44,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
-/** Recovery with shared databases, replicas, copies, roles, locks and servers that hang. Each test has its own databases. */
+/**
+ * Recovery with shared databases, replicas, copies, roles, locks and servers that hang. Each test has its own
+ * databases.
+ */
 final class RecoveryIT {
     private static final Keys KEYS = new Keys(Namespace.DEFAULT);
     private static final Duration SWEEP = Duration.ofMillis(100);
@@ -552,7 +555,10 @@ final class RecoveryIT {
         }
     }
 
-    /** Prepares, as release 0.2 does, an overdue branch that adds an account with the transaction's number as its amount. */
+    /**
+     * Prepares, as release 0.2 does, an overdue branch that adds an account with the transaction's number as its
+     * amount.
+     */
     private static String prepareByHand(DataSource pool, String name, int number) throws SQLException {
         String branch = "kv:shop/test:1f-000000000" + number + ":" + name + ":20-000000000" + number + ":1000";
         execute(

@@ -40,7 +40,10 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** An ordinary Spring application: {@code @Transactional} services on JDBC and JPA, which know nothing of transactions with others. */
+/**
+ * An ordinary Spring application: {@code @Transactional} services on JDBC and JPA, which know nothing of transactions
+ * with others.
+ */
 final class SpringIT {
     @TempDir
     static Path directory;
@@ -344,7 +347,7 @@ final class SpringIT {
     void a_transaction_that_begins_within_a_transactional_method_is_refused() {
         assertThatThrownBy(() -> stock.sell("apple", tx, orders))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("cannot begin within a @Transactional method");
+                .hasMessageContaining("cannot start within a @Transactional method");
         assertThat(stock.amount("apple")).isEqualTo(10);
 
         tx.run(t -> stock.sell("apple", tx, orders));

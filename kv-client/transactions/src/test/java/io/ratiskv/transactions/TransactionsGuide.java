@@ -10,7 +10,10 @@ import java.net.http.HttpResponse;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 
-/** The examples on two-phase commit in docs/transactions.md, in their order; {@link TransactionsGuideTest} compares the two. */
+/**
+ * The examples on two-phase commit in docs/transactions.md, in their order; {@link TransactionsGuideTest} compares the
+ * two.
+ */
 final class TransactionsGuide {
     private TransactionsGuide() {}
 

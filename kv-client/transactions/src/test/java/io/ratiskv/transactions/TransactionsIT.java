@@ -202,7 +202,7 @@ final class TransactionsIT {
                     }
                 }))
                 .isInstanceOf(RolledBackException.class)
-                .hasMessageContaining("a part of it has thrown");
+                .hasMessageContaining("a nested block has thrown");
         nothingHasHappened();
     }
 
@@ -224,7 +224,7 @@ final class TransactionsIT {
                     addInOtherService(t.header(), 10);
                 }))
                 .isInstanceOf(RolledBackException.class)
-                .hasMessageContaining("not answered with a vote");
+                .hasMessageContaining("returned no vote");
         assertThat(databases.amounts()).isEqualTo("100 100");
         // Its branch waits for the deadline. The same again, so that this test need not:
         Databases.execute(
@@ -276,7 +276,8 @@ final class TransactionsIT {
     void a_repeated_call_has_one_effect() throws Exception {
         tx.run(t -> {
             String header = t.header();
-            // The first answer is lost. The rows differ, or the second call would wait for the first one's lock.
+            // The first response is lost. The rows differ, because the second call would otherwise wait for the first
+            // one's lock.
             inOtherService(header, "INSERT INTO account VALUES (2, 1)");
             t.vote(inOtherService(header, "INSERT INTO account VALUES (3, 1)"));
             t.awaitAll();
@@ -355,7 +356,7 @@ final class TransactionsIT {
                     Databases.execute(stock, "SELECT pg_sleep(60)");
                 }))
                 .isInstanceOf(RolledBackException.class)
-                .hasMessageContaining("its time is over");
+                .hasMessageContaining("it has timed out");
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(20));
         nothingHasHappened();
     }

@@ -92,7 +92,7 @@ final class TransactionsTest {
             GlobalTransaction ended = tx.call(t -> t);
             assertThatThrownBy(ended::header)
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("await all answers within the block");
+                    .hasMessageContaining("wait for all responses inside the block");
         }
     }
 
@@ -104,7 +104,7 @@ final class TransactionsTest {
                         throw new SQLTransientConnectionException("the pool has no free connection");
                     }))
                     .isInstanceOf(RolledBackException.class)
-                    .hasMessageContainingAll("its time is over", "the pool has no free connection");
+                    .hasMessageContainingAll("it has timed out", "the pool has no free connection");
         }
     }
 

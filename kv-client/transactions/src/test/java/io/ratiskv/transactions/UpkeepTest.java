@@ -54,7 +54,7 @@ final class UpkeepTest {
             });
             tx.run(t -> {
                 TransactionId open = TransactionId.parse(t.id());
-                // Somebody else aborts it: while it is open, that is what refuses its commit.
+                // Another process aborts it. While the transaction is open, only this decision blocks its commit.
                 db.txn(DECISIONS.abort(open, List.of(), "", 0));
                 TransactionId later = onOtherThread(tx);
                 await().during(Duration.ofMillis(500)).until(() -> isDecided(open) && isDecided(later));

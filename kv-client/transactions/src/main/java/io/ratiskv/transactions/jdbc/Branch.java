@@ -12,8 +12,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One database's part of a transaction: one transaction of the server, which all connections of the block share. A local
- * commit leaves the work in that transaction; a local rollback returns to a savepoint.
+ * One database's part of a transaction: one transaction of the server, which all connections of the block share. A
+ * local commit leaves the work in that transaction; a local rollback returns to a savepoint.
  *
  * <p>Used by one thread at a time, except for {@link #expire}.
  */
@@ -56,9 +56,9 @@ public final class Branch {
     /**
      * Returns a connection whose work is part of the transaction.
      *
-     * <p>One session cannot hold two local transactions. While another connection is in one, the new connection therefore gets a
-     * session of its own, on which it can only read. The exception is {@link IndependentWork}, whose explicit commit takes effect
-     * at once.
+     * <p>One session cannot hold two local transactions. While another connection is in one, the new connection
+     * therefore gets a session of its own, on which it can only read. The exception is {@link IndependentWork}, whose
+     * explicit commit takes effect immediately.
      */
     public Connection connect() throws SQLException {
         checkTime();
@@ -79,7 +79,7 @@ public final class Branch {
         return connection.proxy();
     }
 
-    /** Whether its commits take effect at once; see {@link IndependentWork}. */
+    /** Whether its commits take effect immediately; see {@link IndependentWork}. */
     boolean isIndependent() {
         return isIndependent;
     }
@@ -88,7 +88,10 @@ public final class Branch {
         return Objects.requireNonNull(session, "the branch has no connection");
     }
 
-    /** Returns whether the server's transaction contains work that a rollback of the new local transaction must preserve. */
+    /**
+     * Returns whether the server's transaction contains work that a rollback of the new local transaction must
+     * preserve.
+     */
     boolean beforeLocalTransaction(int wantedIsolation) throws SQLException {
         if (open.stream().anyMatch(BranchConnection::hasLocalTransaction)) {
             throw new SQLException(
@@ -109,7 +112,9 @@ public final class Branch {
         return false;
     }
 
-    /** The first work fixes the level. Later work may run at a stricter level than it asks for, never at a weaker one. */
+    /**
+     * The first work fixes the level. Later work may run at a stricter level than it asks for, never at a weaker one.
+     */
     private void checkIsolation(int wanted) throws SQLException {
         if (wanted == isolation) {
             return;
@@ -235,7 +240,7 @@ public final class Branch {
     }
 
     private static SQLException timedOut() {
-        return new SQLTimeoutException("the time of the transaction is over", QUERY_CANCELED);
+        return new SQLTimeoutException("the transaction has timed out", QUERY_CANCELED);
     }
 
     /**
@@ -257,8 +262,8 @@ public final class Branch {
     }
 
     /**
-     * Ends the work, after {@link #closeConnections}. A branch that has only read is committed at once, which validates its
-     * reads at isolation level SERIALIZABLE.
+     * Ends the work, after {@link #closeConnections}. A branch that has only read is committed immediately, which
+     * validates its reads at isolation level SERIALIZABLE.
      *
      * @return whether it must be prepared or committed, on {@link #sealed}
      */

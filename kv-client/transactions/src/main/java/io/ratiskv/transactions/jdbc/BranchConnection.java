@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the application takes for a connection of its own. It has its own auto-commit mode, isolation level, read-only mode,
- * settings and local transaction; the statements run on the session of the branch.
+ * Implements what appears to the application as a connection of its own. It has its own auto-commit mode, isolation
+ * level, read-only mode, settings and local transaction, but its statements run on the session of the branch.
  */
 final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
     private static final String CONNECTION_CLOSED = "08003";
@@ -36,7 +36,7 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
     private boolean readOnly;
     /** {@link Connection#TRANSACTION_NONE} for the pool's level. */
     private int isolation = Connection.TRANSACTION_NONE;
-    /** The application has the driver's own API, and may work past this connection. */
+    /** Whether the application has obtained the driver's own API, which bypasses this connection. */
     private boolean isUnwrapped;
 
     private boolean closed;
@@ -186,7 +186,9 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
         return result;
     }
 
-    /** As the driver does in auto-commit mode. With a cursor, the server would evaluate only the rows that are fetched. */
+    /**
+     * As the driver does in auto-commit mode. With a cursor, the server would evaluate only the rows that are fetched.
+     */
     private static @Nullable Object fetchAll(Statement statement, JdbcProxy.Call call) throws Throwable {
         int fetchSize = statement.getFetchSize();
         if (fetchSize == 0) {
@@ -315,8 +317,8 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
     }
 
     /**
-     * Returns the driver's own API, for COPY and large objects; its JDBC methods lead back here. Work through that API is not
-     * visible, so from now on a local transaction is always open.
+     * Returns the driver's own API, for COPY and large objects; its JDBC methods lead back here. Work through that API
+     * is not visible, so from now on a local transaction is always open.
      */
     private Object unwrap(Class<?> type) throws SQLException {
         checkOpen();

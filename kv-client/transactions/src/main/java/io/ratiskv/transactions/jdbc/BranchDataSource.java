@@ -27,16 +27,17 @@ public final class BranchDataSource implements DataSource {
     }
 
     /**
-     * A framework such as JPA may collect changes inside a block, and write them later on the connection that it already holds.
+     * A framework such as JPA may collect changes inside a block, and write them later on the connection that it
+     * already holds.
      *
      * @throws IllegalStateException if this thread is in a local transaction of a database that takes part
      */
     public static void checkNoLocalTransaction() {
         if (OutsideConnection.isThreadInLocalTransaction()) {
             throw new IllegalStateException(
-                    "a distributed transaction cannot begin while this thread holds a connection"
-                            + " with auto-commit off, whose work would commit on its own: open the connection inside the block,"
-                            + " close it first, or make it read-only");
+                    "a distributed transaction cannot start while this thread holds a connection with"
+                            + " auto-commit off, whose work would commit on its own: open the connection inside the"
+                            + " block, close it first, or make it read-only");
         }
     }
 
@@ -55,7 +56,7 @@ public final class BranchDataSource implements DataSource {
     public Connection getConnection(String username, String password) throws SQLException {
         if (current.branch() != null) {
             throw new SQLFeatureNotSupportedException(
-                    "within a transaction of several databases all work is done as the pool's user");
+                    "inside a distributed transaction, connections can be opened only as the pool's user");
         }
         return OutsideConnection.wrap(pool.getConnection(username, password), current);
     }

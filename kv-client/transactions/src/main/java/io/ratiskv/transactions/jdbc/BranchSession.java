@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The connection that a branch borrows from the pool, and the time limits on it.
  *
- * <p>When the transaction times out before the branch is sealed, a background thread cancels the running statement and closes
- * the connection, so the server releases the locks whatever the block does. Afterwards {@link Database} limits each command.
+ * <p>When the transaction times out before the branch is sealed, a background thread cancels the running statement and
+ * closes the connection, so the server releases the locks whatever the block does. Afterwards {@link Database} limits
+ * each command.
  *
  * <p>Used by one thread at a time, except for {@link #expire}.
  */

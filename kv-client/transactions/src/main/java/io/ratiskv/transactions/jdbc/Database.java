@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * so that they never wait for a lock. Thread-safe.
  */
 public final class Database {
-    /** Rows that are deleted at once: prepared transactions wait for so long. */
+    /** The maximum number of rows in one deletion, during which prepared transactions are not finished. */
     public static final int FORGOTTEN_MAX = 1_000;
 
     /** States of a row, shared with the steps of sagas. */
@@ -35,7 +35,7 @@ public final class Database {
 
     private static final String UNDONE = "UNDONE";
 
-    /** Longest wait for the lock that the index needs: prepared transactions hold it, too. */
+    /** The longest wait for the lock that creating the index needs; prepared transactions hold a conflicting lock. */
     private static final Duration INDEX_WAIT_MAX = Duration.ofMillis(500);
 
     private static final String OF_TRANSACTIONS = "id LIKE 'kv:%'";
@@ -94,7 +94,8 @@ public final class Database {
     /**
      * Checks that the database can take part, and reads its identity.
      *
-     * @param creates whether to create the inbox table and the identity if they are missing; otherwise nothing is written
+     * @param creates whether to create the inbox table and the identity if they are missing; otherwise nothing is
+     *     written
      * @return empty if they are missing
      * @throws UnpreparableException if the database can never take part as it is
      */
@@ -141,7 +142,7 @@ public final class Database {
             throw new SQLException("it lacks the privilege INSERT", INSUFFICIENT_PRIVILEGE);
         }
         if (creates) {
-            // The largest time keeps the row from being deleted as old.
+            // The maximum timestamp exempts this row from cleanup.
             statement.execute("INSERT INTO " + table + " (id, state, answer, changed_ms) VALUES ('" + IDENTITY_ROW
                     + "', '" + DONE + "', '" + UUID.randomUUID() + "', " + Long.MAX_VALUE + ") ON CONFLICT DO NOTHING");
         }
@@ -176,7 +177,9 @@ public final class Database {
         }
     }
 
-    /** The name of the inbox table with its schema, since applications switch schemas; empty if there is no such table. */
+    /**
+     * The name of the inbox table with its schema, since applications switch schemas; empty if there is no such table.
+     */
     private String qualifiedInbox(Statement statement) throws SQLException {
         return one(
                 statement,
@@ -189,7 +192,9 @@ public final class Database {
         return LOCK_NOT_AVAILABLE.equals(e.getSQLState());
     }
 
-    /** From now on, sessions must be connected to this database. Until then, branches can only be listed and finished. */
+    /**
+     * From now on, sessions must be connected to this database. Until then, branches can only be listed and finished.
+     */
     public void accept(Identity identity) {
         accepted = identity;
     }
@@ -292,9 +297,10 @@ public final class Database {
     }
 
     /**
-     * Whether a plain commit has happened whose response was lost. If it has not by now, it never will: the row is taken.
+     * Returns whether a one-phase commit whose response was lost has taken effect. If it has not, this inserts its row,
+     * so that it never can.
      *
-     * @throws SQLException if this cannot be found out now
+     * @throws SQLException if the outcome cannot be determined now
      */
     public boolean resolve(String row) throws SQLException {
         return sessions.onBorrowed(session -> {
@@ -312,8 +318,8 @@ public final class Database {
     }
 
     /**
-     * Commits or rolls back a prepared branch. Success needs no check of the server: only a primary that has the branch
-     * can finish it. After a failure, {@link #find} tells what became of the branch.
+     * Commits or rolls back a prepared branch. Success needs no check of the server, because only a primary that has
+     * the branch can finish it. After a failure, {@link #find} returns the state of the branch.
      *
      * @throws NotOwnerException if another role prepared the branch, and this login cannot assume that role
      */
@@ -357,9 +363,9 @@ public final class Database {
     }
 
     /**
-     * The prepared branches of this database whose names begin with the prefix, oldest first.
+     * Returns the prepared branches of this database whose names start with the prefix, oldest first.
      *
-     * @throws WrongServerException rather than return the list of a standby, which is empty, or of another server
+     * @throws WrongServerException if the session is connected to a standby, whose list is empty, or to another server
      */
     public List<PreparedBranch> prepared(Connection session, String prefix) throws SQLException {
         String query = "SELECT gid, (extract(epoch FROM clock_timestamp() - prepared) * 1000)::bigint, owner"
@@ -381,15 +387,15 @@ public final class Database {
         return listed(session, branch).isPresent();
     }
 
-    /** What a database knows of a branch. */
+    /** The state of a branch in a database. */
     public enum Found {
         PREPARED,
-        /** It has left its row. */
+        /** Its inbox row exists. */
         COMMITTED,
         NOTHING
     }
 
-    /** What has become of a branch, according to the verified primary. May wait for a lock on the inbox table. */
+    /** Returns the state of a branch, according to the verified primary. May wait for a lock on the inbox table. */
     public Found find(Connection session, String branch) throws SQLException {
         // Two transactions, in this order: a branch that commits in between has left its row.
         if (isPrepared(session, branch)) {
@@ -426,9 +432,9 @@ public final class Database {
     }
 
     /**
-     * Deletes old rows that branches and plain commits have left; those of messages and sagas are the application's.
+     * Deletes old rows of branches and one-phase commits. The rows of messages and sagas belong to the application.
      *
-     * @return how many: at most {@link #FORGOTTEN_MAX}, then there may be more
+     * @return the number of deleted rows; if it is {@link #FORGOTTEN_MAX}, there may be more
      */
     public int forget(Connection session, Duration age) throws SQLException {
         Identity identity = accepted();
@@ -497,7 +503,9 @@ public final class Database {
         });
     }
 
-    /** Runs statements in a transaction whose settings do not depend on what the application has left in the session. */
+    /**
+     * Runs statements in a transaction whose settings do not depend on what the application has left in the session.
+     */
     private <T> T inTransaction(Connection session, Sql<T> sql) throws SQLException {
         Identity identity = accepted;
         return sessions.inTransaction(session, same -> {

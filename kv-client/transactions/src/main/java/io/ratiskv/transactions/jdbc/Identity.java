@@ -7,7 +7,7 @@ package io.ratiskv.transactions.jdbc;
  * @param server the server's system identifier. Physical replicas share it, and only they receive prepared transactions
  * @param database its name on that server, which cannot change while the database has prepared transactions
  * @param inbox schema-qualified name of the inbox table, quoted for SQL
- * @param role the setting {@code role} that sessions of the pool start with. Usually {@code none}, which stands for each
- *     session's own login: a pool may change its login while it runs
+ * @param role the setting {@code role} that sessions of the pool start with. Usually {@code none}, which stands for
+ *     each session's own login: a pool may change its login while it runs
  */
 public record Identity(String id, String server, String database, String inbox, String role) {}

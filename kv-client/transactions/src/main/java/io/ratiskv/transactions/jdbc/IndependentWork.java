@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Recognizes the callers that ask for a connection in order to commit on their own: Spring, when it suspends a transaction for
- * {@code REQUIRES_NEW}, and Hibernate's table generators, which must not hand out a range of ids that a rollback would release.
+ * Recognizes the callers that ask for a connection in order to commit on their own: Spring, when it suspends a
+ * transaction for {@code REQUIRES_NEW}, and Hibernate's table generators, which must not hand out a range of ids that a
+ * rollback would release.
  *
- * <p>JDBC has no way to express this request, so it is read from the call stack. A caller that is not recognized cannot commit on
- * its own: its work joins the transaction or is refused.
+ * <p>JDBC has no way to express this request, so it is read from the call stack. A caller that is not recognized cannot
+ * commit on its own: its work joins the transaction or is refused.
  */
 final class IndependentWork {
     private static final String HIBERNATE_ISOLATION =

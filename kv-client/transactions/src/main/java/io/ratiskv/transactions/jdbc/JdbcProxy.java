@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps the objects from which JDBC leads back to a connection: statements, result sets, metadata and arrays. Every such
- * path ends at the wrapped connection, and every call that executes SQL passes through it.
+ * Wraps the objects from which JDBC leads back to a connection: statements, result sets, metadata and arrays. Every
+ * such path ends at the wrapped connection, and every call that executes SQL passes through it.
  */
 final class JdbcProxy implements InvocationHandler {
     private static final Object[] NO_ARGUMENTS = {};

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the application takes for a transaction on one connection: a part of the server's transaction that can be rolled back
- * alone. In auto-commit mode, each statement is one.
+ * Implements what appears to the application as a transaction on one connection: a part of the server's transaction
+ * that can be rolled back separately. In auto-commit mode, each statement is such a part.
  */
 final class LocalTransaction {
     /** What must be committed, in ascending order. */
@@ -119,8 +119,8 @@ final class LocalTransaction {
     }
 
     /**
-     * Fails unless the savepoint was set in this local transaction. The server may still know that of an earlier one, and
-     * would undo committed work.
+     * Fails unless the savepoint was set in this local transaction. The server may still know that of an earlier one,
+     * and would undo committed work.
      *
      * @param savepoint a {@link Savepoint} or its name
      */

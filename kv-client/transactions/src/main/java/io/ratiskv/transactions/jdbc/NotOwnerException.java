@@ -2,7 +2,9 @@ package io.ratiskv.transactions.jdbc;
 
 import java.sql.SQLException;
 
-/** This login is not permitted to finish a prepared branch, and retrying does not help. The message names the remedy. */
+/**
+ * This login is not permitted to finish a prepared branch, and retrying does not help. The message names the remedy.
+ */
 public final class NotOwnerException extends SQLException {
     private static final long serialVersionUID = 1;
 

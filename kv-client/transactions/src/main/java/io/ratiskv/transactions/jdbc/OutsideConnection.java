@@ -13,11 +13,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that was opened outside a distributed transaction. It behaves like the pool's own, except that it refuses to
- * work for a thread that is inside one: that work would commit on its own.
+ * A connection that was opened outside a distributed transaction. It behaves like the pool's own, except that it
+ * refuses to work for a thread that is inside one: that work would commit on its own.
  */
 final class OutsideConnection implements InvocationHandler, JdbcProxy.Owner {
-    /** The connections that a thread has opened. The references are weak, so that a leaked one does not count forever. */
+    /**
+     * The connections that a thread has opened. The references are weak, so that a leaked one does not count forever.
+     */
     private static final ThreadLocal<Set<OutsideConnection>> OPENED =
             ThreadLocal.withInitial(() -> Collections.newSetFromMap(new WeakHashMap<>()));
 

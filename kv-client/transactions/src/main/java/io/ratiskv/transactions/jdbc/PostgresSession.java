@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SQL that lets several connections share one PostgreSQL session while the block of a transaction runs. The SQL that
- * prepares and finishes a branch is in {@link Database}.
+ * The SQL that lets several connections share one PostgreSQL session while the block of a transaction runs. The SQL
+ * that prepares and finishes a branch is in {@link Database}.
  */
 final class PostgresSession {
     static final String SEARCH_PATH = "search_path";
@@ -66,7 +66,9 @@ final class PostgresSession {
         execute("ROLLBACK TO " + SAVEPOINT);
     }
 
-    /** Fails, and aborts the local transaction, as the use of another transaction's savepoint does on any connection. */
+    /**
+     * Fails, and aborts the local transaction, as the use of another transaction's savepoint does on any connection.
+     */
     void useUnknownSavepoint() throws SQLException {
         execute("RELEASE SAVEPOINT \"(not set in this local transaction)\"");
     }
@@ -86,7 +88,9 @@ final class PostgresSession {
         execute("SELECT 1");
     }
 
-    /** Whether the transaction has written or locked rows. Advancing a sequence does not count: no rollback undoes it. */
+    /**
+     * Whether the transaction has written or locked rows. Advancing a sequence does not count: no rollback undoes it.
+     */
     boolean hasWritten() throws SQLException {
         return ask("SELECT CASE WHEN " + HAS_XID + " THEN (SELECT bool_and(relkind = 'S') IS NOT TRUE"
                 + " FROM pg_catalog.pg_class WHERE oid IN (SELECT relation FROM " + OWN_LOCKS
@@ -196,15 +200,15 @@ final class PostgresSession {
         }
     }
 
-    /** Tells the driver that the end of the transaction has restored the search path. */
+    /** Notifies the driver that the end of the transaction has restored the search path. */
     void searchPathRestored() throws SQLException {
         execute(searchPathNotice("restored"));
         rollBack();
     }
 
     /**
-     * Returns a command without effect on the server. The driver discards its prepared statements, whose result types may
-     * differ between schemas, when it sends a SET of the search path whose text differs from the previous one.
+     * Returns a command without effect on the server. The driver discards its prepared statements, whose result types
+     * may differ between schemas, when it sends a SET of the search path whose text differs from the previous one.
      */
     private static String searchPathNotice(String tag) {
         return "SET LOCAL /* " + tag + " */ " + SEARCH_PATH + " FROM CURRENT";

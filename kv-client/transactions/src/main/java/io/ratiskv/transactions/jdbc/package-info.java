@@ -1,9 +1,11 @@
 /**
- * A database's part of a transaction: one session whose local commits are only noted, prepared at the end. Start with
- * {@link io.ratiskv.transactions.jdbc.Branch}. Internal: applications see {@code javax.sql.DataSource} alone.
+ * Implements one database's part of a transaction (a branch): a single session whose local commits are deferred, and
+ * which is prepared at the end. Start with {@link io.ratiskv.transactions.jdbc.Branch}. This package is internal;
+ * applications see only a {@code javax.sql.DataSource}.
  *
- * <p>Invariant: what the database lists as prepared decides, never an error of the driver.
- * <p>Not here: the store, and whether to commit.
+ * <p>Invariant: the database's list of prepared transactions determines a branch's state, never an error of the driver.
+ *
+ * <p>Not here: the store, and the decision whether to commit.
  */
 @NullMarked
 package io.ratiskv.transactions.jdbc;

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Deletes sagas that have ended more than a day ago. Several processes may do so at a time. */
+/** Deletes sagas that ended more than a day ago. Several processes may run it concurrently. */
 final class FinishedSagas implements Runnable {
     static final Duration KEPT = Duration.ofDays(1);
 
@@ -35,13 +35,13 @@ final class FinishedSagas implements Runnable {
             long deleted = delete();
             LOG.log(System.Logger.Level.DEBUG, () -> deleted + " finished sagas were deleted");
         } catch (KvException trouble) {
-            LOG.log(System.Logger.Level.INFO, "finished sagas are deleted later", trouble);
+            LOG.log(System.Logger.Level.INFO, "could not delete finished sagas; retrying later", trouble);
         }
     }
 
-    /** Returns how many there were. */
+    /** Returns the number of deleted sagas. */
     long delete() {
-        // Of an hour the last one may have ended just before the next.
+        // Sagas are indexed by hour, and the last one in an hour may have ended just before the next hour.
         Instant hour = clock.instant().minus(KEPT).minus(Duration.ofHours(1));
         KeyRange old = KeyRange.between(
                 keys.finishedPrefix(), keys.finished(hour, "").prefixEnd().utf8());
@@ -58,7 +58,7 @@ final class FinishedSagas implements Runnable {
         }
     }
 
-    /** Nothing if another process has deleted it: its ID may belong to a new saga. */
+    /** Has no effect if another process has already deleted the saga, because its ID may belong to a new saga. */
     private Txn deletion(String finished) {
         String id = finished.substring(finished.lastIndexOf('/') + 1);
         return Txn.when(Compare.exists(finished))

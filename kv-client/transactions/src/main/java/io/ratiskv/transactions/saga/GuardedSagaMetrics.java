@@ -3,7 +3,7 @@ package io.ratiskv.transactions.saga;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 
-/** The application's metrics, whose failures are logged and change nothing. */
+/** Wraps the application's metrics, so that their failures are logged and do not affect sagas. */
 record GuardedSagaMetrics(SagaMetrics metrics) implements SagaMetrics {
     private static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
 
@@ -21,7 +21,7 @@ record GuardedSagaMetrics(SagaMetrics metrics) implements SagaMetrics {
         try {
             report.run();
         } catch (RuntimeException | Error e) {
-            LOG.log(Level.WARNING, "metrics of sagas have failed", e);
+            LOG.log(Level.WARNING, "a SagaMetrics callback has failed", e);
         }
     }
 }

@@ -12,16 +12,20 @@ import java.util.regex.Pattern;
 
 /** Names and limits of sagas. {@link SagaKeys} has the names that depend on the namespace. */
 final class Names {
-    /** Most bytes of a saga's record: input, steps and answers. */
+    /** The maximum size of a saga's record, including the input, the steps and their results. */
     static final int RECORD_BYTES_MAX = 256 * 1024;
 
-    /** Name of an operator's command, which no signal can have. */
+    /** The input name for an operator's command. No signal can have this name. */
     static final String COMMAND = "!";
 
-    /** Body of a turn that is sent with an input, or replaces a lost turn; others hold the number of the turn. */
+    /**
+     * The body of a turn that is sent with an input, or that replaces a lost turn. Other turns contain their number.
+     */
     static final String LOOK = "look";
 
-    /** A turn that was taken back so often is a dead letter; {@link SagaTurn} declares its saga stuck long before. */
+    /**
+     * A turn that has failed this often is dead-lettered; {@link SagaTurn} marks its saga as stuck long before that.
+     */
     static final int QUEUE_FAILURES_MAX = 1_000;
 
     private static final int ID_BYTES_MAX = 128;
@@ -33,7 +37,7 @@ final class Names {
     static String checked(String field, String name) {
         if (!NAME.matcher(name).matches()) {
             throw new InvalidArgumentException(
-                    field, "'" + name + "' is not made of 1 to 64 letters, digits, dots, dashes and underscores");
+                    field, "'" + name + "' must have 1 to 64 letters, digits, dots, dashes or underscores");
         }
         return name;
     }

@@ -5,7 +5,8 @@ import io.ratiskv.transactions.saga.records.StageRecord;
 import java.util.List;
 
 /**
- * Steps in several services that all happen, or are undone when one of them refuses. Immutable.
+ * The definition of a saga: a sequence of steps in several services that either all complete, or are undone
+ * (compensated) if one of them refuses. This class is immutable.
  *
  * <pre>{@code
  * Saga<Order> buy = Saga.named("buy", 2, Order.CODEC)
@@ -15,11 +16,12 @@ import java.util.List;
  *         .build();
  * }</pre>
  *
- * <p>Up to the pivot a refusal undoes the saga; behind it every step is repeated until it has happened. A saga that was started runs by
- * the definition of its version to the end: changed steps need a new version, and processes run the old one beside it until {@link
- * Sagas#list} has none of it left.
+ * <p>Up to and including the pivot, a refusal undoes the saga. After the pivot, every step is retried until it
+ * completes. A running saga always follows the definition of the version with which it was started. If the steps
+ * change, define a new version, and keep running the old one alongside it until {@link Sagas#list} shows no saga of the
+ * old version.
  *
- * @param <T> what a saga is started with
+ * @param <T> the type of the saga's input
  */
 public final class Saga<T> {
     private final String name;
@@ -37,19 +39,22 @@ public final class Saga<T> {
     }
 
     /**
-     * Begins a definition.
+     * Starts a new definition.
      *
-     * @param name letters, digits, dots, dashes and underscores, at most 64
-     * @param version from 1 on; another one for each change of names, order or kinds of steps
+     * @param name up to 64 letters, digits, dots, dashes and underscores
+     * @param version 1 or greater; use a new version whenever the names, order or kinds of the steps change
+     * @param input the codec with which the saga's input is stored
      */
     public static <T> SagaBuilder<T> named(String name, int version, Codec<T> input) {
         return new SagaBuilder<>(name, version, input);
     }
 
+    /** Returns the name of the definition. */
     public String name() {
         return name;
     }
 
+    /** Returns the version of the definition. */
     public int version() {
         return version;
     }
@@ -62,7 +67,7 @@ public final class Saga<T> {
         return stages;
     }
 
-    /** What is written about the stages of a saga that begins. */
+    /** Returns the stage records with which a new saga is stored. */
     List<StageRecord> records() {
         return records;
     }

@@ -13,19 +13,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defines a {@link Saga}, step after step. What is wrong is refused with {@link InvalidArgumentException}, by {@link #build} at the
- * latest. Not thread-safe.
+ * Builds a {@link Saga} step by step. An invalid definition is rejected with {@link InvalidArgumentException}, at the
+ * latest by {@link #build}. This class is not thread-safe.
  *
- * @param <T> what a saga is started with
+ * @param <T> the type of the saga's input
  */
 public final class SagaBuilder<T> {
-    /** Most steps of a saga. */
+    /** The maximum number of steps in a saga. */
     public static final int STEPS_MAX = 100;
 
-    /** Most steps that run in parallel. */
+    /** The maximum number of steps that run in parallel. */
     public static final int PARALLEL_MAX = 16;
 
-    /** For each step, unless {@link #within} sets another. */
+    /** The default timeout of a step; see {@link #within}. */
     public static final Duration TIME = Duration.ofMinutes(5);
 
     private static final Duration TIME_MAX = Duration.ofDays(1);
@@ -46,39 +46,44 @@ public final class SagaBuilder<T> {
         this.input = requireNonNull(input, "input");
     }
 
-    /** A step that begins when those before it have finished. Before the pivot it needs {@link #undo} or {@link #harmless}. */
+    /**
+     * Adds a step that starts when the preceding steps have completed. Before the pivot, it requires {@link #undo} or
+     * {@link #harmless}.
+     */
     public SagaBuilder<T> step(String stepName, StepBody<T> body) {
         stages.add(new ArrayList<>());
         return add(new Draft<>(stepName, side, requireNonNull(body, "body")));
     }
 
-    /** A step that runs in parallel with the one before it. */
+    /** Adds a step that runs in parallel with the preceding step. */
     public SagaBuilder<T> and(String stepName, StepBody<T> body) {
         Draft<T> before = last("and");
         if (before.side == Side.PIVOT || before.body == null) {
-            throw invalid(stepName, "cannot run in parallel with '" + before.name + "', a pivot or signal");
+            throw invalid(stepName, "cannot run in parallel with '" + before.name + "', which is a pivot or a signal");
         }
         return add(new Draft<>(stepName, side, requireNonNull(body, "body")));
     }
 
     /**
-     * How to undo the last step. Called whenever that has perhaps begun, so also if it has refused or never arrived: undoing what has
-     * not happened must succeed, and keep a late step from happening.
+     * Sets the compensating action of the most recently added step. It is called whenever that step may have started,
+     * even if the step refused or its call never arrived. The action must succeed if there is nothing to undo, and must
+     * prevent a delayed call of the step from taking effect.
      */
     public SagaBuilder<T> undo(StepBody<T> body) {
         last("undo").undo = requireNonNull(body, "body");
         return this;
     }
 
-    /** The last step leaves nothing that would have to be undone. */
+    /** Declares that the most recently added step has no effect that would need to be undone. */
     public SagaBuilder<T> harmless() {
         last("harmless").harmless = true;
         return this;
     }
 
     /**
-     * How long the last step, and its undo, may be repeated, by the clocks of the processes that run it; five minutes by default, up to a
-     * day. One attempt may take as long.
+     * Sets the timeout for all attempts of the most recently added step, and again for its undo. The default is five
+     * minutes and the maximum is one day, measured by the clocks of the runners. A single attempt may use the whole
+     * timeout.
      */
     public SagaBuilder<T> within(Duration time) {
         last("within").time = Names.within("step.time", time, TIME_MAX);
@@ -86,10 +91,12 @@ public final class SagaBuilder<T> {
     }
 
     /**
-     * The step that decides: once it has happened nothing is undone any more, and all steps behind it have to happen.
+     * Adds the pivot, which is the point of no return. After it has completed, nothing is undone, and all later steps
+     * must eventually succeed.
      *
-     * <p>It may have an {@link #undo}, called after it has refused: a copy of the call that is still on its way might otherwise be
-     * accepted later. Needless if the called service keeps a refusal under the step's key.
+     * <p>The pivot may have an {@link #undo}, which is called after the pivot has refused. Without it, a copy of the
+     * call that is still in flight might be accepted later. The undo is unnecessary if the called service records the
+     * refusal under the step's key.
      */
     public SagaBuilder<T> pivot(String stepName, StepBody<T> body) {
         if (side != Side.BEFORE_PIVOT) {
@@ -102,10 +109,10 @@ public final class SagaBuilder<T> {
     }
 
     /**
-     * Waits for {@link Sagas#signal}, whose body becomes the answer of this step. If it does not come in time, the saga is undone;
-     * behind the pivot people have to decide.
+     * Adds a step that waits for {@link Sagas#signal}. The body of the signal becomes the result of the step. If the
+     * signal does not arrive in time, the saga is undone or, after the pivot, becomes stuck.
      *
-     * @param time up to a year
+     * @param time the timeout, up to one year
      */
     public SagaBuilder<T> signal(String signalName, Duration time) {
         stages.add(new ArrayList<>());
@@ -115,6 +122,7 @@ public final class SagaBuilder<T> {
         return add(draft);
     }
 
+    /** Validates the definition and returns it. */
     public Saga<T> build() {
         if (stages.isEmpty()) {
             throw new InvalidArgumentException("saga.steps", "saga '" + name + "' has no steps");
@@ -137,24 +145,24 @@ public final class SagaBuilder<T> {
 
     private void check(Draft<T> draft, Set<String> names) {
         if (!names.add(draft.name)) {
-            throw invalid(draft.name, "is there twice");
+            throw invalid(draft.name, "is defined twice");
         }
         boolean before = draft.side == Side.BEFORE_PIVOT;
         if (before && draft.undo == null && !draft.harmless) {
-            throw invalid(draft.name, "stands before the pivot and needs undo(..), or harmless()");
+            throw invalid(draft.name, "is before the pivot and needs undo(..) or harmless()");
         }
         if (draft.undo != null && (draft.side == Side.BEHIND_PIVOT || draft.harmless)) {
-            throw invalid(draft.name, before ? "is harmless and has an undo" : "is never undone and has an undo");
+            throw invalid(draft.name, before ? "is harmless but has an undo" : "is never undone but has an undo");
         }
     }
 
-    /** What follows has to happen: for a saga whose pivot is the commit between two stages. */
+    /** Makes all following steps mandatory, for a saga whose pivot is the commit between two stages. */
     SagaBuilder<T> decided() {
         side = Side.BEHIND_PIVOT;
         return this;
     }
 
-    /** The last step has the key of another one. */
+    /** Gives the most recently added step the idempotency key of another step. */
     SagaBuilder<T> keyOf(String stepName) {
         last("key").keyName = stepName;
         return this;
@@ -167,7 +175,7 @@ public final class SagaBuilder<T> {
 
     private Draft<T> last(String word) {
         if (stages.isEmpty()) {
-            throw new InvalidArgumentException("saga.steps", word + " follows a step, and there is none");
+            throw new InvalidArgumentException("saga.steps", word + " must follow a step");
         }
         List<Draft<T>> stage = stages.get(stages.size() - 1);
         return stage.get(stage.size() - 1);
@@ -177,7 +185,7 @@ public final class SagaBuilder<T> {
         return new InvalidArgumentException("saga.steps", "step '" + stepName + "' of saga '" + name + "' " + why);
     }
 
-    /** A step while it is defined. */
+    /** A step whose definition is not complete yet. */
     private static final class Draft<T> {
         private final String name;
         private final Side side;

@@ -1,6 +1,6 @@
 package io.ratiskv.transactions.saga;
 
-/** A call about a saga was refused; nothing has changed. */
+/** The base class of the exceptions that report a rejected request about a saga. The request has changed nothing. */
 public abstract sealed class SagaException extends RuntimeException
         permits UnknownSagaException, SagaExistsException, SagaPhaseException {
     private static final long serialVersionUID = 1;
@@ -12,7 +12,7 @@ public abstract sealed class SagaException extends RuntimeException
         this.id = id;
     }
 
-    /** Of the saga. */
+    /** Returns the ID of the saga. */
     public final String id() {
         return id;
     }

@@ -127,7 +127,7 @@ final class SagaInputs {
                 ? ""
                 : " at step " + Transitions.stage(saga).getSteps(0).getName()
                         + (Transitions.isDecided(saga) ? ", past its pivot" : "")
-                        + (Transitions.isDeciding(saga) ? ", its pivot, which may have happened" : "");
+                        + (Transitions.isDeciding(saga) ? ", its pivot, which may have taken effect" : "");
     }
 
     private static StepState signalState(String id, SagaRecord saga, String signal) {
@@ -136,7 +136,7 @@ final class SagaInputs {
                 if (step.getSignal() && step.getName().equals(signal)) {
                     if (Transitions.isUndoing(saga) || Transitions.isFinished(saga)) {
                         throw new SagaPhaseException(
-                                id, "saga " + id + " is " + SagaStatus.phase(saga) + " and takes no signal");
+                                id, "saga " + id + " is " + SagaStatus.phase(saga) + " and accepts no signal");
                     }
                     return step.getState();
                 }

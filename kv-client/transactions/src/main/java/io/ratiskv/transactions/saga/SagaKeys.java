@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The keys and queues that hold the sagas of one namespace. */
+/** Defines the keys and queues that hold the sagas of one namespace. */
 final class SagaKeys {
     private final Namespace namespace;
     private final String root;
@@ -56,7 +56,7 @@ final class SagaKeys {
         return Bytes.of(stuckPrefix() + id);
     }
 
-    /** @param hour the key is in order of hours */
+    /** @param hour when the saga finished; these keys sort by hour */
     Bytes finished(Instant hour, String id) {
         return Bytes.of(finishedPrefix() + hour.truncatedTo(ChronoUnit.HOURS) + "/" + id);
     }

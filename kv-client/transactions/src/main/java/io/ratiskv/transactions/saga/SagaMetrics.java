@@ -2,14 +2,17 @@ package io.ratiskv.transactions.saga;
 
 import java.time.Duration;
 
-/** Receives what happens to the sagas that this process runs. Called by many threads; must not block or throw. */
+/**
+ * Receives measurements of the sagas that this process runs. The methods are called from many threads, and must not
+ * block or throw exceptions.
+ */
 public interface SagaMetrics {
-    /** Does nothing. */
+    /** An implementation that ignores all measurements. */
     SagaMetrics NONE = new SagaMetrics() {};
 
-    /** One attempt of a step, or of its undo, has ended. */
+    /** Called when one attempt of a step, or of its undo, has ended. */
     default void stepEnded(String saga, int version, String step, boolean undo, boolean succeeded, Duration time) {}
 
-    /** A saga has reached another phase. */
+    /** Called when a saga has reached another phase. */
     default void phaseReached(String saga, int version, SagaStatus.Phase phase) {}
 }

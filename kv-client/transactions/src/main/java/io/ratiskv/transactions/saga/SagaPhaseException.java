@@ -1,6 +1,9 @@
 package io.ratiskv.transactions.saga;
 
-/** The saga is in no state for this: it has ended, is not stuck, is past its pivot, or waits for no such signal. */
+/**
+ * Thrown if a signal or command does not apply to the saga's current state: for example, the saga has ended, is not
+ * stuck, is past its pivot, or has no such signal.
+ */
 public final class SagaPhaseException extends SagaException {
     private static final long serialVersionUID = 1;
 

@@ -18,14 +18,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Takes turns of the sagas of one definition and version, on threads of its own, until it is closed. Several processes may run the same:
- * each saga is run by one of them at a time, and by another if that dies. Thread-safe.
+ * Runs the sagas of one definition and version on its own threads, until it is closed. Several processes may run the
+ * same definition. Each saga is run by one of them at a time, and another one takes over if that process crashes. This
+ * class is thread-safe.
  */
 public final class SagaRunner implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
     private static final Duration PAUSE_FIRST = Duration.ofMillis(100);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
-    /** For steps that run when it is closed. */
+    /** How long running steps may take to finish when the runner is closed. */
     private static final Duration DRAIN = Duration.ofSeconds(10);
 
     private final String name;
@@ -60,7 +61,7 @@ public final class SagaRunner implements AutoCloseable {
         return runner;
     }
 
-    /** Knows how to run a turn. */
+    /** Runs one turn. */
     private interface Turns {
         SagaTurn<?> of(Delivery delivery);
     }
@@ -79,7 +80,7 @@ public final class SagaRunner implements AutoCloseable {
                 });
             }
         } catch (InterruptedException | ClientClosedException end) {
-            LOG.log(System.Logger.Level.DEBUG, () -> "no more turns of " + name, end);
+            LOG.log(System.Logger.Level.DEBUG, () -> "stopped receiving turns of " + name, end);
         }
     }
 
@@ -97,7 +98,8 @@ public final class SagaRunner implements AutoCloseable {
             abandonIfUnknown(trouble);
             LOG.log(
                     System.Logger.Level.WARNING,
-                    () -> "saga " + delivery.message().group() + " pauses: the store does not take its progress",
+                    () -> "saga " + delivery.message().group()
+                            + " is paused, because the store does not accept its progress",
                     trouble);
             failed(turn, delivery, trouble);
         } catch (RuntimeException | Error fault) {
@@ -133,8 +135,8 @@ public final class SagaRunner implements AutoCloseable {
     }
 
     /**
-     * Returns a turn to its queue, and retries that until the store accepts it. The turn is redelivered after a pause that
-     * doubles with each delivery; the runner takes other turns in the meantime.
+     * Returns a turn to its queue, and retries that until the store accepts it. The turn is redelivered after a pause
+     * that doubles with each delivery; the runner takes other turns in the meantime.
      */
     private void giveBack(Delivery delivery) {
         try {
@@ -149,7 +151,7 @@ public final class SagaRunner implements AutoCloseable {
                     return;
                 } catch (KvException again) {
                     abandonIfUnknown(again);
-                    LOG.log(System.Logger.Level.DEBUG, () -> "the store takes no turn back yet", again);
+                    LOG.log(System.Logger.Level.DEBUG, () -> "could not return a turn to its queue yet", again);
                 }
                 Thread.sleep(pauseMillis);
             }
@@ -159,13 +161,16 @@ public final class SagaRunner implements AutoCloseable {
         }
     }
 
-    /** {@link #close(Duration)} with ten seconds. */
+    /** Calls {@link #close(Duration)} with ten seconds. */
     @Override
     public void close() {
         close(DRAIN);
     }
 
-    /** Takes no more turns, lets steps that run end for so long, interrupts them then, and leaves their sagas to other processes. */
+    /**
+     * Stops the runner. It accepts no further work, waits up to the given time for running steps, and then interrupts
+     * them. Other processes continue their sagas.
+     */
     public synchronized void close(Duration drain) {
         if (closing) {
             return;
@@ -174,7 +179,9 @@ public final class SagaRunner implements AutoCloseable {
         turns.stopTaking();
         try {
             if (!running.tryAcquire(parallel, drain.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.log(System.Logger.Level.WARNING, () -> "steps of " + name + " still run, and are interrupted");
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        () -> "steps of " + name + " are still running, and are interrupted");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

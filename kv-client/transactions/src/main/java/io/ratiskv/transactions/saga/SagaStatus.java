@@ -13,14 +13,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A saga as it was at one moment.
+ * A snapshot of a saga's state.
  *
- * @param saga name of its definition
- * @param reason why it is stuck, why it is or was undone, or why the last attempt has failed; empty if there is nothing of that
- * @param failures attempts of the present steps in a row that have failed
- * @param started by the clock of the process that started it
- * @param changed by the clock of the process that ran it last
- * @param due when it goes on by itself, if it waits
+ * @param id the ID of the saga
+ * @param saga the name of its definition
+ * @param version the version of its definition
+ * @param phase its current phase
+ * @param steps its steps, in the order of the definition
+ * @param reason why it is stuck, why it is or was undone, or why the last attempt failed; empty if none of these
+ *     applies
+ * @param failures the number of consecutive failed attempts of the current steps
+ * @param started when it was started, by the clock of the process that started it
+ * @param changed when it last changed, by the clock of the process that ran it last
+ * @param due when it continues automatically, if it is waiting
  * @param undoable whether {@link Sagas#compensate} would undo it
  */
 public record SagaStatus(
@@ -35,56 +40,65 @@ public record SagaStatus(
         Instant changed,
         Optional<Instant> due,
         boolean undoable) {
-    /** Where a saga is. */
+    /** The phase of a saga. */
     public enum Phase {
         /** Its steps are running. */
         RUNNING,
-        /** A step has refused, or took too long: those before it are being undone. */
+        /**
+         * A step has refused or timed out, or an operator has requested compensation, and the steps are being undone.
+         */
         UNDOING,
-        /** It waits for people: {@link Sagas#retry}, {@link Sagas#skip} or {@link Sagas#compensate}. */
+        /** It waits for an operator to call {@link Sagas#retry}, {@link Sagas#skip} or {@link Sagas#compensate}. */
         STUCK,
-        /** All steps have happened. */
+        /** All steps have completed. */
         DONE,
-        /** Nothing of it is left: what had happened is undone. */
+        /** All steps that may have taken effect have been undone. */
         UNDONE;
 
+        /** Returns whether this is a final phase: {@link #DONE} or {@link #UNDONE}. */
         public boolean isFinished() {
             return this == DONE || this == UNDONE;
         }
     }
 
     /**
-     * One step.
+     * The state of one step.
      *
-     * @param stage steps of one stage run in parallel
-     * @param current whether the saga is at it
-     * @param answered whether it completed and was recorded, even if it was undone later; if not, {@code answer} is empty
+     * @param name the name of the step
+     * @param stage the number of its stage; steps of the same stage run in parallel
+     * @param state its progress
+     * @param current whether it belongs to the saga's current stage
+     * @param answer its result
+     * @param answered whether it completed and was recorded, even if it was undone later; if not, {@code answer} is
+     *     empty
      */
     public record Step(String name, int stage, State state, boolean current, Bytes answer, boolean answered) {
-        /** A step that counts as answered if it is done or has a reply. */
+        /** Creates a step that counts as completed if it is done or has a result. */
         public Step(String name, int stage, State state, boolean current, Bytes answer) {
             this(name, stage, state, current, answer, state == State.DONE || answer.length() > 0);
         }
 
-        /** What became of a step. */
+        /** The progress of a step. */
         public enum State {
-            /** It has not finished, and may have begun. */
+            /** It has not finished, and may have started. */
             OPEN,
+            /** It has completed. */
             DONE,
             /** An operator has skipped it. */
             SKIPPED,
+            /** Its undo has completed. */
             UNDONE,
             /** An operator has skipped its undo. */
             LEFT
         }
     }
 
-    /** What the step has replied; empty if it has not completed, refused, was skipped, or does not exist. */
+    /** Returns the result of a step; empty if the step has not completed, refused, was skipped, or does not exist. */
     public Optional<String> answer(String step) {
         return answer(step, Codec.TEXT);
     }
 
-    /** See {@link #answer(String)}. */
+    /** Like {@link #answer(String)}, and decodes the result with the given codec. */
     public <A> Optional<A> answer(String step, Codec<A> codec) {
         return steps.stream()
                 .filter(one -> one.name().equals(step) && one.answered())
@@ -92,7 +106,7 @@ public record SagaStatus(
                 .map(one -> codec.decode(one.answer().toArray()));
     }
 
-    /** Of a saga's key and value. */
+    /** Creates the status from a saga's key and value. */
     static SagaStatus of(KeyValue entry) {
         return of(entry.keyText().substring(entry.keyText().lastIndexOf('/') + 1), Names.parsed(entry.value()));
     }
@@ -133,7 +147,7 @@ public record SagaStatus(
             case DONE -> Phase.DONE;
             case UNDONE -> Phase.UNDONE;
             case PHASE_UNSPECIFIED, UNRECOGNIZED ->
-                throw new IllegalStateException("phase " + record.getPhaseValue() + " is of a later version");
+                throw new IllegalStateException("phase " + record.getPhaseValue() + " was written by a newer version");
         };
     }
 
@@ -145,7 +159,7 @@ public record SagaStatus(
             case STEP_UNDONE -> Step.State.UNDONE;
             case LEFT -> Step.State.LEFT;
             case UNRECOGNIZED ->
-                throw new IllegalStateException("state " + step.getStateValue() + " is of a later version");
+                throw new IllegalStateException("state " + step.getStateValue() + " was written by a newer version");
         };
     }
 }

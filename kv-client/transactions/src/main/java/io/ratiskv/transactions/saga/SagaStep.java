@@ -7,32 +7,37 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One run of a step, or of its undo. Not thread-safe; of no use after the run.
+ * The context of one attempt of a step, or of its undo. It is not thread-safe, and must not be used after the attempt
+ * has ended.
  *
- * @param <T> the saga's input
+ * @param <T> the type of the saga's input
  */
 public interface SagaStep<T> {
-    /** Most bytes of an answer. */
+    /** The maximum size of a step's result, in bytes. */
     int ANSWER_BYTES_MAX = 16 * 1024;
 
-    /** Of the saga. */
+    /** Returns the ID of the saga. */
     String id();
 
     /**
-     * Names this step of this saga for all time, the same for each attempt and for its undo: pass it on, so that the called service
-     * recognizes a repeated call.
+     * Returns the idempotency key of this step of this saga. It is unique, and is the same for every attempt and for
+     * the undo. Pass it to the called service, so that the service can detect a repeated call.
      */
     String key();
 
+    /** Returns the input with which the saga was started. */
     T input();
 
-    /** How often this step, or its undo, has failed in a row before; processes that died are not counted. */
+    /**
+     * Returns the number of consecutive earlier failures of this step, or of its undo. Crashes of a process are not
+     * counted.
+     */
     int failures();
 
     /**
-     * For an undo: whether the commit that records its step was applied, and with it everything that the step passed to
-     * {@link #write}. If not, none of those writes was or will be applied, but the step's calls to other services may
-     * have taken effect. Always false in the step itself.
+     * Returns, in an undo, whether the commit that records its step was applied, including everything that the step
+     * passed to {@link #write}. If not, none of those writes was or will be applied, but the step's calls to other
+     * services may have taken effect. In the step itself, the result is always false.
      *
      * @throws UnsupportedOperationException if this is an application's implementation that does not override it
      */
@@ -41,47 +46,48 @@ public interface SagaStep<T> {
     }
 
     /**
-     * What later steps, the undo and whoever awaits the saga can read.
+     * Sets the result of this step. Later steps, the undo and callers that await the saga can read it.
      *
-     * @throws TooLargeException if it has more than {@link #ANSWER_BYTES_MAX}
+     * @throws TooLargeException if it is larger than {@link #ANSWER_BYTES_MAX}
      */
     default void reply(String answer) {
         reply(Codec.TEXT, answer);
     }
 
-    /** See {@link #reply(String)}. */
+    /** Like {@link #reply(String)}, and encodes the result with the given codec. */
     <A> void reply(Codec<A> codec, A answer);
 
     /**
-     * What a step has replied; empty text if it completed without a reply or was skipped.
+     * Returns the result of a completed step, which is an empty string if the step did not reply or was skipped.
      *
-     * @throws IllegalStateException if it has not completed: it runs later or in parallel, refused, or failed
+     * @throws IllegalStateException if the step has not completed: it runs later or in parallel, refused, or failed
      */
     default String answer(String step) {
         return answer(step, Codec.TEXT);
     }
 
-    /** See {@link #answer(String)}. */
+    /** Like {@link #answer(String)}, and decodes the result with the given codec. */
     default <A> A answer(String step, Codec<A> codec) {
         return findAnswer(step, codec)
                 .orElseThrow(() -> new IllegalStateException("step '" + step + "' of saga " + id() + " has no answer"));
     }
 
     /**
-     * As {@link #answer(String)}; empty if the step has not completed, refused, or was skipped. Its calls to other services
-     * may have taken effect nevertheless.
+     * Returns the result of a step; empty if the step has not completed, refused, or was skipped. Its calls to other
+     * services may have taken effect nevertheless.
      */
     default Optional<String> findAnswer(String step) {
         return findAnswer(step, Codec.TEXT);
     }
 
-    /** See {@link #findAnswer(String)}. */
+    /** Like {@link #findAnswer(String)}, and decodes the result with the given codec. */
     <A> Optional<A> findAnswer(String step, Codec<A> codec);
 
     /**
-     * Reads and writes keys, and sends messages, in the very commit that records this step as done: all of it, once. It runs after the
-     * step's body, and again if something that it has read was changed meanwhile. The step fails if the work throws
-     * anything, if the store rejects its writes, or if it takes longer than the step's timeout or 30 seconds.
+     * Reads and writes keys, and sends messages, atomically with the commit that records this step as completed, so
+     * that they take effect exactly once. The work runs after the step's body, and runs again if a key that it has read
+     * changes in the meantime. The step fails if the work throws an exception, if the store rejects its writes, or if
+     * it takes longer than the step's timeout or 30 seconds.
      */
     void write(Consumer<Transaction> work);
 }

@@ -29,28 +29,28 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Runs one saga for as long as this process has its turn: a message that only one process has at a time. Each commit of progress also
- * settles or extends the turn, so that a runner that has lost the turn can write nothing. Each commit also verifies the
- * {@link PendingInputs} that it was computed from.
+ * Runs one saga for as long as this process holds its turn, which is a message that only one process holds at a time.
+ * Each commit of progress also settles or extends the turn, so a runner that has lost the turn cannot write anything.
+ * Each commit also verifies the {@link PendingInputs} from which it was computed.
  */
 final class SagaTurn<T> {
     private static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
 
-    /** A turn is sent again when its process dies; after so many there is reason to believe that the saga kills them. */
+    /** A turn is redelivered when its process crashes. After this many crashes, the saga itself is the likely cause. */
     private static final int DEATHS_MAX = 10;
 
     /** A turn that still fails at this delivery has been retried for about twelve minutes. */
     static final int DELIVERIES_MAX = 20;
 
-    /** What a turn has beyond the time of the stage. */
+    /** The handler time that a turn gets in addition to the timeout of its stage. */
     private static final Duration MARGIN = Duration.ofMinutes(1);
 
-    /** As queues are defined. */
+    /** The initial handler time of a turn, as set in the definition of its queue. */
     private static final Duration FIRST_TIME = Duration.ofMinutes(10);
 
     private final KvClient db;
     private final SagaKeys keys;
-    /** A record that is not the newest would be written over the newest. */
+    /** Reads must not be stale, because an outdated record would overwrite the newest one. */
     private final Kv newest;
 
     private final Saga<T> saga;
@@ -63,7 +63,7 @@ final class SagaTurn<T> {
     private final String id;
     private long notBeforeMillis;
 
-    /** @param goesOn whether to begin another stage */
+    /** @param goesOn whether another stage may be started */
     SagaTurn(
             KvClient db,
             SagaKeys keys,
@@ -86,7 +86,7 @@ final class SagaTurn<T> {
         this.id = message.group();
     }
 
-    /** @throws KvException if the store could not do its part: the turn is to be given back */
+    /** @throws KvException if a call to the store fails; the turn must then be returned to its queue */
     void run() throws InterruptedException {
         Optional<SagaRecord> found = newest.get(keys.record(id)).map(SagaTurn::parsed);
         if (found.isEmpty() || isObsolete(found.get())) {
@@ -112,8 +112,8 @@ final class SagaTurn<T> {
     }
 
     /**
-     * Declares the saga stuck if {@link #run} has failed at too many deliveries of this turn. While the store accepts no
-     * writes this fails too, so an outage leaves no stuck sagas.
+     * Marks the saga as stuck if {@link #run} has failed at too many deliveries of this turn. While the store accepts
+     * no writes, this fails too, so an outage leaves no stuck sagas.
      *
      * @return whether the turn is settled
      */
@@ -150,7 +150,7 @@ final class SagaTurn<T> {
                 || record.getVersion() != saga.version();
     }
 
-    /** Obeys the inputs that arrived before this turn, and checks that this process can run the saga. */
+    /** Applies the inputs that arrived before this turn, and checks that this process can run the saga. */
     private SagaRecord begun(SagaRecord record, PendingInputs pending) {
         Optional<String> obstacle = obstacle(record);
         if (pending.isEmpty() && obstacle.isEmpty()) {
@@ -314,7 +314,9 @@ final class SagaTurn<T> {
         return MARGIN.plusMillis(longestMillis);
     }
 
-    /** By this process's clock, but not before the time at which the store has sent the turn. */
+    /**
+     * Returns the time by this process's clock, but not earlier than the time at which the store delivered the turn.
+     */
     private long now() {
         return Math.max(clock.millis(), notBeforeMillis);
     }

@@ -38,14 +38,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Starts sagas, runs them, and lets people decide about those that are stuck. One per process; thread-safe. A process that only starts
- * or awaits sagas need not run them.
+ * Starts and runs sagas, and lets operators resolve those that are stuck. Create one instance for each process; it is
+ * thread-safe. A process that only starts or awaits sagas need not run them.
  *
- * <p>Methods that name a saga by its ID throw {@link UnknownSagaException} if there is none. What the store refuses, or cannot do now,
- * comes as its {@link io.ratiskv.client.KvException}.
+ * <p>Methods that take a saga's ID throw {@link UnknownSagaException} if there is no such saga. If the store rejects a
+ * request or is unavailable, they throw its {@link io.ratiskv.client.KvException}.
  */
 public final class Sagas implements AutoCloseable {
-    /** How many sagas of a definition a process runs at a time, unless it says otherwise. */
+    /** The default number of sagas of one definition that a process runs concurrently. */
     public static final int PARALLEL = 32;
 
     private static final Duration UPKEEP_EVERY = Duration.ofMinutes(10);
@@ -77,37 +77,47 @@ public final class Sagas implements AutoCloseable {
         });
     }
 
-    /** The client stays the caller's. */
+    /** Creates an instance for the default namespace. Closing it does not close the client. */
     public static Sagas of(KvClient db) {
         return of(db, SagaMetrics.NONE);
     }
 
-    /** See {@link #of(KvClient)}. */
+    /** Like {@link #of(KvClient)}, and reports to the given metrics. */
     public static Sagas of(KvClient db, SagaMetrics metrics) {
         return of(db, Namespace.DEFAULT, metrics);
     }
 
-    /** As {@link #of(KvClient)}, for the sagas of one namespace. IDs and definitions of other namespaces are unrelated. */
+    /**
+     * Like {@link #of(KvClient)}, for the sagas of the given namespace. IDs and definitions in other namespaces are
+     * unrelated.
+     */
     public static Sagas of(KvClient db, Namespace namespace) {
         return of(db, namespace, SagaMetrics.NONE);
     }
 
-    /** See {@link #of(KvClient, Namespace)}. */
+    /** Like {@link #of(KvClient, Namespace)}, and reports to the given metrics. */
     public static Sagas of(KvClient db, Namespace namespace, SagaMetrics metrics) {
         return new Sagas(db, namespace, metrics, Clock.systemUTC());
     }
 
-    /** This process takes turns of all sagas of this definition and version, until the runner or this is closed. */
+    /**
+     * Makes this process a runner for the sagas of the given definition and version, until the runner or this instance
+     * is closed. It runs up to {@link #PARALLEL} sagas concurrently.
+     */
     public SagaRunner run(Saga<?> saga) {
         return run(saga, PARALLEL);
     }
 
-    /** @param parallel how many at a time, 1 to 1,000 */
+    /**
+     * Like {@link #run(Saga)}, with another limit on concurrency.
+     *
+     * @param parallel the number of sagas that run concurrently, 1 to 1,000
+     */
     public synchronized SagaRunner run(Saga<?> saga, int parallel) {
         queues.ensure(keys.queue(saga));
         SagaRunner runner = SagaRunner.start(db, keys, saga, parallel, metrics, clock);
         if (runners.isEmpty()) {
-            // Not all processes of a service at once.
+            // A random delay keeps the processes of a service from doing this at the same time.
             long firstMillis = ThreadLocalRandom.current().nextLong(UPKEEP_EVERY.toMillis());
             upkeep.scheduleWithFixedDelay(
                     new FinishedSagas(db, keys, clock), firstMillis, UPKEEP_EVERY.toMillis(), TimeUnit.MILLISECONDS);
@@ -123,11 +133,11 @@ public final class Sagas implements AutoCloseable {
     }
 
     /**
-     * Starts a saga, unless there is one with this ID: then nothing happens, and that one is returned. So it is safe to repeat, also after an
-     * {@link io.ratiskv.client.OutcomeUnknownException}. {@link SagaHandle#inputDiffers} reports that the existing saga has
-     * another input.
+     * Starts a saga. This method is idempotent: if a saga with this ID exists, it starts nothing and returns the
+     * existing saga. It is therefore safe to retry, even after an {@link io.ratiskv.client.OutcomeUnknownException}.
+     * {@link SagaHandle#inputDiffers} reports whether the existing saga has a different input.
      *
-     * @param id of one business action, never used for another; up to 128 bytes without slashes
+     * @param id identifies one business action, and must never be used for another; up to 128 bytes, without slashes
      * @throws SagaExistsException if the ID belongs to a saga of another definition
      * @throws TooLargeException if the input is too large
      */
@@ -144,17 +154,18 @@ public final class Sagas implements AutoCloseable {
     }
 
     /**
-     * As {@link #startIn}.
+     * Starts a saga in a transaction, like {@link #startIn}.
      *
-     * @return whether it is new
+     * @return whether the saga is new
      */
     public <T> boolean start(Transaction tx, Saga<T> saga, String id, T input) {
         return startIn(tx, saga, id, input).isNew();
     }
 
     /**
-     * As {@link #start(Saga, String, Object)}, if and only if the transaction commits: together with whatever else it writes
-     * and sends. A new saga can be awaited only after the commit.
+     * Starts a saga like {@link #start(Saga, String, Object)}, atomically with the other writes and messages of the
+     * given transaction. The saga starts if and only if the transaction commits, and a new saga can be awaited only
+     * after the commit.
      */
     public <T> SagaHandle startIn(Transaction tx, Saga<T> saga, String id, T input) {
         SagaRecord record = begun(saga, Names.checkedId(id), input);
@@ -186,7 +197,8 @@ public final class Sagas implements AutoCloseable {
                     "saga.input",
                     Names.RECORD_BYTES_MAX,
                     bytes,
-                    "saga " + id + " would begin with " + bytes + " bytes, the limit is " + Names.RECORD_BYTES_MAX);
+                    "the initial record of saga " + id + " has " + bytes + " bytes, the limit is "
+                            + Names.RECORD_BYTES_MAX);
         }
         return record;
     }
@@ -199,6 +211,7 @@ public final class Sagas implements AutoCloseable {
         return new SagaHandle(this, id, false, !known.getInput().equals(requested.getInput()));
     }
 
+    /** Returns the current status of a saga. */
     public SagaStatus status(String id) {
         return newest.get(keys.record(Names.checkedId(id)))
                 .map(SagaStatus::of)
@@ -206,8 +219,8 @@ public final class Sagas implements AutoCloseable {
     }
 
     /**
-     * Waits until the saga is finished or stuck without a pending input, or the time is over: look at {@link SagaStatus#phase}. A saga goes on whether somebody
-     * waits or not.
+     * Waits until the saga has finished, is stuck without a pending signal or command, or the timeout has expired.
+     * Check {@link SagaStatus#phase} to find out which. The saga continues whether or not a caller waits for it.
      */
     public SagaStatus await(String id, Duration timeout) throws InterruptedException {
         long endNanos = System.nanoTime() + timeout.toNanos();
@@ -250,17 +263,18 @@ public final class Sagas implements AutoCloseable {
         return state.stream().findFirst().map(KeyValue::value);
     }
 
-    /** See {@link #signal(String, String, Bytes)}. */
+    /** Sends a signal with a text body; see {@link #signal(String, String, Bytes)}. */
     public boolean signal(String id, String signal, String body) {
         return signal(id, signal, Bytes.of(body));
     }
 
     /**
-     * Gives a saga what it waits for, or will wait for later. Of several signals of one name the first counts. An accepted signal
-     * is obeyed even if the timeout has just expired or the saga is stuck at that step; only compensation takes precedence.
+     * Sends a signal for which the saga is waiting, or will wait later. Only the first signal of each name counts. An
+     * accepted signal takes effect even if its timeout has just expired or the saga is stuck at that step; only
+     * compensation takes precedence.
      *
-     * @return whether it was accepted; false if it was sent before, or its step is skipped
-     * @throws SagaPhaseException if the saga has ended, or waits for no such signal
+     * @return whether the signal was accepted; false if it was sent before, or if its step is skipped
+     * @throws SagaPhaseException if the saga has ended, or has no such signal
      */
     public boolean signal(String id, String signal, Bytes body) {
         if (body.length() > SagaStep.ANSWER_BYTES_MAX) {
@@ -274,35 +288,36 @@ public final class Sagas implements AutoCloseable {
     }
 
     /**
-     * A stuck saga repeats its failed steps, with their full timeout. A saga that is running or being undone makes its next
-     * attempt without further delay, even if its queue was purged.
+     * Makes a stuck saga retry its failed steps, with their full timeout. A saga that is running or being undone makes
+     * its next attempt without further backoff, even if its queue was purged.
      *
-     * @throws SagaPhaseException if it has ended, or is stuck and another command is pending
+     * @throws SagaPhaseException if the saga has ended, or is stuck and another command is pending
      */
     public void retry(String id) {
         inputs.command(id, Command.RETRY);
     }
 
     /**
-     * A stuck saga continues as if its failed steps had completed.
+     * Makes a stuck saga continue as if its failed steps had completed.
      *
-     * @throws SagaPhaseException if it is not stuck, or another command or the awaited signal is pending
+     * @throws SagaPhaseException if the saga is not stuck, or another command or the awaited signal is pending
      */
     public void skip(String id) {
         inputs.command(id, Command.SKIP);
     }
 
     /**
-     * Undoes a saga that is running or stuck. Once this call returns, the saga begins no later stage: steps of the current
-     * stage may still run, and are undone too. Supersedes a pending {@link #retry}.
+     * Undoes a saga that is running or stuck. After this call returns, the saga starts no later stage; steps of the
+     * current stage may still run, and are undone too. This command supersedes a pending {@link #retry}.
      *
-     * @throws SagaPhaseException if it is running its pivot, is past it, is being undone, has ended, or a skip is pending
+     * @throws SagaPhaseException if the saga is running its pivot, is past it, is being undone or has ended, or if a
+     *     skip is pending
      */
     public void compensate(String id) {
         inputs.command(id, Command.COMPENSATE);
     }
 
-    /** Those that are stuck, in the order of their IDs, up to a thousand. */
+    /** Returns up to 1,000 stuck sagas, in the order of their IDs. */
     public List<SagaStatus> stuck() {
         return newest.range(Range.prefix(keys.stuckPrefix()).withKeysOnly().limit(STUCK_MAX)).entries().stream()
                 .map(entry -> entry.keyText().substring(keys.stuckPrefix().length()))
@@ -311,14 +326,17 @@ public final class Sagas implements AutoCloseable {
                 .toList();
     }
 
-    /** All of them, finished ones for another day, in the order of their IDs; read page by page. */
+    /**
+     * Returns all sagas in the order of their IDs, including those that finished within about the last day. The stream
+     * reads them page by page.
+     */
     public Stream<SagaStatus> list() {
         return newest.scan(Range.prefix(keys.recordPrefix())).map(SagaStatus::of);
     }
 
     /**
-     * Definitions with sagas that can go on, and no process that runs them: name and version of each. Covers the queues that
-     * the user may see.
+     * Returns the name and version of each definition that has runnable sagas but no runner. It covers only the queues
+     * that the user is permitted to see.
      */
     public List<String> withoutRunner() {
         return db.queues().list().stream()
@@ -327,7 +345,7 @@ public final class Sagas implements AutoCloseable {
                 .toList();
     }
 
-    /** Ends all runners of this process; see {@link SagaRunner#close}. */
+    /** Closes all runners of this instance; see {@link SagaRunner#close}. */
     @Override
     public void close() {
         upkeep.shutdownNow();

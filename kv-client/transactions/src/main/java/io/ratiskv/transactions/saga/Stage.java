@@ -7,15 +7,15 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Steps that run in parallel, and where they stand. */
+/** A group of steps that run in parallel, and its position relative to the pivot. */
 record Stage<T>(Side side, List<Step<T>> steps) {
     /**
-     * A step as it was defined.
+     * The definition of a step.
      *
-     * @param keyName what its key ends with
-     * @param body null: it waits for a signal
-     * @param undo null: there is nothing to undo, or it is too late for that
-     * @param time after which no further attempt begins
+     * @param keyName the suffix of its idempotency key
+     * @param body null if the step waits for a signal
+     * @param undo null if there is nothing to undo, or if the step is after the pivot
+     * @param time the timeout, after which no further attempt starts
      */
     record Step<T>(
             String name,

@@ -22,7 +22,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Runs the open steps of a saga's present stage in parallel, once each, and knows how they ended. */
+/** Runs the open steps of a saga's current stage in parallel, once each, and collects their results. */
 final class StageRun<T> {
     private static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
 
@@ -58,7 +58,7 @@ final class StageRun<T> {
         return results;
     }
 
-    /** Returns when each has ended or had its time. */
+    /** Returns when every step has ended or timed out. */
     void run() throws InterruptedException {
         long begunNanos = System.nanoTime();
         List<Future<StepResult>> futures = new ArrayList<>();
@@ -143,7 +143,7 @@ final class StageRun<T> {
             work.get(limitMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof CompactedException compacted) {
-                // The transaction starts again if it was its own snapshot.
+                // If the transaction's own snapshot was compacted, the transaction is retried.
                 throw compacted;
             }
             throw new StepWriteException(run.name(), requireNonNullElse(failed.getCause(), failed));
@@ -162,13 +162,13 @@ final class StageRun<T> {
         return result != null && result.kind() == Kind.ANSWERED;
     }
 
-    /** What the step wanted to write has failed. */
+    /** Records that the work which a step passed to {@code write} has failed. */
     void failed(StepWriteException failure) throws InterruptedException {
         checkOpen();
         results.put(failure.step(), logged(failure.step(), failure.getCause()));
     }
 
-    /** The store refuses what steps want to write. Returns whether there is something. */
+    /** Records that the store has rejected the writes of the steps, and returns whether there are any. */
     boolean refused(KvException refusal) {
         List<StepRun<T>> writing =
                 runs.stream().filter(run -> run.hasWrites() && isAnswered(run)).toList();
@@ -176,7 +176,7 @@ final class StageRun<T> {
         return !writing.isEmpty();
     }
 
-    /** Fails the steps whose answers do not fit into the record. There is always space for a reason. */
+    /** Fails the steps whose results do not fit into the record. There is always space for a reason. */
     void tooLarge(String reason) {
         if (!Transitions.isUndoing(record)) {
             results.replaceAll((step, result) ->
@@ -184,7 +184,7 @@ final class StageRun<T> {
         }
     }
 
-    /** A step's own exception, on its way out of the commit. */
+    /** Carries a step's exception out of the commit. */
     static final class StepWriteException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

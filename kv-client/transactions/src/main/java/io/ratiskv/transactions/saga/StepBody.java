@@ -1,16 +1,19 @@
 package io.ratiskv.transactions.saga;
 
 /**
- * What a step does, or how it is undone. Runs again, with the same {@link SagaStep#key}, if its process dies or it throws an exception:
- * let the service that it calls recognize the key, for example with {@link io.ratiskv.client.recipes.JdbcInbox}.
+ * The action of a step, or of its undo. It runs again, with the same {@link SagaStep#key}, if it throws an exception or
+ * its process crashes, so it must be idempotent. Let the called service deduplicate by that key, for example with
+ * {@link io.ratiskv.client.recipes.JdbcInbox}.
  *
- * @param <T> the saga's input
+ * @param <T> the type of the saga's input
  */
 @FunctionalInterface
 public interface StepBody<T> {
     /**
-     * @throws StepRefusedException if the answer is a definite no, which trying again does not change
-     * @throws Exception anything else: it is tried again until the step's time is over
+     * Makes one attempt.
+     *
+     * @throws StepRefusedException if the request is definitely refused, so that a retry would not help
+     * @throws Exception for any other failure; the step is retried until its timeout expires
      */
     void run(SagaStep<T> step) throws Exception;
 }

@@ -10,28 +10,28 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
 /**
- * How one run of a step, or of its undo, has ended.
+ * The result of one attempt of a step, or of its undo.
  *
- * @param answer of {@link Kind#ANSWERED}
- * @param reason of the others, for people
+ * @param answer the step's reply, for {@link Kind#ANSWERED}
+ * @param reason a description of the failure, for the other kinds
  */
 record StepResult(Kind kind, Bytes answer, String reason) {
-    /** Characters of an exception that are recorded: some hold a whole page of HTML. */
+    /** The number of characters of an exception that are recorded; some messages contain a whole HTML page. */
     private static final int REASON_MAX = 1_000;
 
     /** Bounds the walk along a chain of causes, which can be cyclic. */
     private static final int WRAPPERS_MAX = 16;
 
-    /** Ascending by what it means for the saga: of parallel steps the last one counts. */
+    /** In ascending order of severity. Among parallel steps, the most severe result counts. */
     enum Kind {
         ANSWERED,
-        /** Try again. */
+        /** The step is retried. */
         FAILED,
-        /** It may have happened, and trying again does not help. */
+        /** The step may have taken effect, and a retry does not help. */
         HOPELESS,
-        /** It has not happened, and never will. */
+        /** The step has had no effect, and never will. */
         REFUSED,
-        /** The called service says that the opposite has happened. */
+        /** The called service reports that the opposite action has already taken effect. */
         CONTRADICTED
     }
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One run of one step, or of its undo. Written by one thread, then read by another. */
+/** Runs one attempt of one step, or of its undo. It is written by one thread, and then read by another. */
 final class StepRun<T> implements SagaStep<T> {
     private final SagaKeys keys;
     private final String id;

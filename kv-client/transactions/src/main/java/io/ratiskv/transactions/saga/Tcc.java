@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Try, confirm, cancel: a {@link Saga} in which every participant first reserves, in parallel; once all have, each confirms, else each
- * cancels. Three commits of the store, however many participants there are.
+ * Builds a {@link Saga} with the try, confirm, cancel (TCC) pattern. All participants first reserve in parallel. If all
+ * succeed, each confirms; otherwise each cancels. This takes three commits in the store, regardless of the number of
+ * participants.
  *
  * <pre>{@code
  * Saga<Transfer> transfer = Tcc.named("transfer", 1, Transfer.CODEC)
@@ -16,10 +17,11 @@ import java.util.List;
  *         .build();
  * }</pre>
  *
- * <p>Try, confirm and cancel of a participant have the same {@link SagaStep#key}; {@link io.ratiskv.client.recipes.JdbcInbox} keeps them
- * apart and in order. Not thread-safe.
+ * <p>The try, confirm and cancel actions of a participant have the same {@link SagaStep#key};
+ * {@link io.ratiskv.client.recipes.JdbcInbox} distinguishes them and enforces their order. This class is not
+ * thread-safe.
  *
- * @param <T> what a saga is started with
+ * @param <T> the type of the saga's input
  */
 public final class Tcc<T> {
     private final SagaBuilder<T> builder;
@@ -31,27 +33,28 @@ public final class Tcc<T> {
         this.builder = builder;
     }
 
-    /** See {@link Saga#named}. */
+    /** Starts a new definition; see {@link Saga#named}. */
     public static <T> Tcc<T> named(String name, int version, Codec<T> input) {
         return new Tcc<>(Saga.named(name, version, input));
     }
 
     /**
-     * Adds one, up to {@link SagaBuilder#PARALLEL_MAX}.
+     * Adds a participant. There can be up to {@link SagaBuilder#PARALLEL_MAX}.
      *
-     * @param name of the step that reserves; that which confirms has {@code .confirm} behind it
-     * @param reserve may refuse; leaves nothing that others could take for final
-     * @param confirm must succeed after a successful {@code reserve}, in the end
-     * @param cancel must succeed in the end, also if {@code reserve} has never arrived
+     * @param name the name of the step that reserves; the step that confirms has the suffix {@code .confirm}
+     * @param reserve may refuse, and must not leave any state that others could mistake for final
+     * @param confirm must eventually succeed after a successful {@code reserve}
+     * @param cancel must eventually succeed, even if the call of {@code reserve} never arrived
      */
     public Tcc<T> participant(String name, StepBody<T> reserve, StepBody<T> confirm, StepBody<T> cancel) {
         participants.add(new Participant<>(name, reserve, confirm, cancel));
         return this;
     }
 
+    /** Validates the definition and returns it as a saga. */
     public Saga<T> build() {
         if (participants.isEmpty()) {
-            throw new InvalidArgumentException("tcc.participants", "there are none");
+            throw new InvalidArgumentException("tcc.participants", "must not be empty");
         }
         for (int i = 0; i < participants.size(); i++) {
             Participant<T> each = participants.get(i);

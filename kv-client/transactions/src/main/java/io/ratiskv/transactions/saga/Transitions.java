@@ -19,22 +19,22 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The state table of sagas: what the record becomes by an event. Each result is written in one commit; nothing is in between. Pure
- * functions of their arguments.
+ * Defines the state machine of sagas, as pure functions from a record and an event to the next record. Each result is
+ * written in one commit, so there are no intermediate states.
  */
 final class Transitions {
     private static final long BACK_OFF_FIRST_MILLIS = 100;
     private static final long BACK_OFF_MAX_MILLIS = Duration.ofMinutes(1).toMillis();
 
     /**
-     * How often a saga that waits for a signal looks whether its time is over. When the signal comes the next look stays in the queue
-     * until it is due: for a year, if it were that of the signal's end.
+     * How often a saga that waits for a signal checks its timeout. When the signal arrives, the message for the next
+     * check stays in the queue until it is due, which could be a year if it were scheduled for the timeout itself.
      */
     private static final long LOOK_EVERY_MILLIS = Duration.ofHours(1).toMillis();
 
     private Transitions() {}
 
-    /** Whether somebody has to work on it. */
+    /** Whether the saga needs a runner. */
     static boolean isLive(SagaRecord saga) {
         return saga.getPhase() == Phase.RUNNING || saga.getPhase() == Phase.UNDOING;
     }
@@ -51,19 +51,22 @@ final class Transitions {
         return saga.getStages(saga.getStage());
     }
 
-    /** Whether the step of the present stage is still to be done, or undone. */
+    /** Whether a step of the current stage still has to be run, or undone. */
     static boolean isOpen(SagaRecord saga, StepRecord step) {
         return isUndoing(saga)
                 ? step.getUndoable() && step.getState() != StepState.STEP_UNDONE && step.getState() != StepState.LEFT
                 : step.getState() == StepState.OPEN;
     }
 
-    /** Nothing of it is undone any more. */
+    /** Whether the saga is past its pivot, so that nothing is undone any more. */
     static boolean isDecided(SagaRecord saga) {
         return stage(saga).getSide() == Side.BEHIND_PIVOT;
     }
 
-    /** Its pivot may have happened, though no answer is known: nothing is undone before a person has looked. */
+    /**
+     * Whether the pivot may have taken effect although its result is unknown. Nothing is undone then until an operator
+     * has checked.
+     */
     static boolean isDeciding(SagaRecord saga) {
         return saga.getPhase() == Phase.RUNNING && stage(saga).getSide() == Side.PIVOT;
     }
@@ -103,9 +106,9 @@ final class Transitions {
     }
 
     /**
-     * The open steps of the present stage have been run once.
+     * The transition after the open steps of the current stage have run once.
      *
-     * @param chance 0 to 1, spreads retries
+     * @param chance a random number from 0 to 1, for the jitter of the backoff
      */
     static SagaRecord ran(SagaRecord saga, Map<String, StepResult> results, long nowMillis, double chance) {
         SagaRecord after = recorded(saga, results);
@@ -151,7 +154,10 @@ final class Transitions {
         return undoable && !isUndoing(saga) ? undone(saga, reason, nowMillis) : stuck(saga, reason);
     }
 
-    /** When no further attempt of the present stage begins: the time of its most patient open step. */
+    /**
+     * The time after which no further attempt of the current stage starts, given by the longest timeout of its open
+     * steps.
+     */
     static long endMillis(SagaRecord saga) {
         return saga.getStageMs()
                 + stage(saga).getStepsList().stream()
@@ -161,7 +167,7 @@ final class Transitions {
                         .orElse(0);
     }
 
-    /** 100 ms, doubling up to a minute; each a half of that at least. */
+    /** The backoff: 100 ms, doubling up to one minute. Jitter reduces it by at most half. */
     static long backOffMillis(int failures, double chance) {
         long whole = Math.min(BACK_OFF_MAX_MILLIS, BACK_OFF_FIRST_MILLIS << Math.min(failures, 20));
         return whole / 2 + (long) (whole / 2.0 * chance);
@@ -171,13 +177,13 @@ final class Transitions {
         return saga.toBuilder()
                 .setFailures(saga.getFailures() + 1)
                 .setLastError(reason)
-                // The last attempt comes when time is over, not a back-off later.
+                // The last attempt is made when the timeout expires, and not one backoff later.
                 .setDueMs(Math.min(untilMillis, endMillis(saga)))
                 .setTurn(saga.getTurn() + 1)
                 .build();
     }
 
-    /** The present stage waits for a signal that is there. This also resumes a stuck saga. */
+    /** The transition when the signal for the current stage has arrived. It also resumes a stuck saga. */
     static SagaRecord signalled(SagaRecord saga, ByteString body, long nowMillis) {
         return next(
                 steps(
@@ -189,7 +195,7 @@ final class Transitions {
                 nowMillis);
     }
 
-    /** The present stage waits for a signal that is not there. */
+    /** The transition when the signal for the current stage has not arrived. */
     static SagaRecord unsignalled(SagaRecord saga, long nowMillis) {
         if (nowMillis < endMillis(saga)) {
             return saga.toBuilder()
@@ -201,7 +207,7 @@ final class Transitions {
         return isDecided(saga) ? stuck(saga, reason) : undone(saga, reason, nowMillis);
     }
 
-    /** People have to decide. */
+    /** Marks the saga as stuck, so that it waits for an operator. */
     static SagaRecord stuck(SagaRecord saga, String reason) {
         return saga.toBuilder()
                 .setStuckUndoing(isUndoing(saga))
@@ -211,7 +217,7 @@ final class Transitions {
                 .build();
     }
 
-    /** What an operator's command makes of the saga; empty if it does not fit any more. */
+    /** The transition for an operator's command; empty if the command no longer applies. */
     static Optional<SagaRecord> commanded(SagaRecord saga, Command command, long nowMillis) {
         boolean isStuck = saga.getPhase() == Phase.STUCK;
         return switch (command) {
@@ -225,7 +231,7 @@ final class Transitions {
         };
     }
 
-    /** Whether two stages have the same steps; what became of them, and their times, may differ. */
+    /** Whether two stages have the same steps. Their states and timeouts may differ. */
     static boolean isSame(StageRecord one, StageRecord other) {
         return definition(one).equals(definition(other));
     }
@@ -237,7 +243,7 @@ final class Transitions {
         return bare.build();
     }
 
-    /** An operator wants a stuck saga to go on where it is. */
+    /** The transition when an operator retries the current stage of a stuck saga. */
     static SagaRecord retried(SagaRecord saga, long nowMillis) {
         return fresh(saga, nowMillis)
                 .setPhase(isUndoing(saga) ? Phase.UNDOING : Phase.RUNNING)
@@ -245,7 +251,7 @@ final class Transitions {
                 .build();
     }
 
-    /** An operator wants a stuck saga to go on without the steps that are open. */
+    /** The transition when an operator skips the open steps of a stuck saga. */
     static SagaRecord skipped(SagaRecord saga, long nowMillis) {
         StepState state = isUndoing(saga) ? StepState.LEFT : StepState.SKIPPED;
         SagaRecord retried = retried(saga, nowMillis);
@@ -258,7 +264,7 @@ final class Transitions {
                 nowMillis);
     }
 
-    /** All steps that have perhaps begun are to be undone, from the present stage backwards. */
+    /** Starts to undo all steps that may have started, from the current stage backwards. */
     static SagaRecord undone(SagaRecord saga, String reason, long nowMillis) {
         return backFrom(
                 fresh(saga, nowMillis)
@@ -280,7 +286,7 @@ final class Transitions {
                 : fresh.toBuilder().setStage(saga.getStage() + 1).build();
     }
 
-    /** To the newest stage, from this one on, in which there is something to undo. */
+    /** Moves to the latest stage, at or before the given one, that has something to undo. */
     private static SagaRecord backFrom(SagaRecord saga, int from) {
         for (int stage = from; stage >= 0; stage--) {
             SagaRecord there = saga.toBuilder().setStage(stage).build();

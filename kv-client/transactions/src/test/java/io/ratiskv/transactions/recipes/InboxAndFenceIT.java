@@ -35,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The contract of {@link JdbcInbox} and {@link JdbcFence} on PostgreSQL, MariaDB and MySQL. Unless a test replaces them, the tables
- * and the user's privileges are those of the manual.
+ * The contract of {@link JdbcInbox} and {@link JdbcFence} on PostgreSQL, MariaDB and MySQL. Unless a test replaces
+ * them, the tables and the user's privileges are those of the manual.
  */
 final class InboxAndFenceIT {
     private static final Duration WAIT_MAX = Duration.ofMinutes(1);
@@ -378,7 +378,9 @@ final class InboxAndFenceIT {
         }
     }
 
-    /** InnoDB reports a deadlock among the calls that wait for a new row which is then rolled back. PostgreSQL must not. */
+    /**
+     * InnoDB reports a deadlock among the calls that wait for a new row which is then rolled back. PostgreSQL must not.
+     */
     private void callWithRetry(Target target, Connection tx, int kind, String key) throws SQLException {
         while (true) {
             try {

@@ -6,7 +6,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Services that sagas call, each with an inbox; in memory, by the rules of {@link io.ratiskv.client.recipes.JdbcInbox}. */
+/**
+ * Services that sagas call, each with an inbox; in memory, by the rules of {@link io.ratiskv.client.recipes.JdbcInbox}.
+ */
 final class Services {
     /** What is known of a step. */
     enum Row {

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What people have to decide about, and how. */
+/** When a saga becomes stuck, and how an operator resolves it. */
 final class StuckSagasTest {
     private static final SagaKeys KEYS = new SagaKeys(Namespace.DEFAULT);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -180,7 +180,7 @@ final class StuckSagasTest {
         assertThatThrownBy(() -> sagas.compensate("charged-1"))
                 .isInstanceOf(SagaPhaseException.class)
                 .hasMessage(
-                        "cannot compensate saga charged-1: it is RUNNING at step pay, its pivot, which may have happened");
+                        "cannot compensate saga charged-1: it is RUNNING at step pay, its pivot, which may have taken effect");
         mended.set(true);
         assertThat(sagas.await("charged-1", PATIENCE).phase()).isEqualTo(Phase.DONE);
     }

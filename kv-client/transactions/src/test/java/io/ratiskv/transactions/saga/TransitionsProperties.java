@@ -30,9 +30,10 @@ import net.jqwik.api.constraints.Size;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state table against services with an inbox, run by processes that stop at any point: between two calls, between a call and the
- * commit that records it, and after that commit. One that was overtaken may go on with its calls for as long as it likes; only its
- * commits are refused. Calls and answers get lost. Signals and commands arrive between any two of these events.
+ * Checks the state machine against services with an inbox. Runners can stop at any point: between two calls, between a
+ * call and the commit that records it, and after that commit. A runner that has lost its turn may continue its calls
+ * indefinitely; only its commits are rejected. Calls and responses get lost. Signals and commands arrive between any
+ * two of these events.
  */
 final class TransitionsProperties {
     private static final String SIGNAL = "approved";
@@ -123,7 +124,10 @@ final class TransitionsProperties {
             }
         }
 
-        /** The next thing that this process does; {@code fate}: 0 all goes well, 1 the call is lost, 2 its answer is. */
+        /**
+         * Performs the next action of this process. {@code fate} is 0 for success, 1 if the call is lost, and 2 if its
+         * response is lost.
+         */
         void act(Runner process, int fate) throws Exception {
             for (StepRecord step : Transitions.stage(process.seen).getStepsList()) {
                 if (!step.getSignal()
@@ -270,7 +274,7 @@ final class TransitionsProperties {
                 world.act(processes.get(choice / 10 % processes.size()), Math.max(0, choice % 8 - 5));
             }
         }
-        // Then all goes well, but for those that were overtaken: they go on with their calls.
+        // From here on nothing fails, but runners that have lost their turn continue their calls.
         for (int actions = 0; !Transitions.isFinished(world.record); actions++) {
             assertThat(actions).as("steps until it ends").isLessThan(1_000);
             if (world.processes.isEmpty() || world.processes.peek().token != world.token) {

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a real MySQL or MariaDB server on a free loopback port, with its data in a temporary directory that {@link #close}
- * deletes. The server's program is looked up on the {@code PATH}; it may be installed or only unpacked.
+ * Runs a real MySQL or MariaDB server on a free loopback port, with its data in a temporary directory that
+ * {@link #close} deletes. The server's program is looked up on the {@code PATH}; it may be installed or only unpacked.
  * The data does not survive a crash.
  */
 public final class MysqlServer implements AutoCloseable {

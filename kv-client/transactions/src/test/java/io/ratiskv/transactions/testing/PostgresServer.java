@@ -19,8 +19,8 @@ import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * A real PostgreSQL server for one test, on a free loopback port, with its data in a temporary directory that is deleted
- * at the end. It syncs its log as in production. {@link #kill} is a crash: nothing is written any more, and
+ * A real PostgreSQL server for one test, on a free loopback port, with its data in a temporary directory that is
+ * deleted at the end. It syncs its log as in production. {@link #kill} is a crash: nothing is written any more, and
  * {@link #restart} recovers from the files.
  *
  * <p>{@link #startReplica} adds an asynchronous streaming replica; {@link #switchOverTo} and {@link #promote} change
@@ -139,7 +139,10 @@ public final class PostgresServer implements AutoCloseable {
         server.waitFor();
     }
 
-    /** Starts the server on its data and port, after a crash if it still runs, and waits until it answers. */
+    /**
+     * Starts the server on its existing data and port, after crashing it if it is still running, and waits until it
+     * responds.
+     */
     public void restart() throws IOException, InterruptedException {
         kill();
         launch();

@@ -1,4 +1,7 @@
-/** Real databases for tests, of this module and of others. Start with {@link io.ratiskv.transactions.testing.PostgresServer}. */
+/**
+ * Real databases for tests, of this module and of others. Start with
+ * {@link io.ratiskv.transactions.testing.PostgresServer}.
+ */
 @NullMarked
 package io.ratiskv.transactions.testing;
 
