@@ -10,13 +10,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Where clusters of tests have their data: in memory if the system has a file system there with space enough, else in the
- * directory for temporary files. Those of JVMs that were killed are deleted by the next one.
+ * Creates the data directories of test clusters: on an in-memory file system if there is one with enough space, and
+ * otherwise in the directory for temporary files. It also deletes the directories that killed JVMs have left behind.
  */
 final class DataDirectories {
     private static final Path MEMORY = Path.of("/dev/shm");
 
-    /** Containers often give less, and members refuse writes before it is full. */
+    /** Containers often provide less, and members reject writes before the file system is full. */
     private static final long MEMORY_BYTES_MIN = 1L << 30;
 
     private static final String PREFIX = "ratis-kv-junit-";
@@ -35,7 +35,10 @@ final class DataDirectories {
         }
     }
 
-    /** What cannot be deleted is left to the next sweep: a process that was just killed may still write. */
+    /**
+     * Leaves files that cannot be deleted to the next sweep, because a process that was just killed may still be
+     * writing.
+     */
     static void delete(Path directory) {
         try (Stream<Path> tree = Files.walk(directory)) {
             for (Path path : (Iterable<Path>) tree.sorted(Comparator.reverseOrder())::iterator) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * A real cluster for the tests of a class, with its data in memory.
+ * A JUnit extension that runs a real cluster for tests, with its data in memory.
  *
  * <pre>
  * {@literal @}RegisterExtension
@@ -31,11 +31,12 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * }
  * </pre>
  *
- * <p>In a static field it runs from before the first test to after the last one; in another field each test has one of its
- * own. {@link #start} begins earlier and goes on until {@link #close} or the end of the JVM: for many classes that share a
- * cluster in a constant. Nothing of it outlives the JVM, however that ends. Test runs at the same time do not meet.
+ * <p>In a static field, the cluster runs from before the first test of the class until after the last one. In an
+ * instance field, each test gets its own cluster. To share a cluster among many classes, keep it in a constant and call
+ * {@link #start}; it then runs until {@link #close} or the end of the JVM. No member process outlives the JVM, even if
+ * the JVM is killed. Concurrent test runs do not interfere with each other.
  *
- * <p>Members are called {@code n1}, {@code n2} and so on. Thread: any.
+ * <p>The members are named {@code n1}, {@code n2} and so on. This class is thread-safe.
  */
 public final class KvCluster
         implements BeforeAllCallback,
@@ -44,7 +45,7 @@ public final class KvCluster
                 AfterEachCallback,
                 ParameterResolver,
                 AutoCloseable {
-    /** Tests that close clients wait for nothing of importance. */
+    /** Short, because a test has no important calls in flight when it closes a client. */
     private static final Duration CLIENT_DRAIN = Duration.ofSeconds(1);
 
     private static final Set<Members> RUNNING = ConcurrentHashMap.newKeySet();
@@ -56,7 +57,7 @@ public final class KvCluster
     private final int count;
     private final Map<String, String> settings = new LinkedHashMap<>();
 
-    /** How many classes, tests and Spring applications use it; nested classes count, too. */
+    /** The number of classes, tests and Spring applications that use the cluster, including nested classes. */
     private int users;
 
     private @Nullable Members members;
@@ -67,9 +68,10 @@ public final class KvCluster
     }
 
     /**
-     * A cluster that begins with the first test.
+     * Creates a cluster that starts before the first test.
      *
-     * @param count 1, 3 or 5: three go on without one of them, one is enough for most tests and ready sooner
+     * @param count 1, 3 or 5. One member is enough for most tests and starts faster; three members tolerate the failure
+     *     of one
      */
     public static KvCluster members(int count) {
         if (count != 1 && count != 3 && count != 5) {
@@ -78,13 +80,19 @@ public final class KvCluster
         return new KvCluster(count);
     }
 
-    /** A setting of all members, as in a member's configuration; for the next start. */
+    /**
+     * Sets a setting of all members, with the same name as in a member's configuration. It takes effect at the next
+     * start of the cluster.
+     */
     public synchronized KvCluster setting(String name, String value) {
         settings.put(name, value);
         return this;
     }
 
-    /** Starts it now, if it does not run, until it is closed. Returns when all members serve. */
+    /**
+     * Starts the cluster now, unless it is running, and keeps it running until it is closed. Returns when all members
+     * are ready.
+     */
     public synchronized KvCluster start() {
         if (members == null) {
             Members started = new Members(count, Map.copyOf(settings));
@@ -92,7 +100,8 @@ public final class KvCluster
             members = started;
             try {
                 started.launch();
-                // Loads what the first test would wait for, while the members start. It deletes nothing.
+                // Warms up the client while the members start, so that the first test need not wait. This deletes
+                // nothing.
                 CompletableFuture<DeleteResult> first =
                         client().async().withDeadline(Members.READY).delete("first call");
                 started.awaitReady();
@@ -106,7 +115,7 @@ public final class KvCluster
         return this;
     }
 
-    /** A client that all tests share. Do not close it; {@link #endpoints} are for further ones. */
+    /** Returns a client that all tests share. Do not close it. To create further clients, use {@link #endpoints}. */
     public synchronized KvClient client() {
         Members running = running();
         if (client == null) {
@@ -119,12 +128,16 @@ public final class KvCluster
         return client;
     }
 
-    /** {@code host:port} of each member, for clients of the application under test. */
+    /** Returns the address of each member as {@code host:port}, for the clients of the application under test. */
     public synchronized List<String> endpoints() {
         return running().endpoints();
     }
 
-    /** @throws IllegalStateException if no member that serves knows one */
+    /**
+     * Returns the name of the current leader.
+     *
+     * @throws IllegalStateException if no running member knows a leader
+     */
     public synchronized String leader() {
         Members running = running();
         for (MemberProcess member : running.all()) {
@@ -137,7 +150,7 @@ public final class KvCluster
             }
         }
         throw new IllegalStateException(
-                "no member knows a leader: an election may be going on, or most members are gone");
+                "no member knows a leader: an election may be in progress, or a majority of the members" + " is down");
     }
 
     private String leaderKnownAt(String endpoint) {
@@ -148,13 +161,14 @@ public final class KvCluster
         }
     }
 
-    /** Ends a member at once, as a crash would. Its data stays for {@link #restart}. */
+    /** Kills a member immediately, to simulate a crash. Its data is kept for {@link #restart}. */
     public synchronized void kill(String member) {
         running().kill(running().member(member));
     }
 
     /**
-     * Stops a member where it stands, as a long pause of its machine would: its connections stay open, and nothing answers.
+     * Suspends a member's process, to simulate a long pause of its machine. Its connections stay open, but it does not
+     * respond.
      *
      * @throws UnsupportedOperationException on Windows
      */
@@ -162,20 +176,20 @@ public final class KvCluster
         running().member(member).pause();
     }
 
-    /** Lets a paused member go on. */
+    /** Resumes a paused member. */
     public synchronized void resume(String member) {
         running().member(member).resume();
     }
 
     /**
-     * Starts a member with its data, and ends it first if it runs. Returns when it serves, or at once if most members are
-     * gone.
+     * Restarts a member with its existing data, and terminates it first if it is running. Returns when the member is
+     * ready, or immediately if a majority of the members is down.
      */
     public synchronized void restart(String member) {
         running().restart(running().member(member));
     }
 
-    /** Ends all members and deletes their data. */
+    /** Stops all members and deletes their data. */
     @Override
     public synchronized void close() {
         users = 0;
@@ -212,7 +226,10 @@ public final class KvCluster
         leave();
     }
 
-    /** Those without annotations: {@code @Autowired KvClient} is the client of an application under test. */
+    /**
+     * Supports only parameters without annotations, because {@code @Autowired KvClient} refers to the client of the
+     * application under test.
+     */
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         Class<?> type = parameter.getParameter().getType();
@@ -225,7 +242,7 @@ public final class KvCluster
         return parameter.getParameter().getType() == KvClient.class ? client() : this;
     }
 
-    /** The counterpart of {@link #start}: the last user ends it. */
+    /** The counterpart of {@link #start}: the cluster stops when its last user leaves. */
     synchronized void leave() {
         if (users > 0 && --users == 0) {
             close();
@@ -234,7 +251,8 @@ public final class KvCluster
 
     private Members running() {
         if (members == null) {
-            throw new IllegalStateException("the cluster does not run: it needs @RegisterExtension, or start()");
+            throw new IllegalStateException(
+                    "the cluster is not running: register it with @RegisterExtension, or call start()");
         }
         return members;
     }

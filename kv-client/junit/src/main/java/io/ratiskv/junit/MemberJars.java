@@ -23,15 +23,15 @@ import java.util.zip.ZipEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The class path of members. Their jars are entries of this library's own jar, and are unpacked once for all test runs, into
- * the directory where {@code kvctl} keeps such things, too.
+ * The class path of members. Their jars are embedded in this library's jar, and are unpacked once for all test runs,
+ * into the cache directory that {@code kvctl} also uses.
  *
- * @param directory with them, and with what else is made once
- * @param classPath of members
- * @param packed whether it is of jars only
+ * @param directory contains the jars, and other files that are created only once
+ * @param classPath the class path of a member
+ * @param packed whether the class path consists only of jars
  */
 record MemberJars(Path directory, String classPath, boolean packed) {
-    /** Where the build puts them. */
+    /** The path at which the build embeds the jars. */
     private static final String ENTRIES = "META-INF/ratis-kv/";
 
     private static final String PREFIX = "junit-";
@@ -55,7 +55,7 @@ record MemberJars(Path directory, String classPath, boolean packed) {
                     .getLocation()
                     .toURI());
             if (Files.isDirectory(own)) {
-                // This project's own build, before there is a jar: the server is on the class path of its tests.
+                // In this project's own build there is no jar yet, and the server is on the class path of the tests.
                 String classPath = Arrays.stream(
                                 System.getProperty("java.class.path").split(File.pathSeparator))
                         .map(path -> Path.of(path).toAbsolutePath().toString())
@@ -91,7 +91,7 @@ record MemberJars(Path directory, String classPath, boolean packed) {
         }
     }
 
-    /** Those of other versions: builds of a snapshot would fill the disk. */
+    /** Deletes the unused jars of other versions, because snapshot builds would otherwise fill the disk. */
     static void deleteUnused(Path cache, Instant since) throws IOException {
         try (Stream<Path> all = Files.list(cache)) {
             for (Path directory : (Iterable<Path>) all::iterator) {
@@ -103,7 +103,7 @@ record MemberJars(Path directory, String classPath, boolean packed) {
         }
     }
 
-    /** All or nothing: another JVM may be at it, too. */
+    /** Unpacks atomically, because another JVM may be doing the same. */
     private static void unpack(JarFile jar, List<ZipEntry> inside, Path directory) throws IOException {
         Path draft = Files.createTempDirectory(directory.resolveSibling("."), "draft-");
         try {
@@ -117,13 +117,15 @@ record MemberJars(Path directory, String classPath, boolean packed) {
             if (!Files.isDirectory(directory)) {
                 throw e;
             }
-            // The other one was faster.
+            // Another JVM finished first.
         } finally {
             DataDirectories.delete(draft);
         }
     }
 
-    /** Users without a directory of their own, as in many containers, unpack for each run. */
+    /**
+     * Returns the cache directory. Users without a home directory, as in many containers, unpack the jars for each run.
+     */
     private static Path cache() {
         String named = System.getenv("XDG_CACHE_HOME");
         Path parent =

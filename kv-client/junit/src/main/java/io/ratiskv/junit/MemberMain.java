@@ -4,8 +4,8 @@ import io.ratiskv.server.KvServerMain;
 import java.io.IOException;
 
 /**
- * A member that ends with the JVM of the tests. Its standard input is a pipe from there, on which nothing is ever sent: it
- * ends when that JVM does, also when it is killed.
+ * Runs a member that exits together with the test JVM. Its standard input is a pipe from that JVM on which nothing is
+ * ever sent. The pipe closes when the test JVM ends, even if it is killed.
  */
 final class MemberMain {
     private MemberMain() {}
@@ -20,10 +20,10 @@ final class MemberMain {
     private static void endWithParent() {
         try {
             while (System.in.read() >= 0) {
-                // Not the end.
+                // Ignore input, and wait for the end of the stream.
             }
         } catch (IOException broken) {
-            // As good as its end.
+            // Treated like the end of the stream.
         }
         Runtime.getRuntime().halt(0);
     }

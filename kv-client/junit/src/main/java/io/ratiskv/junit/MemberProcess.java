@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One member as a process. Not thread-safe: {@link KvCluster} sees to that. */
+/** Controls the process of one member. Not thread-safe; {@link KvCluster} serializes the calls. */
 final class MemberProcess {
     private static final int LOG_LINES = 25;
     private static final Duration PROBE = Duration.ofSeconds(2);
@@ -55,7 +55,7 @@ final class MemberProcess {
         }
     }
 
-    /** Ends it at once, as a crash would, and waits until it is gone. */
+    /** Kills the process, as in a crash, and waits until it has exited. */
     void kill() {
         if (process != null) {
             release();
@@ -78,10 +78,10 @@ final class MemberProcess {
     }
 
     /**
-     * Stops it where it stands. The shell that does so ends it if the JVM of the tests ends: a stopped process cannot see to
-     * that itself.
+     * Suspends the process. The shell that does so also kills it if the test JVM ends, because a suspended process
+     * cannot notice that itself.
      *
-     * @throws UnsupportedOperationException where there is no shell, as on Windows
+     * @throws UnsupportedOperationException if there is no shell, as on Windows
      */
     void pause() {
         Process member = running();
@@ -98,7 +98,7 @@ final class MemberProcess {
             }
             stopper = shell;
         } catch (IOException e) {
-            throw new UnsupportedOperationException("members can be paused only where there is /bin/sh", e);
+            throw new UnsupportedOperationException("members can be paused only on systems that have /bin/sh", e);
         }
     }
 
@@ -121,7 +121,7 @@ final class MemberProcess {
     /** Whether it serves clients as part of its cluster. */
     boolean isReady() {
         if (!running().isAlive()) {
-            throw new IllegalStateException("member " + name + " has ended; its log:\n" + lastLogLines());
+            throw new IllegalStateException("member " + name + " has exited; its log:\n" + lastLogLines());
         }
         try {
             HttpURLConnection probe = (HttpURLConnection) URI.create("http://127.0.0.1:" + httpPort + "/readyz")
@@ -151,12 +151,12 @@ final class MemberProcess {
 
     private Process running() {
         if (process == null) {
-            throw new IllegalStateException("member " + name + " does not run; restart(\"" + name + "\") starts it");
+            throw new IllegalStateException("member " + name + " is not running; restart(\"" + name + "\") starts it");
         }
         return process;
     }
 
-    /** The shell is not to end the member any more. */
+    /** Releases the shell, so that it no longer kills the member. */
     private void release() {
         if (stopper != null) {
             stopper.destroyForcibly();

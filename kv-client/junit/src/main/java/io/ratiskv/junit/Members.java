@@ -12,11 +12,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The processes of one running cluster, with its ports and its data. Not thread-safe: {@link KvCluster} sees to that. */
+/**
+ * Manages the processes, ports and data of one running cluster. Not thread-safe; {@link KvCluster} serializes the
+ * calls.
+ */
 final class Members {
     private static final System.Logger LOG = System.getLogger(Members.class.getPackageName());
 
-    /** Small, because nobody keeps much data in a test, and several builds may share a machine. */
+    /** Small limits, because tests store little data, and several builds may share a machine. */
     private static final List<String> SMALL = List.of(
             "--proposer.max-pending-bytes=16MiB",
             "--storage.newest-bytes=16MiB",
@@ -24,13 +27,16 @@ final class Members {
             "--storage.block-cache-bytes=16MiB",
             "--storage.min-free-bytes=256MiB");
 
-    /** Nobody else could lead, so it need not wait long. Not shorter, for the sake of pauses on busy machines. */
+    /**
+     * A single member has no competitor, so its election timeout can be short. It is no shorter because busy machines
+     * pause.
+     */
     private static final List<String> ALONE =
             List.of("--raft.election-timeout-min=500ms", "--raft.election-timeout-max=600ms");
 
     private static final String HEAP = "-Xmx256m";
 
-    /** Far more than a start takes, for machines that do much else. */
+    /** Far longer than a start takes, to allow for heavily loaded machines. */
     static final Duration READY = Duration.ofSeconds(90);
 
     /** Once on a machine, for the sake of all later starts. */
@@ -80,7 +86,7 @@ final class Members {
         awaitReady(all);
     }
 
-    /** Starts a member on its data; waits until it serves, if most others run. */
+    /** Starts a member with its existing data, and waits until it is ready if a majority is running. */
     void restart(MemberProcess member) {
         kill(member);
         start(member, flagsToUse());
@@ -179,7 +185,7 @@ final class Members {
         for (MemberProcess member : some) {
             while (!member.isReady()) {
                 if (System.nanoTime() > deadline) {
-                    throw new IllegalStateException("member " + member.name() + " does not serve after "
+                    throw new IllegalStateException("member " + member.name() + " is not ready after "
                             + READY.toSeconds() + " s; its log:\n" + member.lastLogLines());
                 }
                 LockSupport.parkNanos(POLL_NANOS);

@@ -9,15 +9,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loopback ports of one cluster. Its first port is held open for as long as the cluster has the block, so that test runs
- * at the same time never share one, and a member that is started again finds its ports free. All lie below the ports from
- * which systems choose those of outgoing connections.
+ * Reserves a block of loopback ports for one cluster. The first port stays open for as long as the cluster has the
+ * block, so concurrent test runs never share a block, and a restarted member finds its ports free. All ports are below
+ * the ephemeral port range.
  */
 final class PortBlock implements AutoCloseable {
     private static final int LOWEST = 12_000;
     private static final int BLOCKS = 1_200;
 
-    /** Three for each of five members, and the one that is held. */
+    /** Three ports for each of five members, and the one that reserves the block. */
     private static final int SIZE = 16;
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -28,7 +28,7 @@ final class PortBlock implements AutoCloseable {
         this.held = held;
     }
 
-    /** @throws IllegalStateException if there are none */
+    /** @throws IllegalStateException if no block is free */
     static PortBlock take() {
         int start = ThreadLocalRandom.current().nextInt(BLOCKS);
         for (int i = 0; i < BLOCKS; i++) {

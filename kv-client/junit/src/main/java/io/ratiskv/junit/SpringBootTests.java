@@ -20,8 +20,9 @@ import org.springframework.test.context.support.TestPropertySourceUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Sets the endpoints of a test's cluster before Spring Boot processes {@code spring.config.import}, which happens earlier than
- * {@link SpringTests} and {@code @DynamicPropertySource} take effect. Boot creates one instance for each application.
+ * Sets the endpoints of a test's cluster before Spring Boot processes {@code spring.config.import}, which happens
+ * earlier than {@link SpringTests} and {@code @DynamicPropertySource} take effect. Boot creates one instance for each
+ * application.
  */
 final class SpringBootTests implements ApplicationListener<ApplicationEvent>, Ordered {
     /** The property source with the endpoints. */

@@ -15,9 +15,9 @@ import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 
 /**
- * Lets a Spring application under test use the cluster of its test class: {@code ratis-kv.endpoints} are those of the {@link
- * KvCluster} in a static field of the class, of one that it extends or of one around it. Spring finds this by {@code
- * spring.factories}, where there is Spring.
+ * Connects a Spring application under test to the cluster of its test class. It sets {@code ratis-kv.endpoints} to
+ * those of the {@link KvCluster} in a static field of the class, of a superclass or of an enclosing class. If Spring is
+ * present, it finds this class through {@code spring.factories}.
  */
 final class SpringTests implements ContextCustomizerFactory {
     @Override
@@ -29,8 +29,9 @@ final class SpringTests implements ContextCustomizerFactory {
     }
 
     /**
-     * Spring shares an application among the test classes for which these are equal, and so have the same cluster. That runs for
-     * as long as the application, which may begin before the first class and outlives the last one.
+     * Spring shares an application context among the test classes whose customizers are equal, which means that they
+     * have the same cluster. The cluster runs for as long as the context, which may start before the first class and
+     * outlives the last one.
      */
     private record Endpoints(KvCluster cluster) implements ContextCustomizer {
         @Override
@@ -42,7 +43,7 @@ final class SpringTests implements ContextCustomizerFactory {
                         + " test's KvCluster; use @SpringBootTest or a test slice instead of an initializer");
             }
             cluster.start();
-            // The first to be registered is the last to be destroyed: beans still use it when they end.
+            // Registered first, so that it is destroyed last: other beans still use the cluster while they shut down.
             ((DefaultSingletonBeanRegistry) context.getBeanFactory()).registerDisposableBean(ENDPOINTS, cluster::leave);
             sources.addFirst(new MapPropertySource(
                     "KvCluster of the test", Map.of(ENDPOINTS, String.join(",", cluster.endpoints()))));

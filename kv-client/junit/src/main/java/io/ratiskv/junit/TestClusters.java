@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the clusters in the static fields of a test class, of the classes that it extends and of those around it. */
+/** Finds the clusters in the static fields of a test class, of its superclasses and of its enclosing classes. */
 final class TestClusters {
     static final String ENDPOINTS = "ratis-kv.endpoints";
 

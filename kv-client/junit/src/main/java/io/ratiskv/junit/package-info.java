@@ -1,9 +1,9 @@
 /**
- * A real cluster for tests, on the machine that runs them. Read {@link io.ratiskv.junit.KvCluster} first.
+ * Runs a real cluster for tests, on the machine that runs them. Start with {@link io.ratiskv.junit.KvCluster}.
  *
- * <p>Members are processes with a class path of their own, whose jars travel inside this one: the application under test
- * has its own versions of Netty, protobuf, Micrometer and the like, and a member that is killed is really gone. No process
- * outlives the JVM of the tests, however that ends.
+ * <p>Members are separate processes with their own class path, whose jars are embedded in this library. The application
+ * under test can therefore use its own versions of Netty, protobuf, Micrometer and other libraries, and killing a
+ * member is a real crash. No process outlives the test JVM, even if that is killed.
  */
 @NullMarked
 package io.ratiskv.junit;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** As a user's test has it. */
+/** Uses the extension as an application's test does. */
 class KvClusterIT {
     @RegisterExtension
     static final KvCluster one = KvCluster.members(1);

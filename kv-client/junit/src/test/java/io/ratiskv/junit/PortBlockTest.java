@@ -14,7 +14,7 @@ class PortBlockTest {
         List<PortBlock> blocks = new ArrayList<>();
         try {
             Set<Integer> ports = new HashSet<>();
-            // So many that some would begin at the same place.
+            // Enough blocks that some would start their search at the same port.
             for (int i = 0; i < 100; i++) {
                 PortBlock block = PortBlock.take();
                 blocks.add(block);

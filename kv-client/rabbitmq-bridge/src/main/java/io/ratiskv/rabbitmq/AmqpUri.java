@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 
 /**
- * Parses {@code amqp://USER:PASSWORD@HOST:PORT/VHOST} strictly. {@link ConnectionFactory#setUri} falls back to {@code
- * guest} at {@code localhost} when it cannot read the host, and decodes passwords as ASCII.
+ * Parses {@code amqp://USER:PASSWORD@HOST:PORT/VHOST} strictly. Use it instead of {@link ConnectionFactory#setUri},
+ * which falls back to {@code guest} at {@code localhost} if it cannot parse the host, and decodes passwords as ASCII.
  */
 public final class AmqpUri {
     private static final Pattern PARTS = Pattern.compile("(?<scheme>(?i:amqps?))://"
@@ -29,9 +29,9 @@ public final class AmqpUri {
     private AmqpUri() {}
 
     /**
-     * Returns a factory for the broker that the URI names. Without a user the login is {@code guest}, and without a path
-     * the virtual host is {@code /}. With {@code amqps} the broker's certificate and host name are verified against the
-     * JVM's trust store.
+     * Returns a factory for the broker that the URI names. Without a user the login is {@code guest}, and without a
+     * path the virtual host is {@code /}. With {@code amqps} the broker's certificate and host name are verified
+     * against the JVM's trust store.
      *
      * @throws IllegalArgumentException if the URI is malformed or ambiguous; the message contains no part of it
      */
@@ -104,7 +104,7 @@ public final class AmqpUri {
         try {
             broker.useSslProtocol(SSLContext.getDefault());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalArgumentException("this Java cannot set up TLS: " + e.getMessage(), e);
+            throw new IllegalArgumentException("this JVM cannot set up TLS: " + e.getMessage(), e);
         }
         broker.enableHostnameVerification();
     }

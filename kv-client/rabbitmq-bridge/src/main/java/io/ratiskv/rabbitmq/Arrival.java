@@ -3,11 +3,11 @@ package io.ratiskv.rabbitmq;
 import io.ratiskv.client.Message;
 
 /**
- * A message from RabbitMQ that is not yet committed in the cluster.
+ * A message from RabbitMQ that has not been committed in the cluster yet.
  *
- * @param tag of its delivery
- * @param fingerprint see {@link Fingerprints#of}; empty if the message has no id
- * @param idIsTaken the target queue knows its id from a different message
+ * @param tag the delivery tag
+ * @param fingerprint see {@link Fingerprints#of}; empty if the message has no ID
+ * @param idIsTaken whether a different message in the target queue has already used its ID
  */
 record Arrival(long tag, boolean redelivered, Message message, String fingerprint, boolean idIsTaken) {
     Arrival withTakenId() {

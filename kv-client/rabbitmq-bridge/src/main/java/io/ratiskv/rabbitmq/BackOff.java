@@ -3,14 +3,14 @@ package io.ratiskv.rabbitmq;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Pauses that double until something succeeds. Thread: one. */
+/** Implements exponential backoff: the pause doubles until an attempt succeeds. Not thread-safe. */
 final class BackOff {
     private final long firstMillis;
     private final long maxMillis;
     private final CountDownLatch ended;
     private long nextMillis;
 
-    /** @param ended ends pauses */
+    /** @param ended interrupts a pause when it is released */
     BackOff(long firstMillis, long maxMillis, CountDownLatch ended) {
         this.firstMillis = firstMillis;
         this.maxMillis = maxMillis;

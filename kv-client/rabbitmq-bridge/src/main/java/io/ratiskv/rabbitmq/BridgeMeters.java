@@ -7,10 +7,14 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** Registers each {@link RouteMetric} of a bridge with Micrometer, tagged with {@code route}. The application provides Micrometer. */
+/**
+ * Registers each {@link RouteMetric} of a bridge with Micrometer, tagged with {@code route}. The application provides
+ * Micrometer.
+ */
 public final class BridgeMeters implements MeterBinder {
     private final RabbitBridge bridge;
 
+    /** Creates the metrics of the given bridge. */
     public BridgeMeters(RabbitBridge bridge) {
         this.bridge = bridge;
     }

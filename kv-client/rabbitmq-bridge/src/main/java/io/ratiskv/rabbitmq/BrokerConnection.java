@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A connection to RabbitMQ that does not recover by itself, and that closes in bounded time even if the broker reads nothing. */
+/**
+ * A connection to RabbitMQ without automatic recovery, which closes in bounded time even if the broker has stopped
+ * reading.
+ */
 final class BrokerConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RabbitBridge.class);
     private static final int CLOSE_MILLIS = 2_000;
@@ -18,7 +21,9 @@ final class BrokerConnection implements AutoCloseable {
     /** Replaces the client's default of ten minutes. */
     private static final int RPC_TIMEOUT_MILLIS = 60_000;
 
-    /** Above RabbitMQ's largest message: the client drops the connection at this size, and the route could not skip it. */
+    /**
+     * Above RabbitMQ's largest message: the client drops the connection at this size, and the route could not skip it.
+     */
     private static final int BODY_BYTES_MAX = (512 << 20) + 1;
 
     private final Connection connection;
@@ -50,7 +55,9 @@ final class BrokerConnection implements AutoCloseable {
         return connection;
     }
 
-    /** The timeout of {@link Connection#abort} does not cover its write, which waits behind a publisher that is blocked. */
+    /**
+     * The timeout of {@link Connection#abort} does not cover its write, which waits behind a publisher that is blocked.
+     */
     @Override
     public void close() {
         Thread closer = new Thread(

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Digests that are equal for two copies of a message. Bridges of different versions must compute the same ones. */
+/**
+ * Computes digests that are equal for two copies of a message. Bridges of different versions must compute the same
+ * digests.
+ */
 final class Fingerprints {
     /** Quorum queues change these headers when they redeliver a message. */
     private static final Set<String> DELIVERY_HEADERS = Set.of(MessageForm.DELIVERY_COUNT, "x-acquired-count");

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Values of RabbitMQ's headers as text: plain ones as they are, times in ISO 8601, bytes in Base64, tables and lists as JSON. */
+/**
+ * Converts the values of RabbitMQ's headers to text: simple values unchanged, timestamps in ISO 8601, bytes in Base64,
+ * and tables and lists as JSON.
+ */
 final class HeaderText {
     private static final int DEPTH_MAX = 20;
 

@@ -25,15 +25,15 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits messages from RabbitMQ to the cluster in batches, in their order, and acknowledges them afterwards. A refused batch is
- * halved until it is accepted or consists of the one message that the refusal is about.
+ * Commits messages from RabbitMQ to the cluster in batches, in their order, and acknowledges them afterwards. A
+ * rejected batch is halved until it is accepted, or until it contains only the message that causes the rejection.
  *
- * <p>While the cluster takes nothing, the relay holds its deliveries, and requeues them before RabbitMQ's consumer timeout. Each
- * requeue may count towards the delivery limit of a quorum queue, so the relay does not consume again until the cluster has
- * taken a copy of the first message.
+ * <p>While the cluster accepts no messages, the relay holds its deliveries, and requeues them before RabbitMQ's
+ * consumer timeout expires. Each requeue may count towards the delivery limit of a quorum queue, so the relay does not
+ * consume again until the cluster has accepted a copy of the first message.
  */
 final class InboundRelay implements Relay {
-    /** With their receipts, as many operations as a transaction may have by default. */
+    /** Together with their receipts, these messages reach the default limit on operations in a transaction. */
     private static final int BATCH_MESSAGES_MAX = 64;
 
     private static final long BATCH_BYTES_MAX = 1 << 20;
@@ -41,7 +41,7 @@ final class InboundRelay implements Relay {
     private static final long PAUSE_FIRST_MILLIS = 20;
     private static final long PAUSE_MAX_MILLIS = 2_000;
 
-    /** The route stops rather than hold more messages that the cluster cannot take. */
+    /** The route stops rather than hold more messages that the cluster cannot accept. */
     private static final int SKIPPED_MAX = 100;
 
     /** The route stops rather than let a skipped message reach the delivery limit of a quorum queue, by default 20. */
@@ -60,9 +60,11 @@ final class InboundRelay implements Relay {
 
     private int batchLimit = BATCH_MESSAGES_MAX;
     private boolean waitsForCluster;
-    /** A requeued message that the cluster must take before the relay consumes again. */
+    /** A requeued message that the cluster must accept before the relay consumes again. */
     private @Nullable Arrival probe;
-    /** After a requeue the relay takes one message at a time, until this many in a row were committed without waiting. */
+    /**
+     * After a requeue the relay takes one message at a time, until this many in a row were committed without waiting.
+     */
     private int singleMessagesLeft;
 
     private @Nullable String skippedProblem;
@@ -282,7 +284,10 @@ final class InboundRelay implements Relay {
         }
     }
 
-    /** RabbitMQ delivers the message again: then it is dropped as a second copy if it has an id, and else carried twice. */
+    /**
+     * RabbitMQ redelivers the message afterwards. It is then dropped as a duplicate if it has an ID, and is otherwise
+     * forwarded twice.
+     */
     private void commitProbe() throws InterruptedException {
         while (probe != null) {
             try {
@@ -290,7 +295,7 @@ final class InboundRelay implements Relay {
                 count(List.of(probe));
                 probe = null;
             } catch (DuplicateMessageException duplicate) {
-                // The cluster checks ids before space. What becomes of the message is decided when it is redelivered.
+                // The cluster checks IDs before space. The message is handled when it is redelivered.
                 probe = null;
             } catch (KvException refusal) {
                 if (refusal instanceof InvalidRequestException
@@ -326,7 +331,7 @@ final class InboundRelay implements Relay {
         if (skipped > SKIPPED_MAX) {
             throw new RouteStoppedException(advice + ", with " + SKIPPED_MAX + " more such messages");
         } else if (deliveryCount.matches("[0-9]{1,9}") && Integer.parseInt(deliveryCount) >= SKIPPED_DELIVERIES_MAX) {
-            throw new RouteStoppedException(advice + ", whose delivery limit could delete it if the route went on");
+            throw new RouteStoppedException(advice + ", whose delivery limit could delete it if the route continued");
         }
         skippedProblem = advice;
         figures.messageProblem(advice);

@@ -23,11 +23,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts messages between the two systems. The cluster's headers are text. RabbitMQ's headers have types, and its messages
- * also have properties, which become headers whose names begin with {@link #PROPERTY}.
+ * Converts messages between the two systems. The cluster's headers are text. RabbitMQ's headers are typed, and its
+ * messages also have properties, which become headers whose names start with {@link #PROPERTY}.
  */
 final class MessageForm {
-    /** Begins the names of headers that are properties at RabbitMQ. */
+    /** The prefix of the headers that represent RabbitMQ properties. */
     static final String PROPERTY = "amqp.";
 
     static final String EXCHANGE = PROPERTY + "exchange";
@@ -41,25 +41,31 @@ final class MessageForm {
     /** Set by quorum queues: how often the message was delivered before. */
     static final String DELIVERY_COUNT = "x-delivery-count";
 
-    /** The cluster queues that a message has left through a bridge, a line each, oldest first. */
+    /** The cluster queues that a message has left through a bridge, one on each line, oldest first. */
     static final String PASSED = "ratis-kv.passed";
 
     /** The message's number in the cluster. */
     static final String ID = "ratis-kv.id";
 
-    /** At RabbitMQ: the routing key of a message that was published with another one. */
+    /** In RabbitMQ: the original routing key of a message that was published with a different one. */
     static final String OWN_ROUTING_KEY = "ratis-kv.routing-key";
 
     private static final String DERIVED_ID = "amqp:";
     private static final int PERSISTENT = 2;
 
-    /** RabbitMQ has one byte for the length of a property, a routing key and a header's name; the cluster's limit is the same. */
+    /**
+     * RabbitMQ has one byte for the length of a property, a routing key and a header's name; the cluster's limit is the
+     * same.
+     */
     private static final int SHORT_BYTES_MAX = 255;
 
     /** Keeps {@link #PASSED} within the limit of headers. */
     private static final int PASSED_MAX = 16;
 
-    /** A message that has left the same queue this often is probably in a loop. That is a guess, so it is only delayed. */
+    /**
+     * A message that has left the same queue this often is probably in a loop. This is a heuristic, so the message is
+     * only delayed.
+     */
     private static final int LOOP_PASSES = 4;
 
     private static final Duration LOOP_DELAY = Duration.ofMinutes(1);
@@ -149,7 +155,10 @@ final class MessageForm {
         }
     }
 
-    /** The client would refuse it only after it has used a sequence number, and then match confirms to the wrong messages. */
+    /**
+     * The client would refuse it only after it has used a sequence number, and then match confirms to the wrong
+     * messages.
+     */
     private static void requireOneFrame(BasicProperties properties, int frameBytesMax) {
         try {
             if (frameBytesMax > 0 && properties.toFrame(0, 0).size() > frameBytesMax) {
@@ -232,7 +241,7 @@ final class MessageForm {
         return value == null ? message : message.header(PROPERTY + property, value);
     }
 
-    /** RabbitMQ accepts only numbers as expirations. Zero means "at once" there and "never" in the cluster. */
+    /** RabbitMQ accepts only numbers as expirations. Zero means "immediately" there and "never" in the cluster. */
     private static Duration timeToLive(@Nullable String expiration) {
         if (expiration == null) {
             return Duration.ZERO;

@@ -18,9 +18,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * Takes messages from a queue of the cluster and hands them to a {@link Publisher}. The bridge keeps a message until RabbitMQ has
- * answered for it, however long that takes. Messages that are unconfirmed when the connection is lost return to the queue, and
- * are published again with the same message id.
+ * Consumes a queue of the cluster and passes its messages to a {@link Publisher}. The bridge holds a message until
+ * RabbitMQ has responded to it, however long that takes. Messages that are unconfirmed when the connection is lost
+ * return to the queue, and are published again with the same message ID.
  */
 final class OutboundRelay implements Relay {
     private static final Duration POLL = Duration.ofMillis(100);

@@ -3,13 +3,15 @@ package io.ratiskv.rabbitmq;
 import static java.util.Objects.requireNonNull;
 
 /**
- * From a queue of the cluster to an exchange of RabbitMQ. Immutable; the methods return changed copies.
+ * A route from a queue of the cluster to a RabbitMQ exchange. It is immutable; the methods return modified copies.
  *
- * @param queue of the cluster
- * @param exchange empty: the default one, where the routing key is the name of a queue
- * @param routingKey empty: each message is published with its own routing key
+ * @param queue the source queue in the cluster
+ * @param exchange the target exchange; empty for the default exchange, where the routing key is the name of a queue
+ * @param routingKey the routing key to publish with; empty to use each message's own routing key
+ * @param prefetch the maximum number of messages in flight, 1 to 1,000
  */
 public record OutboundRoute(String queue, String exchange, String routingKey, int prefetch) implements Route {
+    /** Validates the components. */
     public OutboundRoute {
         requireNonNull(queue, "queue");
         requireNonNull(exchange, "exchange");
@@ -17,20 +19,22 @@ public record OutboundRoute(String queue, String exchange, String routingKey, in
         Route.checkedPrefetch(prefetch);
     }
 
-    /** To the queue of the same name at RabbitMQ. */
+    /** Returns a route from the given queue of the cluster to the RabbitMQ queue of the same name. */
     public static OutboundRoute from(String queue) {
         return new OutboundRoute(queue, "", queue, PREFETCH);
     }
 
+    /** Returns a copy that publishes to the given RabbitMQ queue, through the default exchange. */
     public OutboundRoute toQueue(String rabbitQueue) {
         return new OutboundRoute(queue, "", rabbitQueue, prefetch);
     }
 
+    /** Returns a copy that publishes to the given exchange, with a fixed routing key. */
     public OutboundRoute toExchange(String newExchange, String newRoutingKey) {
         return new OutboundRoute(queue, newExchange, newRoutingKey, prefetch);
     }
 
-    /** To an exchange, with the routing key of each message. */
+    /** Returns a copy that publishes to the given exchange, with each message's own routing key. */
     public OutboundRoute toExchange(String newExchange) {
         return toExchange(newExchange, "");
     }
@@ -39,6 +43,7 @@ public record OutboundRoute(String queue, String exchange, String routingKey, in
         return !exchange.isEmpty() && routingKey.isEmpty();
     }
 
+    /** Returns a copy with the given maximum number of messages in flight, 1 to 1,000. */
     public OutboundRoute prefetch(int newPrefetch) {
         return new OutboundRoute(queue, exchange, routingKey, newPrefetch);
     }

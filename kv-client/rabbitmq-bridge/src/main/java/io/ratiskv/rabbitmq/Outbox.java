@@ -20,28 +20,29 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of an outbound route that RabbitMQ has not confirmed. Decides which one is published next, and what each answer
- * of the broker means for it:
+ * Tracks the messages of an outbound route that RabbitMQ has not confirmed. It decides which message is published next,
+ * and how each response of the broker affects it:
  *
  * <ul>
- *   <li>A confirm settles the message as done.
- *   <li>A refusal that depends on the broker (a full or missing queue, a missing permission) makes the message wait, and counts
- *       no failure.
- *   <li>A refusal that depends on the message (no binding matches, it is malformed) counts a failure.
- *   <li>A closed channel does not name its cause, so the unconfirmed messages are then published one at a time.
+ *   <li>A confirm acknowledges the message in the cluster.
+ *   <li>A rejection that depends on the broker (a full or missing queue, a missing permission) makes the message wait,
+ *       and counts no failure.
+ *   <li>A rejection that depends on the message (no binding matches, or it is malformed) counts a failure.
+ *   <li>A closed channel does not identify the message that caused it, so the unconfirmed messages are then published
+ *       one at a time.
  * </ul>
  *
- * <p>The cluster delivers one message of a group at a time, so reordering here keeps the order of groups. Bounded by the
- * prefetch. Thread-safe; does no I/O.
+ * <p>The cluster delivers one message of a group at a time, so reordering here preserves the order within groups. The
+ * size is bounded by the prefetch. Thread-safe; does no I/O.
  */
 final class Outbox {
-    /** Begins the failure reason of a message that RabbitMQ refuses for its content. */
+    /** The prefix of the failure reason of a message that RabbitMQ rejects because of its content. */
     private static final String REFUSED = "RabbitMQ cannot take it: ";
 
     private static final Duration RETRY_FIRST = Duration.ofMillis(100);
     private static final Duration RETRY_MAX = Duration.ofSeconds(5);
 
-    /** If messages have different targets, one that was refused this often gives up its prefetch slot. */
+    /** If messages have different targets, one that was rejected this often releases its prefetch slot. */
     private static final int REFUSALS_BEFORE_POSTPONING = 3;
 
     private static final Duration POSTPONE_FIRST = Duration.ofSeconds(1);
@@ -102,7 +103,7 @@ final class Outbox {
 
     synchronized void add(Publication publication) {
         if (publication.delivery.message().deliveries() > 1) {
-            // The cluster has taken back an earlier delivery, for instance after a lost lease.
+            // The cluster has revoked an earlier delivery, for example after a lease expired.
             removeWaiting(ready.iterator(), publication.id());
             removeWaiting(backingOff.iterator(), publication.id());
         }
@@ -126,7 +127,8 @@ final class Outbox {
     }
 
     /**
-     * Returns the message to publish now, which from here on counts as unconfirmed; empty if there is none within the timeout.
+     * Returns the message to publish now, which from here on counts as unconfirmed; empty if there is none within the
+     * timeout.
      *
      * @param sequenceNumber of the channel's next publication
      */
@@ -296,7 +298,7 @@ final class Outbox {
         notifyAll();
     }
 
-    /** Publishes nothing more; answers to earlier publications still count. */
+    /** Stops publishing; responses to earlier publications are still processed. */
     synchronized void stopPublishing() {
         publishing = false;
     }

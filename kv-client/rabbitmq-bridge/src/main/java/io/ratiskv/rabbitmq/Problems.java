@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
 final class Problems {
     private Problems() {}
 
-    /** @param broker whose password is not printed */
+    /** @param broker the broker to name in the text; its password is never included */
     static String words(Throwable failure, ConnectionFactory broker) {
         String address = broker.getHost() + ":" + broker.getPort();
         if (failure instanceof AuthenticationFailureException
@@ -21,7 +21,7 @@ final class Problems {
             return "RabbitMQ at " + address + " refuses the login of " + broker.getUsername() + " to virtual host "
                     + broker.getVirtualHost();
         } else if (failure instanceof ConnectException || failure instanceof TimeoutException) {
-            return "no RabbitMQ answers at " + address;
+            return "RabbitMQ does not respond at " + address;
         } else if (failure instanceof UnknownHostException) {
             return "host " + broker.getHost() + " is not known";
         } else if (failure instanceof ShutdownSignalException closed) {

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
- * Publishes the messages of an {@link Outbox} and passes RabbitMQ's answers to it, until the outbox is closed or the connection
- * fails. Thread: its own, because a write blocks for as long as the broker has a resource alarm.
+ * Publishes the messages of an {@link Outbox} and passes RabbitMQ's responses to it, until the outbox is closed or the
+ * connection fails. It runs on its own thread, because a write blocks for as long as the broker has a resource alarm.
  */
 final class Publisher implements Callable<Boolean> {
     /** How soon a closed channel, or the end of a backoff, is noticed. */

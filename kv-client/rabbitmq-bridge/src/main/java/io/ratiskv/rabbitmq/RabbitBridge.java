@@ -16,8 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Carries messages between queues of a cluster and of RabbitMQ, at least once, with message ids that identify second
- * copies. Several may run with the same routes; within a group, order holds outbound, and inbound while one runs.
+ * Forwards messages between the queues of a cluster and RabbitMQ. Delivery is at least once, and message IDs identify
+ * duplicates. Several bridges may run the same routes. The order within a group is preserved on outbound routes, and on
+ * inbound routes while only one bridge runs.
  *
  * <pre>{@code
  * ConnectionFactory broker = AmqpUri.parse("amqp://user:password@broker:5672");
@@ -27,7 +28,7 @@ import java.util.concurrent.TimeoutException;
  * }
  * }</pre>
  *
- * <p>Thread: any. Each route has a connection and threads of its own, so that one that is held up holds up no other.
+ * <p>This class is thread-safe. Each route has its own connection and threads, so a blocked route delays no other.
  */
 public final class RabbitBridge implements AutoCloseable {
     /** A third of RabbitMQ's default consumer timeout. */
@@ -58,11 +59,12 @@ public final class RabbitBridge implements AutoCloseable {
     }
 
     /**
-     * Starts all routes, and returns before they are connected; {@link #status} has their state.
+     * Starts all routes, and returns without waiting for them to connect. Use {@link #status} to see their state.
      *
-     * @param db stays open as long as the bridge; the caller closes it
-     * @param broker where RabbitMQ is, and who logs in there
-     * @throws KvException if the cluster does not answer
+     * @param db the client, which must stay open for as long as the bridge; the caller closes it
+     * @param broker the address and credentials of RabbitMQ
+     * @param routes the routes to run
+     * @throws KvException if the cluster does not respond
      */
     public static RabbitBridge start(KvClient db, ConnectionFactory broker, List<Route> routes) {
         return start(db, broker, routes, HOLD_MAX);
@@ -76,9 +78,9 @@ public final class RabbitBridge implements AutoCloseable {
     }
 
     /**
-     * Looks at both ends of each route without carrying anything.
+     * Checks that both ends of each route exist, without forwarding any message.
      *
-     * @return by route: what is missing; empty: nothing
+     * @return for each route, what is missing, or empty if nothing is
      */
     public static Map<Route, Optional<String>> check(KvClient db, ConnectionFactory broker, List<Route> routes) {
         Map<Route, Optional<String>> found = new LinkedHashMap<>();
@@ -98,12 +100,15 @@ public final class RabbitBridge implements AutoCloseable {
         }
     }
 
-    /** The status of each route, in the order in which they were given. */
+    /** Returns the status of each route, in the order in which the routes were given. */
     public List<RouteStatus> status() {
         return figures.stream().map(RouteFigures::status).toList();
     }
 
-    /** The problem of each route that has one, a line each; empty if none has. See {@link RouteStatus#problem}. */
+    /**
+     * Returns the problems of all routes, one on each line, or empty if there are none. See
+     * {@link RouteStatus#problem}.
+     */
     public Optional<String> trouble() {
         return status().stream()
                 .flatMap(

@@ -20,14 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Distinguishes a second copy of a message from a different message with the same id. RabbitMQ does not require ids to be
+ * Distinguishes a duplicate of a message from a different message with the same ID. RabbitMQ does not require IDs to be
  * unique, and its {@code redelivered} flag says only that a message was delivered before, not that it was committed.
  *
- * <p>The commit that sends a message also sends a receipt: an empty message to {@code QUEUE.bridge-receipts} that expires at
- * once, and whose id is the message's fingerprint. The cluster remembers that id, and so refuses a second copy from any bridge.
- * The message itself keeps its id, which consumers and older bridges rely on, unless a different message has taken it.
+ * <p>The commit that sends a message also sends a receipt: an empty message to {@code QUEUE.bridge-receipts} that
+ * expires immediately, and whose ID is the message's fingerprint. The cluster remembers that ID, and therefore rejects
+ * a duplicate from any bridge. The message itself keeps its ID, which consumers and older bridges rely on, unless a
+ * different message has already used it.
  *
- * <p>Without a receipt queue, the fingerprint replaces the id of every message. Thread: one.
+ * <p>Without a receipt queue, the fingerprint replaces the ID of every message. Not thread-safe.
  */
 final class Receipts {
     private static final Logger LOG = LoggerFactory.getLogger(RabbitBridge.class);
@@ -44,7 +45,9 @@ final class Receipts {
     private final String queue;
 
     private @Nullable String unavailable;
-    /** Fingerprints of the target's messages without a receipt, up to {@link #searchedId}; cleared by {@link #prepare}. */
+    /**
+     * Fingerprints of the target's messages without a receipt, up to {@link #searchedId}; cleared by {@link #prepare}.
+     */
     private final Set<String> found = new HashSet<>();
 
     private long searchedId;
@@ -114,15 +117,18 @@ final class Receipts {
         return Message.to(queue).timeToLive(TIME_TO_LIVE);
     }
 
-    /** Whether the message, which was refused in a commit of its own, is certainly a second copy. */
+    /** Whether the message, which was rejected in a commit of its own, is certainly a duplicate. */
     boolean isCopy(Arrival arrival, DuplicateMessageException refusal) {
         boolean fingerprintIsKnown = refusal.queue().equals(queue) || arrival.idIsTaken() || unavailable != null;
         return fingerprintIsKnown || (arrival.redelivered() && isInTarget(arrival.message()));
     }
 
-    /** An older bridge writes no receipts: the only evidence of its commit is the message itself, until that is consumed. */
+    /**
+     * An older bridge writes no receipts: the only evidence of its commit is the message itself, until that is
+     * consumed.
+     */
     private boolean isInTarget(Message message) {
-        // Ids rise over all queues.
+        // Message numbers increase across all queues.
         long newestId = queues.send(emptyReceipt());
         searchedId = Math.max(searchedId, newestId - SEARCHED_IDS_MAX);
         try {

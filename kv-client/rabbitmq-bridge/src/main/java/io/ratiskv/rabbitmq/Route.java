@@ -1,17 +1,24 @@
 package io.ratiskv.rabbitmq;
 
-/** A way for messages, in one direction. */
+/**
+ * A route along which the bridge forwards messages in one direction: an {@link OutboundRoute} or an
+ * {@link InboundRoute}.
+ */
 public sealed interface Route permits OutboundRoute, InboundRoute {
-    /** Messages that may be on their way at a time by default. */
+    /** The default for the maximum number of messages in flight. */
     int PREFETCH = 100;
 
-    /** As it is logged and typed: {@code orders -> orders}. */
+    /** Returns the name that identifies the route in logs and metrics, such as {@code orders -> orders at RabbitMQ}. */
     String name();
 
-    /** Most messages on their way at a time, 1 to 1,000. */
+    /** Returns the maximum number of messages in flight, 1 to 1,000. */
     int prefetch();
 
-    /** @throws IllegalArgumentException if it is out of bounds */
+    /**
+     * Validates a prefetch value and returns it.
+     *
+     * @throws IllegalArgumentException if it is not between 1 and 1,000
+     */
     static int checkedPrefetch(int prefetch) {
         if (prefetch < 1 || prefetch > 1_000) {
             throw new IllegalArgumentException("prefetch must be 1 to 1000, is " + prefetch);

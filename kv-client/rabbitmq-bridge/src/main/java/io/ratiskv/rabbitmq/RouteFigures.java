@@ -146,7 +146,10 @@ final class RouteFigures {
                 skipped);
     }
 
-    /** Logs at most one warning a second, and the same one once a minute: a full queue comes and goes many times a second. */
+    /**
+     * Logs at most one warning a second, and the same one once a minute, because a queue can become full and free many
+     * times a second.
+     */
     private final class Warnings {
         private @Nullable String last;
         private long lastNanos;

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a route on a connection of its own, and reconnects with backoff when that is lost. Thread: its own. */
+/** Runs a route on its own thread and connection, and reconnects with backoff when the connection is lost. */
 final class RouteRunner implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(RouteRunner.class);
     private static final long PAUSE_FIRST_MILLIS = 200;

@@ -4,16 +4,21 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The status of a route.
+ * A snapshot of the state and the counters of a route.
  *
- * @param problem why the route is not running; of a running route, why a message was not carried in the last minute
- * @param carried messages that the other side has confirmed
- * @param returned publications that RabbitMQ returned or refused; the message is published again later
- * @param duplicates second copies from RabbitMQ that were dropped
- * @param rejected messages that the cluster cannot take and that were rejected to RabbitMQ
- * @param withoutId messages that came without an id: after a failure they may be sent twice
- * @param stalled how long the route has been neither running nor carrying a message; zero while it runs
- * @param skipped messages that the cluster cannot take and that the route now leaves unacknowledged in RabbitMQ
+ * @param route the route
+ * @param state its current state
+ * @param problem why the route is not running or, for a running route, why a message was not forwarded in the last
+ *     minute
+ * @param carried the number of messages that the target has confirmed
+ * @param returned the number of publications that RabbitMQ returned or rejected; such a message is published again
+ *     later
+ * @param duplicates the number of duplicates from RabbitMQ that were dropped
+ * @param rejected the number of messages that the cluster cannot accept and that were rejected to RabbitMQ
+ * @param withoutId the number of messages that arrived without an ID; after a failure, they may be forwarded twice
+ * @param stalled how long the route has been neither running nor forwarding a message; zero while it is running
+ * @param skipped the number of messages that the cluster cannot accept and that the route currently leaves
+ *     unacknowledged in RabbitMQ
  */
 public record RouteStatus(
         Route route,
@@ -26,7 +31,7 @@ public record RouteStatus(
         long withoutId,
         Duration stalled,
         int skipped) {
-    /** A status without a stall and without skipped messages. */
+    /** Creates a status without a stall and without skipped messages. */
     public RouteStatus(
             Route route,
             State state,
@@ -39,15 +44,15 @@ public record RouteStatus(
         this(route, state, problem, carried, returned, duplicates, rejected, withoutId, Duration.ZERO, 0);
     }
 
-    /** What a route does. */
+    /** The state of a route. */
     public enum State {
-        /** Tries to reach RabbitMQ, or waits for what {@link #problem} names. */
+        /** The route is connecting to RabbitMQ, or is waiting for the {@link #problem} to be solved. */
         CONNECTING,
-        /** Carries messages as they come. */
+        /** The route forwards messages as they arrive. */
         RUNNING,
         /** Messages wait because the target is full, RabbitMQ has a resource alarm, or the cluster is unavailable. */
         BLOCKED,
-        /** Closed, or ended by a problem that an operator must solve. */
+        /** The route was closed, or has stopped because of a problem that an operator must solve. */
         STOPPED
     }
 }

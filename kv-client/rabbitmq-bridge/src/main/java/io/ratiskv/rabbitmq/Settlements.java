@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends settlements to the cluster, and repeats those that fail: an unsettled message would hold up its group and occupy a
- * prefetch slot. Bounded by the prefetch. Thread-safe; never blocks.
+ * Sends settlements to the cluster, and retries those that fail, because an unsettled message would block its group and
+ * occupy a prefetch slot. The size is bounded by the prefetch. Thread-safe; never blocks.
  */
 final class Settlements {
     private final RouteFigures figures;
@@ -30,7 +30,7 @@ final class Settlements {
         send(settlement);
     }
 
-    /** Sends again what has failed since the last call. */
+    /** Resends the settlements that have failed since the last call. */
     void retry() {
         List<Supplier<CompletableFuture<Void>>> again;
         synchronized (this) {
@@ -44,7 +44,7 @@ final class Settlements {
         return open == 0;
     }
 
-    /** Ignores later answers, which must not change the status of the route's next connection. */
+    /** Ignores later responses, which must not change the status of the route's next connection. */
     synchronized void close() {
         closed = true;
     }

@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Consumes a queue of RabbitMQ on one channel, and tracks the unacknowledged deliveries. Thread: one, besides the client's. */
+/**
+ * Consumes a RabbitMQ queue on one channel, and tracks the unacknowledged deliveries. It is used by one thread, in
+ * addition to the callbacks of the RabbitMQ client.
+ */
 final class Subscription {
     private final Channel channel;
     private final String queue;
@@ -36,8 +39,8 @@ final class Subscription {
     }
 
     /**
-     * Starts to consume, or changes the prefetch. RabbitMQ fixes a consumer's prefetch when it starts, so a change takes a new
-     * consumer, as does freeing the slots of skipped deliveries.
+     * Starts to consume, or changes the prefetch. RabbitMQ fixes a consumer's prefetch when it starts, so a change
+     * takes a new consumer, as does freeing the slots of skipped deliveries.
      */
     void consume(int newPrefetch) throws IOException {
         if (newPrefetch == prefetch && 2 * skippedByThisConsumer < prefetch) {
@@ -103,7 +106,9 @@ final class Subscription {
         return oldest == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - oldest.getValue());
     }
 
-    /** Ends the subscription. Since RabbitMQ 4.3 a nack, unlike a closed channel, does not count as a failed delivery. */
+    /**
+     * Ends the subscription. Since RabbitMQ 4.3 a nack, unlike a closed channel, does not count as a failed delivery.
+     */
     void requeueAll() throws IOException {
         if (consumerTag != null) {
             channel.basicCancel(consumerTag);

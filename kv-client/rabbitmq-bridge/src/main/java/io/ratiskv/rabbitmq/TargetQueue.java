@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 
-/** Commits the messages of an inbound route to the cluster's queue. Thread: one. */
+/** Commits the messages of an inbound route to the cluster's queue. Not thread-safe. */
 final class TargetQueue {
     /** How soon a changed dedupe time, permission or log format takes effect. */
     private static final long REFRESH_NANOS = Duration.ofMinutes(1).toNanos();
@@ -32,7 +32,7 @@ final class TargetQueue {
     private static final long RESOLVE_NANOS_MAX = Duration.ofMinutes(5).toNanos();
     private static final long RESOLVE_PAUSE_MILLIS = 500;
 
-    /** Of the numeric fields of a stored message, and of a derived id with its header. */
+    /** The size of the numeric fields of a stored message, and of a derived ID with its header. */
     private static final int OVERHEAD_BYTES_MAX = 100;
 
     private final KvClient db;
@@ -89,7 +89,9 @@ final class TargetQueue {
         }
     }
 
-    /** Below log format 5 the cluster refuses routing keys, and older members report the field as an invalid argument. */
+    /**
+     * Below log format 5 the cluster refuses routing keys, and older members report the field as an invalid argument.
+     */
     private void sendWithKeysIfPossible(List<Message> messages) throws InterruptedException {
         if (takesRoutingKeys
                 && messages.stream().anyMatch(message -> !message.routingKey().isEmpty())) {
@@ -121,7 +123,7 @@ final class TargetQueue {
         }
     }
 
-    /** Sending again without an answer would duplicate the messages that have no id. */
+    /** Determines the outcome of a commit, because resending blindly would duplicate the messages that have no ID. */
     private Resolution resolve(OutcomeUnknownException unknown) throws InterruptedException {
         long begunNanos = System.nanoTime();
         while (System.nanoTime() - begunNanos < RESOLVE_NANOS_MAX) {
@@ -143,7 +145,7 @@ final class TargetQueue {
 
     /** Whether the message, which was refused in a commit of its own, would not fit even if the queue were empty. */
     boolean neverFits(Message message, QueueFullException refusal) {
-        // The refusal tells its two limits apart only in words.
+        // Only the message of the exception distinguishes the two limits.
         boolean limitIsBytes = String.valueOf(refusal.getMessage()).endsWith(" bytes of messages");
         return refusal.queue().equals(queue) && limitIsBytes && bytesMax(message) > refusal.limit();
     }

@@ -5,11 +5,14 @@ import com.rabbitmq.client.Connection;
 import java.io.IOException;
 import java.util.concurrent.TimeoutException;
 
-/** Whether RabbitMQ has what a route needs. Declares nothing: that is for those who own it. */
+/**
+ * Checks that RabbitMQ has the queue or exchange that a route needs. It declares nothing, which is left to their
+ * owners.
+ */
 final class Topology {
     private Topology() {}
 
-    /** @throws IOException if it is missing; only the channel that asked is closed for that */
+    /** @throws IOException if it is missing; RabbitMQ then closes only the channel of this check */
     static void check(Connection connection, Route route) throws IOException, TimeoutException {
         Channel channel = openChannel(connection);
         if (route instanceof InboundRoute inbound) {

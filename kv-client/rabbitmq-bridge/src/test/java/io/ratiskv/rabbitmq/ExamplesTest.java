@@ -13,7 +13,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What people are shown compiles. */
+/** Checks that the examples in the documentation compile. */
 class ExamplesTest {
     private static final Path ROOT = Path.of("..", "..");
 

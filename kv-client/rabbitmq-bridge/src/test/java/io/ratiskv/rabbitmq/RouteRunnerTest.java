@@ -18,7 +18,10 @@ class RouteRunnerTest {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, calls));
     }
 
-    /** Its socket is full: RabbitMQ reads nothing of those who publish while it is short of memory. */
+    /**
+     * Returns a connection whose socket buffer is full, as when RabbitMQ stops reading from publishers during a memory
+     * alarm.
+     */
     private Connection blocked() {
         Channel channel = fake(Channel.class, (proxy, method, arguments) -> null);
         return fake(Connection.class, (proxy, method, arguments) -> {

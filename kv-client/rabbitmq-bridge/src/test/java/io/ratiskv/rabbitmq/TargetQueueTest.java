@@ -27,7 +27,9 @@ class TargetQueueTest {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, calls));
     }
 
-    /** Of a cluster that has no receipt queue, and refuses the given messages as invalid. */
+    /**
+     * Returns the target queue of a cluster that has no receipt queue, and that rejects the given messages as invalid.
+     */
     private TargetQueue target(Predicate<Message> invalid) {
         Queues queues = fake(Queues.class, (proxy, method, arguments) -> {
             throw new QueueNotFoundException("there is no such queue", "orders.bridge-receipts", null);

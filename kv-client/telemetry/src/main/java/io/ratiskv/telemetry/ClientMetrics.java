@@ -10,19 +10,25 @@ import io.ratiskv.client.Queues;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gauges of a client: {@code ratis.kv.client.watch.lag} ({@link KvClient#watchLag}), and {@code ratis.kv.client.consumers},
- * {@code ratis.kv.client.consumers.stalled} and {@code ratis.kv.client.handlers.abandoned} ({@link Queues#consumers}).
- * {@link MicrometerObserver} measures calls and messages.
+ * Registers the gauges of a client with Micrometer: {@code ratis.kv.client.watch.lag} (see {@link KvClient#watchLag}),
+ * and {@code ratis.kv.client.consumers}, {@code ratis.kv.client.consumers.stalled} and
+ * {@code ratis.kv.client.handlers.abandoned} (see {@link Queues#consumers}). To measure calls and messages, use
+ * {@link MicrometerObserver}.
  */
 public final class ClientMetrics implements MeterBinder {
     private final KvClient client;
     private final Tags tags;
 
+    /** Creates the gauges without additional tags. */
     public ClientMetrics(KvClient client) {
         this(client, Tags.empty());
     }
 
-    /** @param tags to tell several clients of an application apart */
+    /**
+     * Creates the gauges with additional tags.
+     *
+     * @param tags distinguish several clients of one application
+     */
     public ClientMetrics(KvClient client, Tags tags) {
         this.client = client;
         this.tags = tags;
@@ -36,7 +42,7 @@ public final class ClientMetrics implements MeterBinder {
                         TimeUnit.NANOSECONDS,
                         open -> open.watchLag().toNanos())
                 .tags(tags)
-                .description("How late the slowest watch is")
+                .description("Lag of the slowest watch")
                 .register(registry);
         for (ConsumerGauge gauge : ConsumerGauge.values()) {
             Gauge.builder("ratis.kv.client." + gauge.suffix, client, gauge::measure)

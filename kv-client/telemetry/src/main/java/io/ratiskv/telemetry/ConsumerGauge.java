@@ -3,7 +3,7 @@ package io.ratiskv.telemetry;
 import io.ratiskv.client.ConsumerState;
 import io.ratiskv.client.KvClient;
 
-/** The gauges of a client's consumers, for both metrics libraries. */
+/** Defines the gauges of a client's consumers, for both Micrometer and OpenTelemetry. */
 enum ConsumerGauge {
     OPEN("consumers", "Open consumers of queues"),
     STALLED("consumers.stalled", "Consumers that make no progress"),

@@ -11,8 +11,9 @@ import io.ratiskv.client.ReceivedMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls and handled messages as Micrometer's observations: {@value #CALLS} and {@value #MESSAGES}. Handlers of the registry
- * make timers of them, counters of their retries, and spans. The trace travels with calls and messages.
+ * Records the client's calls and processed messages as the Micrometer observations {@value #CALLS} and
+ * {@value #MESSAGES}. The handlers of the registry turn them into timers, retry counters and spans. The trace context
+ * is propagated with calls and messages.
  */
 public final class MicrometerObserver implements ClientObserver {
     static final String CALLS = "ratis.kv.client.calls";
@@ -23,11 +24,12 @@ public final class MicrometerObserver implements ClientObserver {
 
     private final ObservationRegistry registry;
 
+    /** Creates an observer that reports to the given registry. */
     public MicrometerObserver(ObservationRegistry registry) {
         this.registry = registry;
     }
 
-    /** Where a tracing library puts what travels with a call. */
+    /** The carrier into which a tracing library writes the headers of a call. */
     private static final class Headers {
         private @Nullable String traceParent;
 
@@ -93,7 +95,7 @@ public final class MicrometerObserver implements ClientObserver {
                 .lowCardinalityKeyValue(Names.MESSAGING_OPERATION, Names.PROCESS)
                 .highCardinalityKeyValue(Names.MESSAGE_ID, Long.toString(message.id()))
                 .start();
-        // What the handler does belongs to it.
+        // The handler's own work becomes part of this observation.
         Scope scope = work.openScope();
         return (deliveries, failure) -> {
             scope.close();

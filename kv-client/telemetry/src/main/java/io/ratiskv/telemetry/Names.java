@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What spans and metrics are called: as OpenTelemetry names it for databases and messaging, where it does. */
+/**
+ * Defines the names of spans and metrics. They follow OpenTelemetry's conventions for databases and messaging where
+ * those apply.
+ */
 final class Names {
     static final String SYSTEM = "ratis-kv";
 
@@ -22,7 +25,10 @@ final class Names {
     static final String RETRIES = "ratis_kv.retries";
     static final String DELIVERIES = "ratis_kv.deliveries";
 
-    /** Calls by which the client keeps its leases and waits for messages: traces of them would bury all others. */
+    /**
+     * The calls with which the client renews leases and waits for messages. They are not traced, because they would
+     * drown out all others.
+     */
     private static final Set<String> BACKGROUND = Set.of("lease_keep_alive", "take");
 
     private Names() {}
@@ -31,7 +37,7 @@ final class Names {
         return BACKGROUND.contains(operation);
     }
 
-    /** One of few values: what became of it, and not how each failure is called. */
+    /** Returns a low-cardinality tag value: the outcome of the call, and not the type of its failure. */
     static String outcome(@Nullable Throwable failure) {
         if (failure == null) {
             return "success";

@@ -7,9 +7,16 @@ import io.ratiskv.client.cache.CacheStatistics;
 import io.ratiskv.client.cache.NearCache;
 import org.jspecify.annotations.Nullable;
 
-/** A near cache as Micrometer shows all caches: {@code cache.gets} by result, {@code cache.evictions}, {@code cache.size}. */
+/**
+ * Registers the statistics of a near cache under Micrometer's standard cache metrics: {@code cache.gets} by result,
+ * {@code cache.evictions} and {@code cache.size}.
+ */
 public final class NearCacheMetrics extends CacheMeterBinder<NearCache> {
-    /** @param name tells several caches apart */
+    /**
+     * Creates the metrics of one cache.
+     *
+     * @param name distinguishes several caches
+     */
     public NearCacheMetrics(NearCache cache, String name, Iterable<Tag> tags) {
         super(cache, name, tags);
     }
@@ -26,7 +33,7 @@ public final class NearCacheMetrics extends CacheMeterBinder<NearCache> {
         return now == null ? 0 : now.hits();
     }
 
-    /** The store was asked, whether it had something newer or not. */
+    /** Every read that called the store counts as a miss, whether or not the store had a newer value. */
     @Override
     protected @Nullable Long missCount() {
         CacheStatistics now = now();
@@ -48,7 +55,7 @@ public final class NearCacheMetrics extends CacheMeterBinder<NearCache> {
     @Override
     protected void bindImplementationSpecificMetrics(MeterRegistry registry) {}
 
-    /** Null once nobody else has the cache. */
+    /** Returns null after the cache has been garbage collected. */
     private @Nullable CacheStatistics now() {
         NearCache cache = getCache();
         return cache == null ? null : cache.statistics();

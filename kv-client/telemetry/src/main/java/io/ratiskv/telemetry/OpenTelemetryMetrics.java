@@ -13,19 +13,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The state of watches, consumers and near caches, for OpenTelemetry. Closing what a method returns ends the reports. */
+/**
+ * Reports the state of watches, consumers and near caches as OpenTelemetry metrics. To stop reporting, close the object
+ * that a method returns.
+ */
 public final class OpenTelemetryMetrics {
     private static final AttributeKey<String> CACHE = AttributeKey.stringKey("ratis_kv.cache.name");
     private static final AttributeKey<String> RESULT = AttributeKey.stringKey("ratis_kv.cache.result");
 
     private OpenTelemetryMetrics() {}
 
-    /** The gauges of {@link ClientMetrics}, with the prefix {@code ratis_kv.client.}. */
+    /** Reports the gauges of {@link ClientMetrics}, with the prefix {@code ratis_kv.client.}. */
     public static AutoCloseable follow(OpenTelemetry telemetry, KvClient client) {
         Meter meter = telemetry.getMeter(OpenTelemetryObserver.SCOPE);
         List<AutoCloseable> gauges = new ArrayList<>();
         gauges.add(meter.gaugeBuilder("ratis_kv.client.watch.lag")
-                .setDescription("How late the slowest watch is.")
+                .setDescription("Lag of the slowest watch.")
                 .setUnit("s")
                 .buildWithCallback(
                         lag -> lag.record(client.watchLag().toNanos() / (double) TimeUnit.SECONDS.toNanos(1))));
@@ -43,21 +46,22 @@ public final class OpenTelemetryMetrics {
     }
 
     /**
-     * {@code ratis_kv.cache.gets} by result, {@code ratis_kv.cache.evictions}, {@code ratis_kv.cache.entries}.
+     * Reports the metrics of a near cache: {@code ratis_kv.cache.gets} by result, {@code ratis_kv.cache.evictions} and
+     * {@code ratis_kv.cache.entries}.
      *
-     * @param name tells several caches apart
+     * @param name distinguishes several caches
      */
     public static AutoCloseable follow(OpenTelemetry telemetry, String name, NearCache cache) {
         Meter meter = telemetry.getMeter(OpenTelemetryObserver.SCOPE);
         ObservableLongMeasurement gets = meter.counterBuilder("ratis_kv.cache.gets")
-                .setDescription("Keys that were asked of a near cache: hits needed no call.")
+                .setDescription("Reads from a near cache; a hit needed no call to the cluster.")
                 .buildObserver();
         ObservableLongMeasurement evictions = meter.counterBuilder("ratis_kv.cache.evictions")
-                .setDescription("Entries dropped for lack of space.")
+                .setDescription("Entries evicted because the cache was full.")
                 .buildObserver();
         ObservableLongMeasurement entries = meter.gaugeBuilder("ratis_kv.cache.entries")
                 .ofLongs()
-                .setDescription("Keys held.")
+                .setDescription("Entries in the cache.")
                 .buildObserver();
         Attributes named = Attributes.of(CACHE, name);
         BatchCallback callback = meter.batchCallback(

@@ -22,8 +22,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls and handled messages as OpenTelemetry's spans, and as its histograms {@code db.client.operation.duration} and {@code
- * messaging.process.duration}. The trace travels with calls and messages.
+ * Records the client's calls and processed messages as OpenTelemetry spans, and in the histograms
+ * {@code db.client.operation.duration} and {@code messaging.process.duration}. The trace context is propagated with
+ * calls and messages.
  */
 public final class OpenTelemetryObserver implements ClientObserver {
     static final String SCOPE = "io.ratiskv.client";
@@ -40,7 +41,7 @@ public final class OpenTelemetryObserver implements ClientObserver {
     private static final AttributeKey<Long> RETRIES = AttributeKey.longKey(Names.RETRIES);
     private static final AttributeKey<Long> DELIVERIES = AttributeKey.longKey(Names.DELIVERIES);
 
-    /** As the conventions for both metrics advise. */
+    /** The bucket boundaries that the conventions recommend for both metrics. */
     private static final List<Double> BUCKETS = List.of(0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1.0, 5.0, 10.0);
 
     private static final Observation NOTHING = (attempts, failure) -> {};
@@ -61,12 +62,13 @@ public final class OpenTelemetryObserver implements ClientObserver {
     private final DoubleHistogram calls;
     private final DoubleHistogram messages;
 
+    /** Creates an observer that reports to the given OpenTelemetry instance. */
     public OpenTelemetryObserver(OpenTelemetry telemetry) {
         Meter meter = telemetry.getMeter(SCOPE);
         this.tracer = telemetry.getTracer(SCOPE);
-        this.calls =
-                histogram(meter, "db.client.operation.duration", "Time of calls to the cluster, retries included.");
-        this.messages = histogram(meter, "messaging.process.duration", "Time that handlers work on a message.");
+        this.calls = histogram(
+                meter, "db.client.operation.duration", "Duration of calls to the cluster, including retries.");
+        this.messages = histogram(meter, "messaging.process.duration", "Duration of processing a message.");
     }
 
     private static DoubleHistogram histogram(Meter meter, String name, String description) {
@@ -126,7 +128,8 @@ public final class OpenTelemetryObserver implements ClientObserver {
                 Names.PROCESS,
                 OPERATION_TYPE,
                 Names.PROCESS);
-        // That format, whatever the application sends elsewhere: it is the one in which the client writes the header.
+        // Always the W3C format, regardless of the application's propagators, because the client writes the header in
+        // it.
         Context sender = W3CTraceContextPropagator.getInstance().extract(Context.current(), message, HEADERS);
         Timed work = new Timed(
                 tracer.spanBuilder(Names.PROCESS + " " + queue)
@@ -137,7 +140,7 @@ public final class OpenTelemetryObserver implements ClientObserver {
                         .startSpan(),
                 attributes,
                 messages);
-        // What the handler does belongs to it.
+        // The handler's own work becomes part of this span.
         Scope scope = work.span.makeCurrent();
         return (deliveries, failure) -> {
             scope.close();
@@ -146,7 +149,7 @@ public final class OpenTelemetryObserver implements ClientObserver {
         };
     }
 
-    /** A span, and the histogram that has its time. */
+    /** A span, and the histogram that records its duration. */
     private static final class Timed {
         private final long beginNanos = System.nanoTime();
         private final Span span;

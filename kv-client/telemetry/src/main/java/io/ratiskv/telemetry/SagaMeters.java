@@ -7,12 +7,13 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Sagas for Micrometer: {@code ratis.kv.saga.steps} has the time of each attempt, {@code ratis.kv.saga.phases} counts what
- * sagas have reached; alert on {@code stuck}.
+ * Reports sagas to Micrometer. The timer {@code ratis.kv.saga.steps} records the duration of each attempt, and the
+ * counter {@code ratis.kv.saga.phases} counts the phases that sagas have reached. Alert on the phase {@code stuck}.
  */
 public final class SagaMeters implements SagaMetrics {
     private final MeterRegistry registry;
 
+    /** Creates metrics that are registered with the given registry. */
     public SagaMeters(MeterRegistry registry) {
         this.registry = registry;
     }

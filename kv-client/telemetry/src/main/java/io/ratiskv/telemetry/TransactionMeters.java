@@ -12,9 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Transactions across databases for Micrometer: {@code ratis.kv.transactions} by outcome; by database {@code
- * ratis.kv.transactions.prepared}, {@code ratis.kv.transactions.prepared.age} of the oldest, and {@code
- * ratis.kv.transactions.damaged}.
+ * Reports transactions across databases to Micrometer. {@code ratis.kv.transactions} is tagged by outcome. Three
+ * metrics are tagged by database: {@code ratis.kv.transactions.prepared}, {@code ratis.kv.transactions.prepared.age}
+ * (the age of the oldest prepared branch) and {@code ratis.kv.transactions.damaged}.
  */
 public final class TransactionMeters implements TransactionMetrics {
     private record Prepared(int branches, Duration oldest) {}
@@ -22,6 +22,7 @@ public final class TransactionMeters implements TransactionMetrics {
     private final MeterRegistry registry;
     private final Map<String, Prepared> prepared = new ConcurrentHashMap<>();
 
+    /** Creates metrics that are registered with the given registry. */
     public TransactionMeters(MeterRegistry registry) {
         this.registry = registry;
     }
@@ -43,7 +44,7 @@ public final class TransactionMeters implements TransactionMetrics {
                             "ratis.kv.transactions.prepared.age",
                             () -> now(database).oldest().toMillis(),
                             TimeUnit.MILLISECONDS)
-                    .description("For how long the oldest of them is prepared")
+                    .description("Age of the oldest prepared transaction")
                     .tag("database", database)
                     .register(registry);
         }

@@ -1,10 +1,10 @@
 /**
- * The client's calls, messages, watches and caches as metrics and traces. Read {@link io.ratiskv.telemetry.MicrometerObserver}
- * or {@link io.ratiskv.telemetry.OpenTelemetryObserver} first.
+ * Reports the client's calls, messages, watches and caches as metrics and traces. Start with
+ * {@link io.ratiskv.telemetry.MicrometerObserver} or {@link io.ratiskv.telemetry.OpenTelemetryObserver}.
  *
- * <p>Invariant: no class here needs more than one telemetry library, and no value of a metric's tag comes from users' data.
+ * <p>Invariant: no class here needs more than one telemetry library, and no tag value of a metric comes from user data.
  *
- * <p>Not here: what members measure, on their {@code /metrics}.
+ * <p>Not here: the metrics of members, which they serve at {@code /metrics}.
  */
 @NullMarked
 package io.ratiskv.telemetry;

@@ -3,7 +3,7 @@ package io.ratiskv.telemetry;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.ReceivedMessage;
 
-/** Messages as handlers get them. */
+/** Creates messages as handlers receive them. */
 final class Messages {
     static final String TRACE_ID = "0af7651916cd43dd8448eb211c80319c";
     static final String SENDER = "b7ad6b7169203331";

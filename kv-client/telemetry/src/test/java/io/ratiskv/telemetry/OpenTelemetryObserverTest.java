@@ -20,7 +20,7 @@ class OpenTelemetryObserverTest {
 
     private OpenTelemetryObserver observer;
 
-    /** Not before: the extension forgets all metrics that were made until then. */
+    /** Not earlier, because the extension discards all metrics that were created before the test. */
     @BeforeEach
     void create() {
         observer = new OpenTelemetryObserver(telemetry.getOpenTelemetry());
