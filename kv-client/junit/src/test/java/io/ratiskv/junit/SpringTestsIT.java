@@ -43,7 +43,7 @@ class SpringTestsIT {
 
         assertThat(String.join(",", Base.cluster.endpoints())).isEqualTo(endpoints);
         application.close();
-        assertThatThrownBy(Base.cluster::endpoints).hasMessageContaining("does not run");
+        assertThatThrownBy(Base.cluster::endpoints).hasMessageContaining("is not running");
     }
 
     @Test

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  */
 final class Fingerprints {
     /** Quorum queues change these headers when they redeliver a message. */
-    private static final Set<String> DELIVERY_HEADERS = Set.of(MessageForm.DELIVERY_COUNT, "x-acquired-count");
+    private static final Set<String> DELIVERY_HEADERS = Set.of(MessageConverter.DELIVERY_COUNT, "x-acquired-count");
 
     private static final int BYTES = 18;
 
@@ -32,8 +32,8 @@ final class Fingerprints {
     /** Covers only what bridges without {@link Receipts} store of a message. */
     static String withoutOrigin(Message message) {
         Map<String, String> headers = new TreeMap<>(message.headers());
-        headers.remove(MessageForm.EXCHANGE);
-        headers.remove(MessageForm.ROUTING_KEY);
+        headers.remove(MessageConverter.EXCHANGE);
+        headers.remove(MessageConverter.ROUTING_KEY);
         return digest("", message, headers);
     }
 

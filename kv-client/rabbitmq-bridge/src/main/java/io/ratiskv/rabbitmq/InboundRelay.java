@@ -13,7 +13,7 @@ import io.ratiskv.client.LimitReachedException;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.QueueFullException;
-import io.ratiskv.rabbitmq.RouteFigures.Obstacle;
+import io.ratiskv.rabbitmq.RouteMonitor.Obstacle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -49,11 +49,11 @@ final class InboundRelay implements Relay {
 
     private final InboundRoute route;
     private final TargetQueue target;
-    private final MessageForm form;
-    private final RouteFigures figures;
+    private final MessageConverter converter;
+    private final RouteMonitor monitor;
     private final Duration holdMax;
     private final CountDownLatch closing;
-    private final BackOff pauses;
+    private final Backoff pauses;
 
     /** Bounded by {@link #BATCH_MESSAGES_MAX}. */
     private final Deque<Arrival> pending = new ArrayDeque<>();
@@ -73,30 +73,30 @@ final class InboundRelay implements Relay {
     InboundRelay(
             InboundRoute route,
             TargetQueue target,
-            MessageForm form,
-            RouteFigures figures,
+            MessageConverter converter,
+            RouteMonitor monitor,
             Duration holdMax,
             CountDownLatch closing) {
         this.route = route;
         this.target = target;
-        this.form = form;
-        this.figures = figures;
+        this.converter = converter;
+        this.monitor = monitor;
         this.holdMax = holdMax;
         this.closing = closing;
-        this.pauses = new BackOff(PAUSE_FIRST_MILLIS, PAUSE_MAX_MILLIS, closing);
+        this.pauses = new Backoff(PAUSE_FIRST_MILLIS, PAUSE_MAX_MILLIS, closing);
     }
 
     @Override
     public void run(Connection connection) throws IOException, InterruptedException {
         if (probe != null) {
-            figures.connected();
+            monitor.connected();
         }
         while (closing.getCount() > 0) {
             commitProbe();
             Subscription subscription = new Subscription(connection, route.rabbitQueue());
             try {
                 subscription.consume(prefetch());
-                figures.connected();
+                monitor.connected();
                 carry(subscription);
             } catch (ShutdownSignalException closed) {
                 if (closed.getReason() instanceof AMQP.Channel.Close) {
@@ -108,7 +108,7 @@ final class InboundRelay implements Relay {
                 pending.clear();
                 waitsForCluster = false;
                 skippedProblem = null;
-                figures.skipped(0);
+                monitor.skipped(0);
             }
         }
     }
@@ -127,7 +127,7 @@ final class InboundRelay implements Relay {
                 commitBatch(subscription);
             }
             if (skippedProblem != null) {
-                figures.messageProblem(skippedProblem);
+                monitor.messageProblem(skippedProblem);
             }
         }
         subscription.requeueAll();
@@ -146,7 +146,7 @@ final class InboundRelay implements Relay {
             Envelope envelope = next.get().getEnvelope();
             AMQP.BasicProperties properties = next.get().getProperties();
             try {
-                Message message = form.inbound(
+                Message message = converter.inbound(
                         route.queue(), envelope, properties, next.get().getBody());
                 String fingerprint = message.messageId().isEmpty() ? "" : Fingerprints.of(route.rabbitQueue(), message);
                 pending.add(
@@ -154,7 +154,7 @@ final class InboundRelay implements Relay {
             } catch (InvalidRequestException invalid) {
                 Object count = properties.getHeaders() == null
                         ? null
-                        : properties.getHeaders().get(MessageForm.DELIVERY_COUNT);
+                        : properties.getHeaders().get(MessageConverter.DELIVERY_COUNT);
                 String problem = cannotTake(properties.getMessageId(), invalid);
                 rejectOrSkip(subscription, envelope.getDeliveryTag(), HeaderText.of(count), problem);
                 return;
@@ -210,7 +210,7 @@ final class InboundRelay implements Relay {
     private void refused(Subscription subscription, Arrival first, KvException refusal)
             throws IOException, InterruptedException {
         Message message = first.message();
-        String deliveryCount = message.headers().getOrDefault(MessageForm.DELIVERY_COUNT, "");
+        String deliveryCount = message.headers().getOrDefault(MessageConverter.DELIVERY_COUNT, "");
         if (refusal instanceof DuplicateMessageException duplicate) {
             dropOrRename(subscription, first, duplicate);
         } else if (refusal instanceof InvalidRequestException) {
@@ -239,7 +239,7 @@ final class InboundRelay implements Relay {
         pending.remove();
         if (isCopy) {
             resumed();
-            figures.duplicates.increment();
+            monitor.duplicates.increment();
             subscription.acknowledge(List.of(first.tag()));
         } else {
             pending.addFirst(first.withTakenId());
@@ -249,14 +249,14 @@ final class InboundRelay implements Relay {
     private void count(List<Arrival> committed) {
         for (Arrival arrival : committed) {
             if (arrival.fingerprint().isEmpty()) {
-                figures.withoutId.increment();
+                monitor.withoutId.increment();
             }
             if (!arrival.message().delay().isZero()) {
-                figures.messageProblem("messages keep returning to queue " + route.queue()
+                monitor.messageProblem("messages keep returning to queue " + route.queue()
                         + " and are delayed: check whether the routes form a loop");
             }
         }
-        figures.carried(committed.size());
+        monitor.carried(committed.size());
     }
 
     private void waitForCluster(KvException refusal) throws InterruptedException {
@@ -267,14 +267,14 @@ final class InboundRelay implements Relay {
         if (singleMessagesLeft > 0) {
             singleMessagesLeft = route.prefetch();
         }
-        figures.blocked(Obstacle.CLUSTER, "the cluster takes no messages: " + refusal.getMessage());
+        monitor.blocked(Obstacle.CLUSTER, "the cluster takes no messages: " + refusal.getMessage());
         pauses.pause();
     }
 
     private void resumed() {
         waitsForCluster = false;
         pauses.reset();
-        figures.unblocked(Obstacle.CLUSTER);
+        monitor.unblocked(Obstacle.CLUSTER);
     }
 
     private void keepProbe() {
@@ -317,8 +317,8 @@ final class InboundRelay implements Relay {
     private void rejectOrSkip(Subscription subscription, long tag, String deliveryCount, String problem)
             throws IOException {
         if (route.rejects()) {
-            figures.rejected.increment();
-            figures.messageProblem(problem);
+            monitor.rejected.increment();
+            monitor.messageProblem(problem);
             subscription.reject(tag);
         } else {
             skip(subscription, deliveryCount, problem);
@@ -334,7 +334,7 @@ final class InboundRelay implements Relay {
             throw new RouteStoppedException(advice + ", whose delivery limit could delete it if the route continued");
         }
         skippedProblem = advice;
-        figures.messageProblem(advice);
-        figures.skipped(skipped);
+        monitor.messageProblem(advice);
+        monitor.skipped(skipped);
     }
 }

@@ -10,7 +10,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.rabbitmq.Outbox.Publication;
-import io.ratiskv.rabbitmq.RouteFigures.Obstacle;
+import io.ratiskv.rabbitmq.RouteMonitor.Obstacle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -37,25 +37,30 @@ final class OutboundRelay implements Relay {
 
     private final KvClient db;
     private final OutboundRoute route;
-    private final MessageForm form;
-    private final RouteFigures figures;
+    private final MessageConverter converter;
+    private final RouteMonitor monitor;
     private final CountDownLatch closing;
 
-    OutboundRelay(KvClient db, OutboundRoute route, MessageForm form, RouteFigures figures, CountDownLatch closing) {
+    OutboundRelay(
+            KvClient db,
+            OutboundRoute route,
+            MessageConverter converter,
+            RouteMonitor monitor,
+            CountDownLatch closing) {
         this.db = db;
         this.route = route;
-        this.form = form;
-        this.figures = figures;
+        this.converter = converter;
+        this.monitor = monitor;
         this.closing = closing;
     }
 
     @Override
     public void run(Connection connection) throws IOException, InterruptedException {
-        Settlements settlements = new Settlements(figures);
-        Outbox outbox = new Outbox(route, settlements, figures, System::nanoTime);
+        Settlements settlements = new Settlements(monitor);
+        Outbox outbox = new Outbox(route, settlements, monitor, System::nanoTime);
         Consume consume = Consume.from(route.queue()).prefetch(route.prefetch()).extendUpTo(HOLD_MAX);
         try (Deliveries taken = db.queues().take(consume)) {
-            figures.connected();
+            monitor.connected();
             FutureTask<Boolean> publisher = new FutureTask<>(new Publisher(connection, route.exchange(), outbox));
             Thread thread = new Thread(publisher, Thread.currentThread().getName() + " publish");
             thread.setDaemon(true);
@@ -84,10 +89,10 @@ final class OutboundRelay implements Relay {
 
     private void add(AsyncDelivery delivery, Outbox outbox, int frameBytesMax) {
         String routingKey = route.usesMessageKeys()
-                ? MessageForm.routingKey(delivery.message().sent())
+                ? MessageConverter.routingKey(delivery.message().sent())
                 : route.routingKey();
         try {
-            BasicProperties properties = form.outbound(delivery.message(), routingKey, frameBytesMax);
+            BasicProperties properties = converter.outbound(delivery.message(), routingKey, frameBytesMax);
             outbox.add(new Publication(delivery, routingKey, properties));
         } catch (InvalidArgumentException unpublishable) {
             outbox.unpublishable(delivery, String.valueOf(unpublishable.getMessage()));
@@ -106,15 +111,15 @@ final class OutboundRelay implements Relay {
     private void checkQueue() {
         try {
             if (db.queues().find(route.queue()).isPresent()) {
-                figures.unblocked(Obstacle.CLUSTER);
+                monitor.unblocked(Obstacle.CLUSTER);
             } else {
-                figures.blocked(Obstacle.CLUSTER, "the cluster has no queue " + route.queue());
+                monitor.blocked(Obstacle.CLUSTER, "the cluster has no queue " + route.queue());
             }
         } catch (PermissionDeniedException reachable) {
             // Older members show a queue only to users with the permission to observe, which consuming does not need.
-            figures.unblocked(Obstacle.CLUSTER);
+            monitor.unblocked(Obstacle.CLUSTER);
         } catch (KvException failure) {
-            figures.blocked(Obstacle.CLUSTER, "the cluster delivers no messages: " + failure.getMessage());
+            monitor.blocked(Obstacle.CLUSTER, "the cluster delivers no messages: " + failure.getMessage());
         }
     }
 

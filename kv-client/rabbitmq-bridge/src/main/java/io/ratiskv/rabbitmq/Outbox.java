@@ -4,7 +4,7 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.AMQP.BasicProperties;
 import io.ratiskv.client.AsyncDelivery;
 import io.ratiskv.client.ReceivedMessage;
-import io.ratiskv.rabbitmq.RouteFigures.Obstacle;
+import io.ratiskv.rabbitmq.RouteMonitor.Obstacle;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ final class Outbox {
 
     private final OutboundRoute route;
     private final Settlements settlements;
-    private final RouteFigures figures;
+    private final RouteMonitor monitor;
     private final LongSupplier nanoTime;
 
     private final Deque<Publication> ready = new ArrayDeque<>();
@@ -93,10 +93,10 @@ final class Outbox {
     private boolean publishing = true;
     private boolean closed;
 
-    Outbox(OutboundRoute route, Settlements settlements, RouteFigures figures, LongSupplier nanoTime) {
+    Outbox(OutboundRoute route, Settlements settlements, RouteMonitor monitor, LongSupplier nanoTime) {
         this.route = route;
         this.settlements = settlements;
-        this.figures = figures;
+        this.monitor = monitor;
         this.nanoTime = nanoTime;
         this.alarmEndNanos = nanoTime.getAsLong();
     }
@@ -187,7 +187,7 @@ final class Outbox {
         }
         changed();
         if (carried > 0) {
-            figures.carried(carried);
+            monitor.carried(carried);
         }
     }
 
@@ -224,7 +224,7 @@ final class Outbox {
     }
 
     private void retryLater(Publication publication, String reason) {
-        figures.returned.increment();
+        monitor.returned.increment();
         refusal = reason;
         if (publication.refusals++ == 0) {
             refused++;
@@ -232,7 +232,7 @@ final class Outbox {
         ReceivedMessage message = publication.delivery.message();
         if (route.usesMessageKeys() && publication.refusals >= REFUSALS_BEFORE_POSTPONING) {
             leave(publication);
-            figures.messageProblem("messages with routing key '" + publication.routingKey + "' wait: " + reason);
+            monitor.messageProblem("messages with routing key '" + publication.routingKey + "' wait: " + reason);
             Duration delay = doubled(POSTPONE_FIRST, message.deliveries(), POSTPONE_MAX);
             settlements.settle(() -> publication.delivery.later(delay));
         } else {
@@ -248,8 +248,8 @@ final class Outbox {
     }
 
     private void fail(AsyncDelivery delivery, String reason) {
-        figures.messageProblem("message " + delivery.message().id() + " has failed: " + reason);
-        figures.returned.increment();
+        monitor.messageProblem("message " + delivery.message().id() + " has failed: " + reason);
+        monitor.returned.increment();
         settlements.settle(() -> delivery.retry(Duration.ZERO, reason));
     }
 
@@ -282,14 +282,14 @@ final class Outbox {
             return;
         }
         if (alarm != null) {
-            figures.blocked(Obstacle.BROKER, "RabbitMQ takes no messages: " + alarm);
+            monitor.blocked(Obstacle.BROKER, "RabbitMQ takes no messages: " + alarm);
         } else if (refused > 0) {
-            figures.blocked(Obstacle.BROKER, refusal);
+            monitor.blocked(Obstacle.BROKER, refusal);
         } else if (confirmDelay().compareTo(SLOW_CONFIRM) > 0) {
-            figures.blocked(
+            monitor.blocked(
                     Obstacle.BROKER, "RabbitMQ has not confirmed a message for " + SLOW_CONFIRM.toSeconds() + " s");
         } else {
-            figures.unblocked(Obstacle.BROKER);
+            monitor.unblocked(Obstacle.BROKER);
         }
     }
 

@@ -55,7 +55,7 @@ final class Publisher implements Callable<Boolean> {
         Channel channel = Topology.openChannel(connection);
         channel.confirmSelect();
         channel.addReturnListener(message ->
-                outbox.returned(MessageForm.clusterMessageId(message.getProperties()), message.getReplyText()));
+                outbox.returned(MessageConverter.clusterMessageId(message.getProperties()), message.getReplyText()));
         channel.addConfirmListener(outbox::acked, outbox::nacked);
         return channel;
     }

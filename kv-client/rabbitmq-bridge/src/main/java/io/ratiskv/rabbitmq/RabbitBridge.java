@@ -40,18 +40,23 @@ public final class RabbitBridge implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
     private final CountDownLatch closing = new CountDownLatch(1);
-    private final List<RouteFigures> figures = new ArrayList<>();
+    private final List<RouteMonitor> monitor = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
 
     private RabbitBridge(KvClient db, ConnectionFactory broker, List<Route> routes, Duration holdMax) {
-        MessageForm form = new MessageForm(db.admin().clusterId());
+        MessageConverter converter = new MessageConverter(db.admin().clusterId());
         for (Route route : routes) {
-            RouteFigures own = new RouteFigures(route, System::nanoTime);
-            figures.add(own);
+            RouteMonitor own = new RouteMonitor(route, System::nanoTime);
+            monitor.add(own);
             Relay relay = route instanceof InboundRoute inbound
                     ? new InboundRelay(
-                            inbound, new TargetQueue(db, inbound.queue(), own, closing), form, own, holdMax, closing)
-                    : new OutboundRelay(db, (OutboundRoute) route, form, own, closing);
+                            inbound,
+                            new TargetQueue(db, inbound.queue(), own, closing),
+                            converter,
+                            own,
+                            holdMax,
+                            closing)
+                    : new OutboundRelay(db, (OutboundRoute) route, converter, own, closing);
             Thread thread = new Thread(new RouteRunner(broker, route, relay, own, closing), "bridge " + route.name());
             thread.setDaemon(true);
             threads.add(thread);
@@ -102,7 +107,7 @@ public final class RabbitBridge implements AutoCloseable {
 
     /** Returns the status of each route, in the order in which the routes were given. */
     public List<RouteStatus> status() {
-        return figures.stream().map(RouteFigures::status).toList();
+        return monitor.stream().map(RouteMonitor::status).toList();
     }
 
     /**

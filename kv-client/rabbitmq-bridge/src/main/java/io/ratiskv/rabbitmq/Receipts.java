@@ -73,7 +73,7 @@ final class Receipts {
             if (e instanceof QueueNotFoundException missing && missing.queue().equals(target)) {
                 throw missing;
             }
-            unavailable = "message ids are moved to header " + MessageForm.MESSAGE_ID
+            unavailable = "message ids are moved to header " + MessageConverter.MESSAGE_ID
                     + ", because the bridge cannot use queue " + queue + ": " + e.getMessage();
         }
     }
@@ -104,12 +104,12 @@ final class Receipts {
     /** What to commit for a message that has an id. The receipt is first, so that the cluster checks it first. */
     List<Message> messagesFor(Arrival arrival) {
         if (unavailable != null) {
-            return List.of(MessageForm.withDerivedId(arrival.message(), arrival.fingerprint()));
+            return List.of(MessageConverter.withDerivedId(arrival.message(), arrival.fingerprint()));
         }
         return List.of(
                 emptyReceipt().messageId(arrival.fingerprint()),
                 arrival.idIsTaken()
-                        ? MessageForm.withDerivedId(arrival.message(), arrival.fingerprint())
+                        ? MessageConverter.withDerivedId(arrival.message(), arrival.fingerprint())
                         : arrival.message());
     }
 
@@ -136,7 +136,7 @@ final class Receipts {
                 List<QueuedMessage> page = queues.peek(target, searchedId, PAGE);
                 for (QueuedMessage queued : page) {
                     Message sent = queued.sent();
-                    if (!sent.messageId().isEmpty() && !sent.headers().containsKey(MessageForm.EXCHANGE)) {
+                    if (!sent.messageId().isEmpty() && !sent.headers().containsKey(MessageConverter.EXCHANGE)) {
                         found.add(Fingerprints.withoutOrigin(sent));
                     }
                 }

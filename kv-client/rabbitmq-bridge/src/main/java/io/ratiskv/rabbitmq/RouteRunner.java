@@ -20,20 +20,20 @@ final class RouteRunner implements Runnable {
     private final ConnectionFactory broker;
     private final Route route;
     private final Relay relay;
-    private final RouteFigures figures;
+    private final RouteMonitor monitor;
     private final CountDownLatch closing;
 
-    RouteRunner(ConnectionFactory broker, Route route, Relay relay, RouteFigures figures, CountDownLatch closing) {
+    RouteRunner(ConnectionFactory broker, Route route, Relay relay, RouteMonitor monitor, CountDownLatch closing) {
         this.broker = broker;
         this.route = route;
         this.relay = relay;
-        this.figures = figures;
+        this.monitor = monitor;
         this.closing = closing;
     }
 
     @Override
     public void run() {
-        BackOff pauses = new BackOff(PAUSE_FIRST_MILLIS, PAUSE_MAX_MILLIS, closing);
+        Backoff pauses = new Backoff(PAUSE_FIRST_MILLIS, PAUSE_MAX_MILLIS, closing);
         try {
             while (closing.getCount() > 0) {
                 long begunNanos = System.nanoTime();
@@ -43,14 +43,14 @@ final class RouteRunner implements Runnable {
                 }
                 pauses.pause();
             }
-            figures.stopped(null);
+            monitor.stopped(null);
         } catch (InterruptedException closed) {
-            figures.stopped(null);
+            monitor.stopped(null);
         } catch (RouteStoppedException | ClientClosedException stopped) {
-            figures.stopped(String.valueOf(stopped.getMessage()));
+            monitor.stopped(String.valueOf(stopped.getMessage()));
         } catch (RuntimeException | Error fault) {
             LOG.error("{}: internal error", route.name(), fault);
-            figures.stopped("internal error: " + fault);
+            monitor.stopped("internal error: " + fault);
         }
     }
 
@@ -62,7 +62,7 @@ final class RouteRunner implements Runnable {
             throw closed;
         } catch (IOException | TimeoutException | ShutdownSignalException | KvException lost) {
             if (closing.getCount() > 0) {
-                figures.disconnected(Problems.words(lost, broker));
+                monitor.disconnected(Problems.words(lost, broker));
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.ratiskv.rabbitmq;
 
 import io.ratiskv.client.DeliveryGoneException;
-import io.ratiskv.rabbitmq.RouteFigures.Obstacle;
+import io.ratiskv.rabbitmq.RouteMonitor.Obstacle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  * occupy a prefetch slot. The size is bounded by the prefetch. Thread-safe; never blocks.
  */
 final class Settlements {
-    private final RouteFigures figures;
+    private final RouteMonitor monitor;
     private final List<Supplier<CompletableFuture<Void>>> failed = new ArrayList<>();
     private int open;
     private boolean closed;
 
-    Settlements(RouteFigures figures) {
-        this.figures = figures;
+    Settlements(RouteMonitor monitor) {
+        this.monitor = monitor;
     }
 
     void settle(Supplier<CompletableFuture<Void>> settlement) {
@@ -62,11 +62,11 @@ final class Settlements {
         if (cause == null || cause instanceof DeliveryGoneException) {
             open--;
             if (failed.isEmpty()) {
-                figures.unblocked(Obstacle.SETTLEMENTS);
+                monitor.unblocked(Obstacle.SETTLEMENTS);
             }
         } else {
             failed.add(settlement);
-            figures.blocked(Obstacle.SETTLEMENTS, "the cluster does not settle messages: " + cause.getMessage());
+            monitor.blocked(Obstacle.SETTLEMENTS, "the cluster does not settle messages: " + cause.getMessage());
         }
     }
 }

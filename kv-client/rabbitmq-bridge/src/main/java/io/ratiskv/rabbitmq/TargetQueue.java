@@ -17,7 +17,7 @@ import io.ratiskv.client.QueueNotFoundException;
 import io.ratiskv.client.Resolution;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.UnavailableException;
-import io.ratiskv.rabbitmq.RouteFigures.Obstacle;
+import io.ratiskv.rabbitmq.RouteMonitor.Obstacle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,19 +38,19 @@ final class TargetQueue {
     private final KvClient db;
     private final String queue;
     private final Receipts receipts;
-    private final RouteFigures figures;
-    private final BackOff resolvePauses;
+    private final RouteMonitor monitor;
+    private final Backoff resolvePauses;
 
     private long refreshNanos = System.nanoTime();
     private boolean receiptsArePrepared;
     private boolean takesRoutingKeys = true;
 
-    TargetQueue(KvClient db, String queue, RouteFigures figures, CountDownLatch closing) {
+    TargetQueue(KvClient db, String queue, RouteMonitor monitor, CountDownLatch closing) {
         this.db = db;
         this.queue = queue;
         this.receipts = new Receipts(db.queues(), queue);
-        this.figures = figures;
-        this.resolvePauses = new BackOff(RESOLVE_PAUSE_MILLIS, RESOLVE_PAUSE_MILLIS, closing);
+        this.monitor = monitor;
+        this.resolvePauses = new Backoff(RESOLVE_PAUSE_MILLIS, RESOLVE_PAUSE_MILLIS, closing);
     }
 
     /**
@@ -85,7 +85,7 @@ final class TargetQueue {
         if (!receiptsArePrepared) {
             receipts.prepare();
             receiptsArePrepared = true;
-            receipts.problem().ifPresent(figures::messageProblem);
+            receipts.problem().ifPresent(monitor::messageProblem);
         }
     }
 
@@ -130,7 +130,7 @@ final class TargetQueue {
             try {
                 return db.resolve(unknown.id());
             } catch (OutcomeUnknownException | UnavailableException unresolved) {
-                figures.blocked(Obstacle.CLUSTER, "the cluster takes no messages: " + unresolved.getMessage());
+                monitor.blocked(Obstacle.CLUSTER, "the cluster takes no messages: " + unresolved.getMessage());
                 resolvePauses.pause();
             }
         }

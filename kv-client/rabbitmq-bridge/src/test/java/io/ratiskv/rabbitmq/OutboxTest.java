@@ -25,17 +25,17 @@ class OutboxTest {
     private long sequenceNumber = 1;
     private boolean clusterIsDown;
     private final List<String> settled = new ArrayList<>();
-    private final RouteFigures figures = new RouteFigures(TO_QUEUE, () -> nanos);
-    private final Settlements settlements = new Settlements(figures);
+    private final RouteMonitor monitor = new RouteMonitor(TO_QUEUE, () -> nanos);
+    private final Settlements settlements = new Settlements(monitor);
     private Outbox outbox = outbox(TO_QUEUE);
 
     @BeforeEach
     void connect() {
-        figures.connected();
+        monitor.connected();
     }
 
     private Outbox outbox(OutboundRoute route) {
-        return new Outbox(route, settlements, figures, () -> nanos);
+        return new Outbox(route, settlements, monitor, () -> nanos);
     }
 
     private void add(long... ids) {
@@ -95,14 +95,14 @@ class OutboxTest {
             pass(Duration.ofSeconds(5));
         }
         assertThat(settled).isEmpty();
-        assertThat(figures.status().state()).isEqualTo(State.BLOCKED);
-        assertThat(figures.status().stalled()).isEqualTo(Duration.ofSeconds(10_000));
+        assertThat(monitor.status().state()).isEqualTo(State.BLOCKED);
+        assertThat(monitor.status().stalled()).isEqualTo(Duration.ofSeconds(10_000));
 
         publish();
         outbox.acked(sequenceNumber - 1, false);
         assertThat(settled).containsExactly("done 1");
-        assertThat(figures.status().problem()).isEmpty();
-        assertThat(figures.status().stalled()).isZero();
+        assertThat(monitor.status().problem()).isEmpty();
+        assertThat(monitor.status().stalled()).isZero();
     }
 
     @Test
@@ -114,7 +114,7 @@ class OutboxTest {
         pass(Duration.ofSeconds(5));
         assertThat(publish()).containsExactly(1L);
         outbox.channelClosed(AMQP.ACCESS_REFUSED, "ACCESS_REFUSED");
-        assertThat(figures.status().problem().orElseThrow()).contains("ACCESS_REFUSED");
+        assertThat(monitor.status().problem().orElseThrow()).contains("ACCESS_REFUSED");
         pass(Duration.ofSeconds(5));
         assertThat(publish()).containsExactly(1L);
         outbox.acked(3, false);
@@ -161,12 +161,12 @@ class OutboxTest {
         pass(Duration.ofDays(1));
         assertThat(publish()).isEmpty();
         outbox.alarm(null);
-        assertThat(figures.status().state()).isEqualTo(State.RUNNING);
+        assertThat(monitor.status().state()).isEqualTo(State.RUNNING);
         assertThat(publish()).containsExactly(2L);
 
         pass(Duration.ofSeconds(31));
         outbox.report();
-        assertThat(figures.status().problem().orElseThrow()).contains("not confirmed");
+        assertThat(monitor.status().problem().orElseThrow()).contains("not confirmed");
     }
 
     @Test
@@ -175,10 +175,10 @@ class OutboxTest {
         publish();
         clusterIsDown = true;
         outbox.acked(1, false);
-        assertThat(figures.status().problem().orElseThrow()).contains("no leader");
+        assertThat(monitor.status().problem().orElseThrow()).contains("no leader");
         clusterIsDown = false;
         settlements.retry();
         assertThat(settled).containsExactly("done 1");
-        assertThat(figures.status().state()).isEqualTo(State.RUNNING);
+        assertThat(monitor.status().state()).isEqualTo(State.RUNNING);
     }
 }

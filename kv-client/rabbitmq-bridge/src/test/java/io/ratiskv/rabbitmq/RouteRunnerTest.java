@@ -51,7 +51,7 @@ class RouteRunnerTest {
         CountDownLatch closing = new CountDownLatch(1);
         Route route = InboundRoute.from("orders");
         Thread thread =
-                new Thread(new RouteRunner(broker, route, relay, new RouteFigures(route, System::nanoTime), closing));
+                new Thread(new RouteRunner(broker, route, relay, new RouteMonitor(route, System::nanoTime), closing));
         thread.setDaemon(true);
         thread.start();
         running.await();

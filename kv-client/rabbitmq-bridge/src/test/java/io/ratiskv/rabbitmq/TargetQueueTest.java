@@ -21,7 +21,7 @@ class TargetQueueTest {
     private static final Message KEYED = Message.to("orders").routingKey("order.paid");
 
     private final List<Message> committed = new ArrayList<>();
-    private final RouteFigures figures = new RouteFigures(InboundRoute.from("orders"), System::nanoTime);
+    private final RouteMonitor monitor = new RouteMonitor(InboundRoute.from("orders"), System::nanoTime);
 
     private static <T> T fake(Class<T> type, InvocationHandler calls) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, calls));
@@ -46,8 +46,8 @@ class TargetQueueTest {
             committed.addAll(messages);
             return null;
         });
-        figures.connected();
-        return new TargetQueue(db, "orders", figures, new CountDownLatch(1));
+        monitor.connected();
+        return new TargetQueue(db, "orders", monitor, new CountDownLatch(1));
     }
 
     private static List<Arrival> batch(Message message) {
@@ -73,6 +73,6 @@ class TargetQueueTest {
     void without_a_receipt_queue_the_fingerprint_replaces_the_id_and_the_route_says_so() throws InterruptedException {
         target(message -> false).commit(batch(KEYED.messageId("7")));
         assertThat(committed).containsExactly(KEYED.messageId("amqp:hash").header("amqp.message-id", "7"));
-        assertThat(figures.status().problem().orElseThrow()).contains("orders.bridge-receipts");
+        assertThat(monitor.status().problem().orElseThrow()).contains("orders.bridge-receipts");
     }
 }

@@ -15,18 +15,18 @@ final class BranchFinisher {
     private final Database database;
 
     /** The result of an attempt to finish a branch. */
-    enum Ended {
+    enum FinishResult {
         AS_DECIDED,
         /** It is still prepared. */
-        LATER,
+        STILL_PREPARED,
         /** It was ended contrary to the decision, either manually or by a failover that lost it. */
-        OTHERWISE;
+        AGAINST_DECISION;
 
-        static Ended of(Found found, boolean commits) {
+        static FinishResult of(Found found, boolean commits) {
             return switch (found) {
-                case PREPARED -> LATER;
-                case COMMITTED -> commits ? AS_DECIDED : OTHERWISE;
-                case NOTHING -> commits ? OTHERWISE : AS_DECIDED;
+                case PREPARED -> STILL_PREPARED;
+                case COMMITTED -> commits ? AS_DECIDED : AGAINST_DECISION;
+                case NOTHING -> commits ? AGAINST_DECISION : AS_DECIDED;
             };
         }
     }
@@ -44,29 +44,29 @@ final class BranchFinisher {
     }
 
     /** Closes the session if it is broken. */
-    Ended finish(Connection session, String name, boolean commits) throws SQLException {
+    FinishResult finish(Connection session, String name, boolean commits) throws SQLException {
         try {
             database.finish(session, name, commits);
-            return Ended.AS_DECIDED;
+            return FinishResult.AS_DECIDED;
         } catch (SQLException e) {
             // The error does not show what happened, so check the list of prepared branches, and then the branch's
             // inbox row.
             Transactions.LOG.log(Level.DEBUG, "the first attempt to finish branch " + name + " failed", e);
             return database.sessions().onLive(session, live -> {
-                Ended ended = Ended.of(database.find(live, name), commits);
-                return ended == Ended.LATER ? finishAgain(live, name, commits) : ended;
+                FinishResult ended = FinishResult.of(database.find(live, name), commits);
+                return ended == FinishResult.STILL_PREPARED ? finishAgain(live, name, commits) : ended;
             });
         }
     }
 
     /** Retries on another session, because only the session may have been lost, and not the database. */
-    private Ended finishAgain(Connection session, String name, boolean commits) {
+    private FinishResult finishAgain(Connection session, String name, boolean commits) {
         try {
             database.finish(session, name, commits);
-            return Ended.AS_DECIDED;
+            return FinishResult.AS_DECIDED;
         } catch (SQLException e) {
             Transactions.LOG.log(Level.DEBUG, "branch " + name + " is left to the next sweep", e);
-            return Ended.LATER;
+            return FinishResult.STILL_PREPARED;
         }
     }
 }

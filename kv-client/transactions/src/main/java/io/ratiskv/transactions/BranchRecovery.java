@@ -6,7 +6,7 @@ import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
-import io.ratiskv.transactions.BranchFinisher.Ended;
+import io.ratiskv.transactions.BranchFinisher.FinishResult;
 import io.ratiskv.transactions.RecoveredBranch.State;
 import io.ratiskv.transactions.jdbc.Database;
 import io.ratiskv.transactions.jdbc.NotOwnerException;
@@ -52,7 +52,7 @@ final class BranchRecovery {
 
     /** A decided transaction's record of pending work, and the results for its branches so far. */
     private static final class Decided {
-        final KeyValue toDo;
+        final KeyValue pendingRecord;
         final List<String> committing;
         final Set<String> finished = new LinkedHashSet<>();
         /** Branches that this pass could not finish, with the error if there was one. */
@@ -60,9 +60,9 @@ final class BranchRecovery {
 
         boolean hasRefused;
 
-        Decided(KeyValue toDo) {
-            this.toDo = toDo;
-            this.committing = Decisions.branches(toDo).getNamesList();
+        Decided(KeyValue pendingRecord) {
+            this.pendingRecord = pendingRecord;
+            this.committing = Decisions.branches(pendingRecord).getNamesList();
         }
     }
 
@@ -109,7 +109,7 @@ final class BranchRecovery {
     }
 
     /** The database's records of pending work. */
-    List<KeyValue> toDos() {
+    List<KeyValue> pendingRecords() {
         List<KeyValue> all = new ArrayList<>();
         store.scan(Range.prefix(keys.branches(database.name()))).forEach(all::add);
         return all;
@@ -119,10 +119,11 @@ final class BranchRecovery {
      * Whether one of the records says that the branch commits. It then does even if it belongs to another group or
      * cluster: the store may have been restored under another name.
      */
-    boolean isListed(BranchName branch, List<KeyValue> toDos) {
+    boolean isListed(BranchName branch, List<KeyValue> pendingRecords) {
         String key = keys.branches(branch.database(), branch.transaction());
-        return toDos.stream()
-                .anyMatch(toDo -> toDo.keyText().equals(key) && Decisions.commits(toDo, branch.toString()));
+        return pendingRecords.stream()
+                .anyMatch(pendingRecord ->
+                        pendingRecord.keyText().equals(key) && Decisions.commits(pendingRecord, branch.toString()));
     }
 
     /**
@@ -131,16 +132,17 @@ final class BranchRecovery {
      *
      * @param isDue false for a record that is left to the process that prepared its branches
      */
-    void recover(List<BranchName> prepared, List<KeyValue> toDos, Predicate<KeyValue> isDue) throws SQLException {
+    void recover(List<BranchName> prepared, List<KeyValue> pendingRecords, Predicate<KeyValue> isDue)
+            throws SQLException {
         Map<TransactionId, List<BranchName>> byTransaction = new LinkedHashMap<>();
         prepared.forEach(branch -> byTransaction
                 .computeIfAbsent(branch.transaction(), any -> new ArrayList<>())
                 .add(branch));
         List<Decided> decided = new ArrayList<>();
-        for (KeyValue toDo : toDos) {
-            List<BranchName> branches = byTransaction.remove(Keys.idOf(toDo.keyText()));
-            if (isDue.test(toDo)) {
-                Decided one = finishPrepared(toDo, branches == null ? List.of() : branches);
+        for (KeyValue pendingRecord : pendingRecords) {
+            List<BranchName> branches = byTransaction.remove(Keys.idOf(pendingRecord.keyText()));
+            if (isDue.test(pendingRecord)) {
+                Decided one = finishPrepared(pendingRecord, branches == null ? List.of() : branches);
                 one.committing.stream()
                         .filter(name -> branches == null || branches.stream().noneMatch(isNamed(name)))
                         .forEach(name -> one.unexplained.put(name, ""));
@@ -149,7 +151,7 @@ final class BranchRecovery {
         }
         for (List<BranchName> branches : byTransaction.values()) {
             for (BranchName branch : branches) {
-                finishWithoutToDo(branch);
+                finishWithoutRecord(branch);
             }
         }
         for (Decided one : decided) {
@@ -162,12 +164,12 @@ final class BranchRecovery {
     }
 
     /** Finishes branches that this process has just prepared. The record stays if it names other branches, too. */
-    void finish(KeyValue toDo, Collection<BranchName> branches) throws SQLException {
-        conclude(finishPrepared(toDo, branches));
+    void finish(KeyValue pendingRecord, Collection<BranchName> branches) throws SQLException {
+        conclude(finishPrepared(pendingRecord, branches));
     }
 
     /** Reports what {@link #recover} would act on, and changes nothing. */
-    void describe(List<BranchName> prepared, List<KeyValue> toDos) throws SQLException {
+    void describe(List<BranchName> prepared, List<KeyValue> pendingRecords) throws SQLException {
         for (BranchName branch : prepared) {
             TxnResult known = store.txn(decisions.lookUp(branch.transaction(), database.name()));
             if (known.succeeded()) {
@@ -176,17 +178,17 @@ final class BranchRecovery {
                 report(branch.toString(), branch.transaction(), commits(known, branch), State.PREPARED, "");
             }
         }
-        for (KeyValue toDo : toDos) {
-            for (String name : Decisions.branches(toDo).getNamesList()) {
+        for (KeyValue pendingRecord : pendingRecords) {
+            for (String name : Decisions.branches(pendingRecord).getNamesList()) {
                 if (prepared.stream().noneMatch(isNamed(name))) {
-                    judge(name, Keys.idOf(toDo.keyText()), true, "");
+                    judge(name, Keys.idOf(pendingRecord.keyText()), true, "");
                 }
             }
         }
     }
 
-    private Decided finishPrepared(KeyValue toDo, Collection<BranchName> branches) throws SQLException {
-        Decided decided = new Decided(toDo);
+    private Decided finishPrepared(KeyValue pendingRecord, Collection<BranchName> branches) throws SQLException {
+        Decided decided = new Decided(pendingRecord);
         for (BranchName branch : branches) {
             String name = branch.toString();
             boolean commits = decided.committing.contains(name);
@@ -214,21 +216,21 @@ final class BranchRecovery {
 
     /** Determines the outcome of the branches that were not finished, and deletes the record if no work remains. */
     private void conclude(Decided decided) throws SQLException {
-        TransactionId id = Keys.idOf(decided.toDo.keyText());
+        TransactionId id = Keys.idOf(decided.pendingRecord.keyText());
         boolean isOver = !decided.hasRefused;
         List<String> damaged = new ArrayList<>();
         for (Map.Entry<String, String> branch : decided.unexplained.entrySet()) {
             String name = branch.getKey();
-            Ended ended = judge(name, id, decided.committing.contains(name), branch.getValue());
-            isOver &= ended != Ended.LATER;
-            if (ended == Ended.OTHERWISE) {
+            FinishResult ended = judge(name, id, decided.committing.contains(name), branch.getValue());
+            isOver &= ended != FinishResult.STILL_PREPARED;
+            if (ended == FinishResult.AGAINST_DECISION) {
                 damaged.add(name);
             }
         }
         isOver &= decided.committing.stream()
                 .allMatch(name -> decided.finished.contains(name) || decided.unexplained.containsKey(name));
         if (isOver && damaged.isEmpty()) {
-            cleanUp.accept(Decisions.done(decided.toDo.keyText(), decided.toDo.modRevision()));
+            cleanUp.accept(Decisions.done(decided.pendingRecord.keyText(), decided.pendingRecord.modRevision()));
         } else if (isOver) {
             Damage damage = Damage.newBuilder()
                     .setDatabase(database.name())
@@ -236,16 +238,16 @@ final class BranchRecovery {
                     .setDecided(decided.committing.isEmpty() ? Decision.Outcome.ABORT : Decision.Outcome.COMMIT)
                     .setFoundMs(System.currentTimeMillis())
                     .build();
-            store.txn(decisions.damaged(decided.toDo.keyText(), decided.toDo.modRevision(), damage));
+            store.txn(decisions.damaged(decided.pendingRecord.keyText(), decided.pendingRecord.modRevision(), damage));
         }
     }
 
-    private Ended judge(String name, TransactionId id, boolean commits, String error) throws SQLException {
-        Ended ended = Ended.of(database.find(session, name), commits);
+    private FinishResult judge(String name, TransactionId id, boolean commits, String error) throws SQLException {
+        FinishResult ended = FinishResult.of(database.find(session, name), commits);
         switch (ended) {
             case AS_DECIDED -> report(name, id, commits, State.FINISHED, "");
-            case LATER -> report(name, id, commits, State.PREPARED, error);
-            case OTHERWISE ->
+            case STILL_PREPARED -> report(name, id, commits, State.PREPARED, error);
+            case AGAINST_DECISION ->
                 report(
                         name,
                         id,
@@ -258,7 +260,7 @@ final class BranchRecovery {
     }
 
     /** Finishes a branch for which the database has no pending work, once its transaction can no longer be running. */
-    private void finishWithoutToDo(BranchName branch) throws SQLException {
+    private void finishWithoutRecord(BranchName branch) throws SQLException {
         Optional<String> reason = reasonToAbort(branch);
         if (reason.isEmpty()) {
             reportUndecided(branch, Optional.empty());

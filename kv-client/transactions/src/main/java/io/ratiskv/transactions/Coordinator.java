@@ -6,7 +6,7 @@ import io.ratiskv.client.KvException;
 import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.client.TxnResult;
-import io.ratiskv.transactions.BranchFinisher.Ended;
+import io.ratiskv.transactions.BranchFinisher.FinishResult;
 import io.ratiskv.transactions.jdbc.Branch;
 import io.ratiskv.transactions.jdbc.Database;
 import io.ratiskv.transactions.jdbc.Database.UnpreparableException;
@@ -22,7 +22,7 @@ import java.util.Optional;
 /**
  * Runs the two-phase commit protocol for this process. It prepares the local databases, records the decision for the
  * transactions that this process started, and finishes the local branches. Any branch that it cannot finish is left to
- * a {@link Keeper}.
+ * a {@link RecoveryWorker}.
  */
 final class Coordinator implements AutoCloseable {
     /** The minimum time allowed for recording a decision, even if the transaction is about to time out. */
@@ -32,12 +32,12 @@ final class Coordinator implements AutoCloseable {
     private final Keys keys;
     private final Decisions decisions;
     private final ProcessLease names;
-    private final Upkeep upkeep;
-    private final ToDoDeleter done;
+    private final TransactionMaintenance maintenance;
+    private final PendingRecordDeleter done;
     private final Parallel databases = new Parallel();
 
     /** This process's part in one database. */
-    private record Part(Keeper keeper, Branch branch, BranchName name) {
+    private record Part(RecoveryWorker recoveryWorker, Branch branch, BranchName name) {
         Duration timeLeft() {
             return Duration.ofMillis(name.deadlineMillis() - System.currentTimeMillis());
         }
@@ -51,12 +51,17 @@ final class Coordinator implements AutoCloseable {
         }
     }
 
-    Coordinator(KvClient store, Keys keys, ProcessLease names, Upkeep upkeep, ToDoDeleter done) {
+    Coordinator(
+            KvClient store,
+            Keys keys,
+            ProcessLease names,
+            TransactionMaintenance maintenance,
+            PendingRecordDeleter done) {
         this.store = store;
         this.keys = keys;
         this.decisions = new Decisions(keys);
         this.names = names;
-        this.upkeep = upkeep;
+        this.maintenance = maintenance;
         this.done = done;
     }
 
@@ -67,10 +72,10 @@ final class Coordinator implements AutoCloseable {
      */
     void commit(OpenTransaction t) {
         List<Part> parts = sealed(t);
-        boolean isAlone =
+        boolean isOnePhase =
                 parts.size() <= 1 && t.store().isEmpty() && t.calls().branches().isEmpty();
-        if (isAlone) {
-            parts.forEach(part -> commitAlone(t, part));
+        if (isOnePhase) {
+            parts.forEach(part -> commitOnePhase(t, part));
             return;
         }
         prepare(t, parts);
@@ -86,7 +91,7 @@ final class Coordinator implements AutoCloseable {
     /** Only logs a failure, because the transaction has already committed. */
     private void awaitOthers(OpenTransaction t) {
         try {
-            upkeep.awaitBranches(t, t.calls().branches());
+            maintenance.awaitBranches(t, t.calls().branches());
         } catch (KvException e) {
             Transactions.LOG.log(
                     Level.WARNING,
@@ -105,7 +110,7 @@ final class Coordinator implements AutoCloseable {
         prepare(t, parts);
         List<BranchName> branches = new ArrayList<>(t.calls().branches());
         for (Part part : parts) {
-            part.keeper().prepared(part.name());
+            part.recoveryWorker().prepared(part.name());
             part.branch().release();
             branches.add(part.name());
         }
@@ -136,9 +141,9 @@ final class Coordinator implements AutoCloseable {
         if (refusal != null) {
             throw new RolledBackException("transaction " + t.id() + " is rolled back: " + refusal, null);
         }
-        t.branches().forEach((keeper, branch) -> closeConnections(t, keeper, branch));
+        t.branches().forEach((recoveryWorker, branch) -> closeConnections(t, recoveryWorker, branch));
         List<Part> parts = new ArrayList<>();
-        for (Map.Entry<Keeper, Branch> used : t.branches().entrySet()) {
+        for (Map.Entry<RecoveryWorker, Branch> used : t.branches().entrySet()) {
             try {
                 if (used.getValue().seal()) {
                     BranchName name = new BranchName(
@@ -164,48 +169,54 @@ final class Coordinator implements AutoCloseable {
         return parts;
     }
 
-    private static void closeConnections(OpenTransaction t, Keeper keeper, Branch branch) {
+    private static void closeConnections(OpenTransaction t, RecoveryWorker recoveryWorker, Branch branch) {
         String refusal;
         try {
             refusal = branch.closeConnections();
         } catch (SQLException e) {
-            throw refused(t, keeper, e);
+            throw refused(t, recoveryWorker, e);
         }
         if (refusal != null) {
             throw new NotPreparableException(
-                    "transaction " + t.id() + " is rolled back: database '" + keeper.database() + "': " + refusal,
+                    "transaction " + t.id() + " is rolled back: database '" + recoveryWorker.database() + "': "
+                            + refusal,
                     null);
         }
     }
 
-    private static RolledBackException refused(OpenTransaction t, Keeper keeper, Exception e) {
+    private static RolledBackException refused(OpenTransaction t, RecoveryWorker recoveryWorker, Exception e) {
         return new RolledBackException(
-                "transaction " + t.id() + " is rolled back: database '" + keeper.database() + "': " + e.getMessage(),
+                "transaction " + t.id() + " is rolled back: database '" + recoveryWorker.database() + "': "
+                        + e.getMessage(),
                 e);
     }
 
     /** Commits in one phase: if only one database is involved, its own commit is the decision. */
-    private void commitAlone(OpenTransaction t, Part part) {
+    private void commitOnePhase(OpenTransaction t, Part part) {
         try {
-            part.keeper().database().commit(part.branch().sealed(), part.name().toString(), part.timeLeft());
+            part.recoveryWorker()
+                    .database()
+                    .commit(part.branch().sealed(), part.name().toString(), part.timeLeft());
         } catch (SQLException e) {
             part.branch().release();
             if (Database.isRejection(e)) {
-                throw refused(t, part.keeper(), e);
+                throw refused(t, part.recoveryWorker(), e);
             }
             boolean hasCommitted;
             try {
-                hasCommitted = part.keeper().database().resolve(part.name().toString());
+                hasCommitted =
+                        part.recoveryWorker().database().resolve(part.name().toString());
             } catch (SQLException again) {
                 e.addSuppressed(again);
                 throw new DecisionUnknownException(
-                        "it is unknown whether database '" + part.keeper().database() + "' has committed transaction "
-                                + t.id() + ": " + e.getMessage(),
+                        "it is unknown whether database '"
+                                + part.recoveryWorker().database() + "' has committed transaction " + t.id() + ": "
+                                + e.getMessage(),
                         part.name().toString(),
                         e);
             }
             if (!hasCommitted) {
-                throw refused(t, part.keeper(), e);
+                throw refused(t, part.recoveryWorker(), e);
             }
         }
         part.branch().release();
@@ -230,11 +241,11 @@ final class Coordinator implements AutoCloseable {
                     "transaction " + t.id() + " is rolled back: " + reason,
                     first.reason().getCause());
         }
-        throw refused(t, first.part().keeper(), first.reason());
+        throw refused(t, first.part().recoveryWorker(), first.reason());
     }
 
     private static Optional<Failure> prepare(Part part) {
-        Database database = part.keeper().database();
+        Database database = part.recoveryWorker().database();
         String name = part.name().toString();
         try {
             database.prepare(part.branch().sealed(), name, part.timeLeft());
@@ -243,7 +254,9 @@ final class Coordinator implements AutoCloseable {
         } catch (SQLException e) {
             // The driver may report a failure although the branch is prepared, so check the database's own list.
             try {
-                if (!part.keeper().finisher().isPreparedDespite(e, part.branch().sealed(), name)) {
+                if (!part.recoveryWorker()
+                        .finisher()
+                        .isPreparedDespite(e, part.branch().sealed(), name)) {
                     return Optional.of(new Failure(part, e));
                 }
             } catch (SQLException again) {
@@ -292,9 +305,9 @@ final class Coordinator implements AutoCloseable {
     private long decide(OpenTransaction t, List<Part> parts, List<BranchName> branches) {
         TransactionId id = t.context().id();
         Duration left = Duration.ofMillis(t.context().deadlineMillis() - System.currentTimeMillis());
-        TxnResult answer;
+        TxnResult response;
         try {
-            answer = store.withDeadline(left.compareTo(DECISION_MIN) < 0 ? DECISION_MIN : left)
+            response = store.withDeadline(left.compareTo(DECISION_MIN) < 0 ? DECISION_MIN : left)
                     .txn(decisions.commit(
                             id, branches, t.store().compares(), t.store().operations(), System.currentTimeMillis()));
         } catch (KvException e) {
@@ -302,27 +315,27 @@ final class Coordinator implements AutoCloseable {
                 rollBack(t, parts, String.valueOf(e.getMessage()));
                 throw new RolledBackException("transaction " + id + " is rolled back: " + e.getMessage(), e);
             }
-            return decideAnew(t, parts, e);
+            return resolveDecision(t, parts, e);
         }
         t.decided();
-        if (answer.succeeded()) {
-            return answer.revision();
+        if (response.succeeded()) {
+            return response.revision();
         }
         finish(parts, false);
-        throw new RolledBackException("transaction " + id + " is rolled back: " + whyNot(t, answer), null);
+        throw new RolledBackException("transaction " + id + " is rolled back: " + reasonForAbort(t, response), null);
     }
 
     /**
      * Determines the outcome after the response to the commit request was lost. The first decision wins, so an attempt
      * to abort either takes effect or returns the existing decision.
      */
-    private long decideAnew(OpenTransaction t, List<Part> parts, KvException lost) {
+    private long resolveDecision(OpenTransaction t, List<Part> parts, KvException lost) {
         TransactionId id = t.context().id();
         t.decided();
-        upkeep.unresolved(id, lost);
-        TxnResult answer;
+        maintenance.unresolved(id, lost);
+        TxnResult response;
         try {
-            answer = store.txn(decisions.resolve(id, t.calls().branches(), System.currentTimeMillis()));
+            response = store.txn(decisions.resolve(id, t.calls().branches(), System.currentTimeMillis()));
         } catch (KvException e) {
             lost.addSuppressed(e);
             throw new DecisionUnknownException(
@@ -331,8 +344,8 @@ final class Coordinator implements AutoCloseable {
                     id.toString(),
                     lost);
         }
-        if (!answer.succeeded()) {
-            KeyValue decision = answer.get(0)
+        if (!response.succeeded()) {
+            KeyValue decision = response.get(0)
                     .orElseThrow(() -> new DecisionUnknownException(
                             "this process was unresponsive for so long that the decision of transaction " + id
                                     + " may have been deleted; its databases still finish it as it was decided",
@@ -346,12 +359,12 @@ final class Coordinator implements AutoCloseable {
         throw new RolledBackException("transaction " + id + " is rolled back: " + lost.getMessage(), lost);
     }
 
-    private String whyNot(OpenTransaction t, TxnResult answer) {
-        TxnResult abort = answer.txn(1);
+    private String reasonForAbort(OpenTransaction t, TxnResult response) {
+        TxnResult abort = response.txn(1);
         if (!abort.succeeded()) {
             return Decisions.decision(abort.get(0).orElseThrow()).getReason();
         }
-        if (answer.get(0).isEmpty()) {
+        if (response.get(0).isEmpty()) {
             names.lost(t.context().id());
             return ProcessLease.SILENT;
         }
@@ -364,15 +377,15 @@ final class Coordinator implements AutoCloseable {
 
     /** Commits this process's branches. */
     private void commit(OpenTransaction t, List<Part> parts, long revision) {
-        List<Ended> ended = finish(parts, true);
+        List<FinishResult> ended = finish(parts, true);
         List<String> damaged = new ArrayList<>();
         for (int i = 0; i < parts.size(); i++) {
-            String database = parts.get(i).keeper().database().name();
+            String database = parts.get(i).recoveryWorker().database().name();
             boolean isShared = t.calls().branches().stream()
                     .anyMatch(other -> other.database().equals(database));
-            if (ended.get(i) == Ended.OTHERWISE) {
+            if (ended.get(i) == FinishResult.AGAINST_DECISION) {
                 damaged.add(database);
-            } else if (ended.get(i) == Ended.AS_DECIDED && !isShared) {
+            } else if (ended.get(i) == FinishResult.AS_DECIDED && !isShared) {
                 done.done(keys.branches(database, t.context().id()), revision);
             }
         }
@@ -384,21 +397,22 @@ final class Coordinator implements AutoCloseable {
     }
 
     /** Finishes the branches as decided, each on the session that prepared it. */
-    private List<Ended> finish(List<Part> parts, boolean commits) {
+    private List<FinishResult> finish(List<Part> parts, boolean commits) {
         return databases.map(parts, part -> finish(part, commits));
     }
 
-    private static Ended finish(Part part, boolean commits) {
+    private static FinishResult finish(Part part, boolean commits) {
         try {
-            return part.keeper()
+            return part.recoveryWorker()
                     .finisher()
                     .finish(part.branch().sealed(), part.name().toString(), commits);
         } catch (SQLException e) {
             Transactions.LOG.log(
                     Level.WARNING,
-                    "database '" + part.keeper().database() + "' does not respond; branch " + part.name() + " will be "
-                            + (commits ? "committed" : "rolled back") + " once it does: " + e.getMessage());
-            return Ended.LATER;
+                    "database '" + part.recoveryWorker().database() + "' does not respond; branch " + part.name()
+                            + " will be " + (commits ? "committed" : "rolled back") + " once it does: "
+                            + e.getMessage());
+            return FinishResult.STILL_PREPARED;
         } finally {
             part.branch().release();
         }

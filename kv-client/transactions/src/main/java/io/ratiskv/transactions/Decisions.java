@@ -59,7 +59,7 @@ final class Decisions {
                         .setDecidedMs(now)
                         .build()
                         .toByteArray()));
-        byDatabase.forEach((database, names) -> success.add(toDo(database, id, names, now)));
+        byDatabase.forEach((database, names) -> success.add(pendingRecord(database, id, names, now)));
         success.addAll(writes);
         List<Op> failure = List.of(
                 Range.key(keys.process(id.process())),
@@ -91,7 +91,7 @@ final class Decisions {
     Txn abort(TransactionId id, Collection<BranchName> branches, String reason, long now) {
         List<Op> success = new ArrayList<>();
         success.add(aborted(id, reason, now));
-        byDatabase(branches).keySet().forEach(database -> success.add(toDo(database, id, List.of(), now)));
+        byDatabase(branches).keySet().forEach(database -> success.add(pendingRecord(database, id, List.of(), now)));
         return new Txn(List.of(Compare.absent(keys.decision(id))), success, List.of(Range.key(keys.decision(id))));
     }
 
@@ -123,14 +123,14 @@ final class Decisions {
     }
 
     /** Returns a request that deletes a record of pending work, provided that it still has the given revision. */
-    static Txn done(String toDo, long revision) {
-        return Txn.when(Compare.modRevision(toDo).equalTo(revision)).then(Delete.key(toDo));
+    static Txn done(String pendingRecord, long revision) {
+        return Txn.when(Compare.modRevision(pendingRecord).equalTo(revision)).then(Delete.key(pendingRecord));
     }
 
     /** Like {@link #done}, but also records that branches were ended contrary to the decision. */
-    Txn damaged(String toDo, long revision, Damage damage) {
-        TransactionId id = Keys.idOf(toDo);
-        return done(toDo, revision).then(Put.of(keys.damage(damage.getDatabase(), id), damage.toByteArray()));
+    Txn damaged(String pendingRecord, long revision, Damage damage) {
+        TransactionId id = Keys.idOf(pendingRecord);
+        return done(pendingRecord, revision).then(Put.of(keys.damage(damage.getDatabase(), id), damage.toByteArray()));
     }
 
     private Put aborted(TransactionId id, String reason, long now) {
@@ -144,7 +144,7 @@ final class Decisions {
                         .toByteArray());
     }
 
-    private Put toDo(String database, TransactionId id, List<String> names, long now) {
+    private Put pendingRecord(String database, TransactionId id, List<String> names, long now) {
         return Put.of(
                 keys.branches(database, id),
                 Branches.newBuilder()
@@ -203,8 +203,8 @@ final class Decisions {
     }
 
     /** Returns whether a branch commits, according to its database's record of pending work. */
-    static boolean commits(KeyValue toDo, String branch) {
-        return branches(toDo).getNamesList().contains(branch);
+    static boolean commits(KeyValue pendingRecord, String branch) {
+        return branches(pendingRecord).getNamesList().contains(branch);
     }
 
     static TransactionOutcome outcome(Decision decision) {

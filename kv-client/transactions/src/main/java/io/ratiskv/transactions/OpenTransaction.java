@@ -25,7 +25,7 @@ final class OpenTransaction implements GlobalTransaction {
     private final @Nullable StoreWork store;
     private final RemoteCalls calls;
     private final Callbacks callbacks;
-    private final Map<Keeper, Branch> branches = new LinkedHashMap<>();
+    private final Map<RecoveryWorker, Branch> branches = new LinkedHashMap<>();
     private volatile @Nullable String refusal;
     private boolean awaitsAll;
     private boolean decided;
@@ -51,16 +51,16 @@ final class OpenTransaction implements GlobalTransaction {
     }
 
     /** Returns the branches in the order in which their databases were first used. */
-    Map<Keeper, Branch> branches() {
+    Map<RecoveryWorker, Branch> branches() {
         return branches;
     }
 
     /** Returns the database's branch, and starts it if necessary. */
-    Branch branch(Keeper keeper) throws SQLException {
-        keeper.open();
+    Branch branch(RecoveryWorker recoveryWorker) throws SQLException {
+        recoveryWorker.open();
         synchronized (branches) {
             return branches.computeIfAbsent(
-                    keeper, used -> new Branch(used.database().pool()));
+                    recoveryWorker, used -> new Branch(used.database().pool()));
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.Set;
  */
 final class OtherClusters {
     /** How long after the deadline the other cluster's services have to finish a branch. */
-    private static final long PATIENCE_MILLIS = Duration.ofMinutes(1).toMillis();
+    private static final long GRACE_MILLIS = Duration.ofMinutes(1).toMillis();
 
     private final String database;
     private final TransactionMetrics metrics;
@@ -32,7 +32,7 @@ final class OtherClusters {
         reported.retainAll(names);
         for (String name : names) {
             Optional<BranchName> branch = BranchName.parse(name)
-                    .filter(found -> found.deadlineMillis() + PATIENCE_MILLIS < System.currentTimeMillis());
+                    .filter(found -> found.deadlineMillis() + GRACE_MILLIS < System.currentTimeMillis());
             if (branch.isPresent() && reported.add(name)) {
                 Transactions.LOG.log(
                         Level.ERROR,

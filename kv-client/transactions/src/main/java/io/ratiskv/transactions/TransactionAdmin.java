@@ -102,7 +102,9 @@ public final class TransactionAdmin {
     public List<Unfinished> unfinished() {
         List<Unfinished> all = new ArrayList<>();
         store.range(Range.of(keys.damages()).limit(ENTRIES_MAX)).entries().forEach(entry -> all.add(damaged(entry)));
-        store.range(Range.of(keys.branches()).limit(ENTRIES_MAX)).entries().forEach(entry -> all.add(toDo(entry)));
+        store.range(Range.of(keys.branches()).limit(ENTRIES_MAX))
+                .entries()
+                .forEach(entry -> all.add(pendingRecord(entry)));
         all.sort(Comparator.comparing(Unfinished::state).thenComparing(Unfinished::since));
         return all;
     }
@@ -117,7 +119,7 @@ public final class TransactionAdmin {
                 Instant.ofEpochMilli(damage.getFoundMs()));
     }
 
-    private Unfinished toDo(KeyValue entry) {
+    private Unfinished pendingRecord(KeyValue entry) {
         Branches branches = Decisions.branches(entry);
         return new Unfinished(
                 Keys.idOf(entry.keyText()).toString(),
@@ -175,7 +177,7 @@ public final class TransactionAdmin {
         store.scan(Range.of(keys.databases()).withKeysOnly()).forEach(entry -> {
             String database = keys.nameOf(entry.keyText());
             store.get(keys.damage(database, id)).map(TransactionAdmin::damaged).ifPresent(own::add);
-            store.get(keys.branches(database, id)).map(this::toDo).ifPresent(own::add);
+            store.get(keys.branches(database, id)).map(this::pendingRecord).ifPresent(own::add);
         });
         own.sort(Comparator.comparing(Unfinished::state));
         return own;

@@ -32,7 +32,7 @@ public final class TransactionHeaders {
     }
 
     /** Reads the vote from the headers of a response, and passes it to {@link GlobalTransaction#vote}. */
-    public static void readVote(GlobalTransaction t, Function<String, @Nullable String> answer) {
-        t.vote(answer.apply(VOTE));
+    public static void readVote(GlobalTransaction t, Function<String, @Nullable String> response) {
+        t.vote(response.apply(VOTE));
     }
 }

@@ -77,11 +77,11 @@ public final class TransactionRecovery {
      * @throws SQLException if the database does not respond, or is a standby
      */
     public void finish(Consumer<RecoveredBranch> results) throws SQLException {
-        run(results, (pass, prepared, toDos) -> pass.recover(prepared, toDos, any -> true));
+        run(results, (pass, prepared, pendingRecords) -> pass.recover(prepared, pendingRecords, any -> true));
     }
 
     private interface Action {
-        void run(BranchRecovery pass, List<BranchName> prepared, List<KeyValue> toDos) throws SQLException;
+        void run(BranchRecovery pass, List<BranchName> prepared, List<KeyValue> pendingRecords) throws SQLException;
     }
 
     private void run(Consumer<RecoveredBranch> results, Action action) throws SQLException {
@@ -104,16 +104,16 @@ public final class TransactionRecovery {
         try (Connection session = database.sessions().borrow()) {
             BranchRecovery pass = new BranchRecovery(store, keys, database, session, results, store::txn);
             List<BranchName> all = pass.prepared();
-            List<KeyValue> toDos = pass.toDos();
+            List<KeyValue> pendingRecords = pass.pendingRecords();
             List<BranchName> own = new ArrayList<>();
             for (BranchName branch : all) {
-                if (branch.isOfCluster(cluster) || pass.isListed(branch, toDos)) {
+                if (branch.isOfCluster(cluster) || pass.isListed(branch, pendingRecords)) {
                     own.add(branch);
                 } else {
                     pass.report(branch, State.OTHER_CLUSTER, "group and cluster '" + branch.group() + "' decide it");
                 }
             }
-            action.run(pass, own, toDos);
+            action.run(pass, own, pendingRecords);
         }
     }
 }

@@ -44,7 +44,7 @@ public final class Transactions implements AutoCloseable {
     public static final Duration TIMEOUT_MAX = Duration.ofMinutes(10);
 
     /** The clock skew between services that is tolerated when a header's deadline is checked. */
-    private static final Duration CLOCKS_APART_MAX = Duration.ofMinutes(1);
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
     static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
 
@@ -59,10 +59,10 @@ public final class Transactions implements AutoCloseable {
     private final TransactionMetrics metrics;
     private final Timing timing;
     private final ProcessLease names;
-    private final Upkeep upkeep;
+    private final TransactionMaintenance maintenance;
     private final Coordinator coordinator;
     private final OutcomePoller outcomes;
-    private final Map<String, Keeper> keepers = new ConcurrentHashMap<>();
+    private final Map<String, RecoveryWorker> recoveryWorkers = new ConcurrentHashMap<>();
 
     @SuppressWarnings("ThreadLocalUsage") // Each instance tracks its own transactions.
     private final ThreadLocal<@Nullable OpenTransaction> current = new ThreadLocal<>();
@@ -90,11 +90,11 @@ public final class Transactions implements AutoCloseable {
         this.metrics = new GuardedMetrics(metrics);
         this.timing = timing;
         this.names = new ProcessLease(store, keys, group);
-        ToDoDeleter done = new ToDoDeleter(store);
-        this.upkeep = new Upkeep(store, keys, names, done, timing.retention());
-        this.coordinator = new Coordinator(store, keys, names, upkeep, done);
+        PendingRecordDeleter done = new PendingRecordDeleter(store);
+        this.maintenance = new TransactionMaintenance(store, keys, names, done, timing.retention());
+        this.coordinator = new Coordinator(store, keys, names, maintenance, done);
         this.outcomes = new OutcomePoller(store, keys);
-        upkeep.start();
+        maintenance.start();
     }
 
     /**
@@ -162,12 +162,12 @@ public final class Transactions implements AutoCloseable {
                             + "'");
         }
         Database database = new Database(name, pool, inboxTable, timing.databaseTimeout());
-        Keeper keeper = new Keeper(store, group, database, metrics, timing.sweep());
-        if (keepers.putIfAbsent(name, keeper) != null) {
+        RecoveryWorker recoveryWorker = new RecoveryWorker(store, group, database, metrics, timing.sweep());
+        if (recoveryWorkers.putIfAbsent(name, recoveryWorker) != null) {
             throw new InvalidArgumentException("database", "'" + name + "' is already registered");
         }
         try {
-            if (!keeper.openIfUsed()) {
+            if (!recoveryWorker.openIfUsed()) {
                 LOG.log(
                         System.Logger.Level.DEBUG,
                         "the first transaction creates the inbox table of database '" + name + "'");
@@ -176,13 +176,13 @@ public final class Transactions implements AutoCloseable {
             // A service can start while the database or the store is unavailable; its first transaction retries.
             LOG.log(System.Logger.Level.WARNING, "database '" + name + "' cannot be verified yet: " + e.getMessage());
         } catch (RuntimeException e) {
-            keepers.remove(name);
+            recoveryWorkers.remove(name);
             throw e;
         }
-        keeper.start();
+        recoveryWorker.start();
         return new BranchDataSource(pool, () -> {
             OpenTransaction t = current.get();
-            return t == null ? null : t.branch(keeper);
+            return t == null ? null : t.branch(recoveryWorker);
         });
     }
 
@@ -306,7 +306,7 @@ public final class Transactions implements AutoCloseable {
                             + "', but this service belongs to '" + group.name() + "'");
         }
         long left = context.deadlineMillis() - System.currentTimeMillis();
-        if (left > TIMEOUT_MAX.plus(CLOCKS_APART_MAX).toMillis()) {
+        if (left > TIMEOUT_MAX.plus(CLOCK_SKEW_MAX).toMillis()) {
             throw new InvalidArgumentException(
                     "header",
                     "the transaction's deadline is in " + Duration.ofMillis(left) + ", but the maximum timeout is "
@@ -344,7 +344,7 @@ public final class Transactions implements AutoCloseable {
     private <T extends @Nullable Object, E extends Exception> T within(
             OpenTransaction t, TransactionWork<T, E> work, End end) throws E {
         boolean ended = false;
-        upkeep.begun(t);
+        maintenance.begun(t);
         current.set(t);
         try {
             T result = work.call(t);
@@ -363,7 +363,7 @@ public final class Transactions implements AutoCloseable {
         } finally {
             current.remove();
             t.calls().seal();
-            upkeep.ended(t);
+            maintenance.ended(t);
             if (!ended) {
                 coordinator.abort(t, "its block or an end of it has failed");
             }
@@ -386,8 +386,8 @@ public final class Transactions implements AutoCloseable {
     public TransactionOutcome outcome(String id) {
         Optional<BranchName> alone = BranchName.parse(id);
         if (alone.isPresent()) {
-            Keeper keeper = keepers.get(alone.get().database());
-            return keeper == null ? TransactionOutcome.UNDECIDED : keeper.outcome(alone.get());
+            RecoveryWorker recoveryWorker = recoveryWorkers.get(alone.get().database());
+            return recoveryWorker == null ? TransactionOutcome.UNDECIDED : recoveryWorker.outcome(alone.get());
         }
         return store.get(keys.decision(TransactionId.parse(id)))
                 .map(found -> Decisions.outcome(Decisions.decision(found)))
@@ -401,10 +401,10 @@ public final class Transactions implements AutoCloseable {
     @Override
     public void close() {
         outcomes.close();
-        keepers.values().forEach(Keeper::stop);
-        keepers.values().forEach(Keeper::close);
+        recoveryWorkers.values().forEach(RecoveryWorker::stop);
+        recoveryWorkers.values().forEach(RecoveryWorker::close);
         coordinator.close();
-        upkeep.close();
+        maintenance.close();
         names.close();
     }
 }

@@ -71,7 +71,7 @@ final class DecisionsTest {
     }
 
     /** What a keeper has read and is about to do. */
-    private record Intent(Map<At, Boolean> commits, Optional<KeyValue> toDo) {}
+    private record Intent(Map<At, Boolean> commits, Optional<KeyValue> pendingRecord) {}
 
     /**
      * @param request the root's request to commit, not applied yet
@@ -83,18 +83,18 @@ final class DecisionsTest {
             Optional<Txn> request,
             Optional<Boolean> answer,
             Map<At, Branch> branches,
-            List<Optional<Intent>> keepers) {
+            List<Optional<Intent>> recoveryWorkers) {
         State store(ModelStore next) {
-            return new State(next, root, request, answer, branches, keepers);
+            return new State(next, root, request, answer, branches, recoveryWorkers);
         }
 
         State root(Root next) {
-            return new State(store, next, request, answer, branches, keepers);
+            return new State(store, next, request, answer, branches, recoveryWorkers);
         }
 
-        State keeper(int keeper, Optional<Intent> next) {
-            List<Optional<Intent>> all = new ArrayList<>(keepers);
-            all.set(keeper, next);
+        State recoveryWorker(int recoveryWorker, Optional<Intent> next) {
+            List<Optional<Intent>> all = new ArrayList<>(recoveryWorkers);
+            all.set(recoveryWorker, next);
             return new State(store, root, request, answer, branches, all);
         }
 
@@ -104,7 +104,7 @@ final class DecisionsTest {
             }
             Map<At, Branch> next = new EnumMap<>(branches);
             next.put(branch, commits ? Branch.COMMITTED : Branch.ROLLED_BACK);
-            return new State(store, root, request, answer, next, keepers);
+            return new State(store, root, request, answer, next, recoveryWorkers);
         }
     }
 
@@ -197,7 +197,7 @@ final class DecisionsTest {
                     Optional.empty(),
                     Optional.of(applied.answer().succeeded()),
                     state.branches(),
-                    state.keepers()));
+                    state.recoveryWorkers()));
         });
         // A day after the process has lost its lease, any process deletes its decisions. It may only be paused, and
         // continue afterwards.
@@ -209,8 +209,8 @@ final class DecisionsTest {
         to.accept(state.store(state.store()
                 .apply(Txn.of(Delete.key(KEYS.process(ID.process()))))
                 .after()));
-        for (int keeper = 0; keeper < 2; keeper++) {
-            keeper(state, keeper, omissions, to);
+        for (int recoveryWorker = 0; recoveryWorker < 2; recoveryWorker++) {
+            recoveryWorker(state, recoveryWorker, omissions, to);
         }
     }
 
@@ -236,7 +236,7 @@ final class DecisionsTest {
                     Optional.of(request),
                     Optional.empty(),
                     state.branches(),
-                    state.keepers()));
+                    state.recoveryWorkers()));
         }
         if (state.root() == Root.WAITS && state.answer().isPresent()) {
             to.accept(state.root(state.answer().get() ? Root.REPORTED_COMMIT : Root.REPORTED_ABORT));
@@ -260,33 +260,35 @@ final class DecisionsTest {
                         .isPresent();
     }
 
-    private static void keeper(State state, int keeper, Set<Omission> omissions, Consumer<State> to) {
-        Optional<Intent> intent = state.keepers().get(keeper);
+    private static void recoveryWorker(State state, int recoveryWorker, Set<Omission> omissions, Consumer<State> to) {
+        Optional<Intent> intent = state.recoveryWorkers().get(recoveryWorker);
         if (intent.isPresent()) {
             State acted = state;
             for (Map.Entry<At, Boolean> end : intent.get().commits().entrySet()) {
                 acted = acted.finish(end.getKey(), end.getValue());
             }
-            if (intent.get().toDo().isPresent()) {
-                KeyValue toDo = intent.get().toDo().get();
+            if (intent.get().pendingRecord().isPresent()) {
+                KeyValue pendingRecord = intent.get().pendingRecord().get();
                 acted = acted.store(acted.store()
-                        .apply(Decisions.done(toDo.keyText(), toDo.modRevision()))
+                        .apply(Decisions.done(pendingRecord.keyText(), pendingRecord.modRevision()))
                         .after());
             }
-            to.accept(acted.keeper(keeper, Optional.empty()));
+            to.accept(acted.recoveryWorker(recoveryWorker, Optional.empty()));
             return;
         }
         for (String database : List.of("a", "b")) {
-            Optional<KeyValue> toDo = state.store().get(Bytes.of(KEYS.branches(database, ID)));
-            if (toDo.isPresent()) {
+            Optional<KeyValue> pendingRecord = state.store().get(Bytes.of(KEYS.branches(database, ID)));
+            if (pendingRecord.isPresent()) {
                 Map<At, Boolean> commits = new EnumMap<>(At.class);
                 for (At at : At.values()) {
                     if (at.database.equals(database)) {
                         commits.put(
-                                at, Decisions.commits(toDo.get(), at.branch().toString()));
+                                at,
+                                Decisions.commits(
+                                        pendingRecord.get(), at.branch().toString()));
                     }
                 }
-                to.accept(state.keeper(keeper, Optional.of(new Intent(commits, toDo))));
+                to.accept(state.recoveryWorker(recoveryWorker, Optional.of(new Intent(commits, pendingRecord))));
             }
         }
         // Clocks may be wrong: any branch can look overdue at any time.
@@ -299,8 +301,9 @@ final class DecisionsTest {
                 to.accept(
                         verdict.isEmpty()
                                 ? after
-                                : after.keeper(
-                                        keeper, Optional.of(new Intent(Map.of(at, verdict.get()), Optional.empty()))));
+                                : after.recoveryWorker(
+                                        recoveryWorker,
+                                        Optional.of(new Intent(Map.of(at, verdict.get()), Optional.empty()))));
             }
         }
     }

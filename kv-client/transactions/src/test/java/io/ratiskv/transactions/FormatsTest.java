@@ -51,7 +51,7 @@ final class FormatsTest {
     }
 
     @Test
-    void a_branch_is_named_by_all_that_a_stranger_needs() {
+    void a_branch_name_contains_all_that_another_process_needs() {
         assertThat(BRANCH).hasToString(BRANCH_TEXT);
         assertThat(BranchName.parse(BRANCH_TEXT)).contains(BRANCH);
         assertThat(BranchName.parse("somebody's own")).isEmpty();

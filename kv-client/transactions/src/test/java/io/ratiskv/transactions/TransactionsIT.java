@@ -110,7 +110,7 @@ final class TransactionsIT {
         }
         await().until(() -> db.range(Range.prefix("tx/b/")).entries().isEmpty());
         long writes = db.range(Range.prefix("tx/b/")).revision() - before;
-        long deletions = 1 + Duration.ofNanos(System.nanoTime() - begun).dividedBy(ToDoDeleter.EVERY);
+        long deletions = 1 + Duration.ofNanos(System.nanoTime() - begun).dividedBy(PendingRecordDeleter.INTERVAL);
         assertThat(writes).isBetween(21L, 20 + deletions);
     }
 

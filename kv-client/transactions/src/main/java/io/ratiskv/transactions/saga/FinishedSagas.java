@@ -17,7 +17,7 @@ final class FinishedSagas implements Runnable {
     static final Duration KEPT = Duration.ofDays(1);
 
     private static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
-    private static final int AT_A_TIME = 100;
+    private static final int BATCH_SIZE = 100;
 
     private final KvClient db;
     private final SagaKeys keys;
@@ -47,7 +47,7 @@ final class FinishedSagas implements Runnable {
                 keys.finishedPrefix(), keys.finished(hour, "").prefixEnd().utf8());
         long deleted = 0;
         while (true) {
-            List<Txn> deletions = db.range(Range.of(old).limit(AT_A_TIME).withKeysOnly()).entries().stream()
+            List<Txn> deletions = db.range(Range.of(old).limit(BATCH_SIZE).withKeysOnly()).entries().stream()
                     .map(entry -> deletion(entry.keyText()))
                     .toList();
             if (deletions.isEmpty()) {

@@ -133,7 +133,7 @@ final class LostTurns implements Runnable {
 
     private void replaceTurn(String queue, String id, Overdue saga) {
         Txn replacement = Txn.when(Compare.modRevision(keys.recordPrefix() + id).equalTo(saga.revision()))
-                .then(Names.turn(queue, id, Names.LOOK));
+                .then(Names.turn(queue, id, Names.WAKE_UP));
         if (db.txn(replacement).succeeded()) {
             LOG.log(Level.WARNING, () -> "saga " + id + " had no message in queue " + queue + "; a new one was sent");
         }

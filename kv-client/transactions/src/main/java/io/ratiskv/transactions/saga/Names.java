@@ -21,7 +21,7 @@ final class Names {
     /**
      * The body of a turn that is sent with an input, or that replaces a lost turn. Other turns contain their number.
      */
-    static final String LOOK = "look";
+    static final String WAKE_UP = "look";
 
     /**
      * A turn that has failed this often is dead-lettered; {@link SagaTurn} marks its saga as stuck long before that.
@@ -67,7 +67,7 @@ final class Names {
 
     /** False for a delayed turn that a later one has replaced. */
     static boolean isCurrentTurn(Message turn, long number) {
-        return turn.bodyText().equals(LOOK) || turn.bodyText().equals(String.valueOf(number));
+        return turn.bodyText().equals(WAKE_UP) || turn.bodyText().equals(String.valueOf(number));
     }
 
     static SagaRecord parsed(Bytes value) {

@@ -101,7 +101,7 @@ final class SagaInputs {
     }
 
     private Message turn(String id, SagaRecord saga) {
-        return Names.turn(keys.queue(saga.getName(), saga.getVersion()), id, Names.LOOK);
+        return Names.turn(keys.queue(saga.getName(), saga.getVersion()), id, Names.WAKE_UP);
     }
 
     private void check(String id, SagaRecord saga, PendingInputs pending, Command command) {

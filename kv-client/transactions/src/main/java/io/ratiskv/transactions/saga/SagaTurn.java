@@ -37,7 +37,7 @@ final class SagaTurn<T> {
     private static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
 
     /** A turn is redelivered when its process crashes. After this many crashes, the saga itself is the likely cause. */
-    private static final int DEATHS_MAX = 10;
+    private static final int CRASHES_MAX = 10;
 
     /** A turn that still fails at this delivery has been retried for about twelve minutes. */
     static final int DELIVERIES_MAX = 20;
@@ -57,13 +57,13 @@ final class SagaTurn<T> {
     private final SagaMetrics metrics;
     private final Clock clock;
     private final ExecutorService threads;
-    private final BooleanSupplier goesOn;
+    private final BooleanSupplier mayContinue;
     private final Delivery delivery;
     private final ReceivedMessage message;
     private final String id;
     private long notBeforeMillis;
 
-    /** @param goesOn whether another stage may be started */
+    /** @param mayContinue whether another stage may be started */
     SagaTurn(
             KvClient db,
             SagaKeys keys,
@@ -71,7 +71,7 @@ final class SagaTurn<T> {
             SagaMetrics metrics,
             Clock clock,
             ExecutorService threads,
-            BooleanSupplier goesOn,
+            BooleanSupplier mayContinue,
             Delivery delivery) {
         this.db = db;
         this.keys = keys;
@@ -80,7 +80,7 @@ final class SagaTurn<T> {
         this.metrics = metrics;
         this.clock = clock;
         this.threads = threads;
-        this.goesOn = goesOn;
+        this.mayContinue = mayContinue;
         this.delivery = delivery;
         this.message = delivery.message();
         this.id = message.group();
@@ -93,7 +93,7 @@ final class SagaTurn<T> {
             delivery.done();
             return;
         }
-        if (!Names.LOOK.equals(message.bodyText())) {
+        if (!Names.WAKE_UP.equals(message.bodyText())) {
             notBeforeMillis = found.get().getDueMs();
         }
         PendingInputs inputs = PendingInputs.read(keys, id, found.get(), newest::get);
@@ -103,7 +103,7 @@ final class SagaTurn<T> {
         }
         SagaRecord record = begun(Transitions.resumed(found.get(), now()), inputs);
         while (keepsTurn(record)) {
-            if (!goesOn.getAsBoolean()) {
+            if (!mayContinue.getAsBoolean()) {
                 delivery.release();
                 return;
             }
@@ -180,7 +180,7 @@ final class SagaTurn<T> {
                     + " was started with other steps than this process has under the same version: give changed"
                     + " steps a new version, run the old ones as version " + saga.version() + ", and retry");
         }
-        if (message.failures() >= DEATHS_MAX) {
+        if (message.failures() >= CRASHES_MAX) {
             return Optional.of(
                     "the processes that ran it have died, or took too long, " + message.failures() + " times");
         }

@@ -48,7 +48,7 @@ public final class Sagas implements AutoCloseable {
     /** The default number of sagas of one definition that a process runs concurrently. */
     public static final int PARALLEL = 32;
 
-    private static final Duration UPKEEP_EVERY = Duration.ofMinutes(10);
+    private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(10);
     private static final int STUCK_MAX = 1_000;
 
     private final KvClient db;
@@ -60,7 +60,7 @@ public final class Sagas implements AutoCloseable {
     private final Set<String> consumedQueues = ConcurrentHashMap.newKeySet();
     private final List<SagaRunner> runners = new CopyOnWriteArrayList<>();
     private final SagaInputs inputs;
-    private final ScheduledExecutorService upkeep;
+    private final ScheduledExecutorService maintenance;
 
     private Sagas(KvClient db, Namespace namespace, SagaMetrics metrics, Clock clock) {
         this.db = requireNonNull(db, "db");
@@ -70,7 +70,7 @@ public final class Sagas implements AutoCloseable {
         this.clock = clock;
         this.queues = new TurnQueues(db);
         this.inputs = new SagaInputs(db, keys, queues, clock);
-        this.upkeep = Executors.newSingleThreadScheduledExecutor(task -> {
+        this.maintenance = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "sagas-upkeep");
             thread.setDaemon(true);
             return thread;
@@ -118,10 +118,13 @@ public final class Sagas implements AutoCloseable {
         SagaRunner runner = SagaRunner.start(db, keys, saga, parallel, metrics, clock);
         if (runners.isEmpty()) {
             // A random delay keeps the processes of a service from doing this at the same time.
-            long firstMillis = ThreadLocalRandom.current().nextLong(UPKEEP_EVERY.toMillis());
-            upkeep.scheduleWithFixedDelay(
-                    new FinishedSagas(db, keys, clock), firstMillis, UPKEEP_EVERY.toMillis(), TimeUnit.MILLISECONDS);
-            upkeep.scheduleWithFixedDelay(
+            long firstMillis = ThreadLocalRandom.current().nextLong(CLEANUP_INTERVAL.toMillis());
+            maintenance.scheduleWithFixedDelay(
+                    new FinishedSagas(db, keys, clock),
+                    firstMillis,
+                    CLEANUP_INTERVAL.toMillis(),
+                    TimeUnit.MILLISECONDS);
+            maintenance.scheduleWithFixedDelay(
                     new LostTurns(db, keys, queues, consumedQueues::contains, clock),
                     2 * LostTurns.OVERDUE.toMillis(),
                     LostTurns.INTERVAL.toMillis(),
@@ -348,7 +351,7 @@ public final class Sagas implements AutoCloseable {
     /** Closes all runners of this instance; see {@link SagaRunner#close}. */
     @Override
     public void close() {
-        upkeep.shutdownNow();
+        maintenance.shutdownNow();
         runners.forEach(SagaRunner::close);
     }
 }

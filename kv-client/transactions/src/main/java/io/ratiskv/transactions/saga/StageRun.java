@@ -180,7 +180,7 @@ final class StageRun<T> {
     void tooLarge(String reason) {
         if (!Transitions.isUndoing(record)) {
             results.replaceAll((step, result) ->
-                    result.answer().equals(Bytes.EMPTY) ? result : StepResult.of(Kind.HOPELESS, reason));
+                    result.answer().equals(Bytes.EMPTY) ? result : StepResult.of(Kind.NOT_RETRYABLE, reason));
         }
     }
 

@@ -28,7 +28,7 @@ record StepResult(Kind kind, Bytes answer, String reason) {
         /** The step is retried. */
         FAILED,
         /** The step may have taken effect, and a retry does not help. */
-        HOPELESS,
+        NOT_RETRYABLE,
         /** The step has had no effect, and never will. */
         REFUSED,
         /** The called service reports that the opposite action has already taken effect. */
@@ -77,7 +77,7 @@ record StepResult(Kind kind, Bytes answer, String reason) {
             return Kind.CONTRADICTED;
         }
         return failure instanceof InvalidRequestException || failure instanceof TooLateException
-                ? Kind.HOPELESS
+                ? Kind.NOT_RETRYABLE
                 : Kind.FAILED;
     }
 }

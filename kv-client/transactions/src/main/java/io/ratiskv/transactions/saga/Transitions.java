@@ -30,7 +30,7 @@ final class Transitions {
      * How often a saga that waits for a signal checks its timeout. When the signal arrives, the message for the next
      * check stays in the queue until it is due, which could be a year if it were scheduled for the timeout itself.
      */
-    private static final long LOOK_EVERY_MILLIS = Duration.ofHours(1).toMillis();
+    private static final long SIGNAL_CHECK_INTERVAL_MILLIS = Duration.ofHours(1).toMillis();
 
     private Transitions() {}
 
@@ -199,7 +199,7 @@ final class Transitions {
     static SagaRecord unsignalled(SagaRecord saga, long nowMillis) {
         if (nowMillis < endMillis(saga)) {
             return saga.toBuilder()
-                    .setDueMs(Math.min(endMillis(saga), nowMillis + LOOK_EVERY_MILLIS))
+                    .setDueMs(Math.min(endMillis(saga), nowMillis + SIGNAL_CHECK_INTERVAL_MILLIS))
                     .setTurn(saga.getTurn() + 1)
                     .build();
         }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Several processes that run sagas, each with a client of its own. */
 final class SagaRunnersTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     @TempDir
     static Path directory;
@@ -97,11 +97,11 @@ final class SagaRunnersTest {
                 Sagas second = Sagas.of(db)) {
             SagaRunner dying = first.run(saga);
             SagaHandle handle = first.start(saga, name + at, "");
-            assertThat(stop.reached.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(stop.reached.await(WAIT_MAX.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             dying.close(Duration.ZERO);
             second.run(saga);
-            return handle.await(PATIENCE);
+            return handle.await(WAIT_MAX);
         }
     }
 
@@ -169,11 +169,11 @@ final class SagaRunnersTest {
             inParallel(
                     200,
                     i -> assertThat(oldProcess.signal("rolled-" + i, "go", "")).isTrue());
-            assertThat(oldProcess.await("rolled-198", PATIENCE).phase()).isEqualTo(Phase.DONE);
+            assertThat(oldProcess.await("rolled-198", WAIT_MAX).phase()).isEqualTo(Phase.DONE);
             assertThat(oldProcess.status("rolled-199").phase()).isEqualTo(Phase.RUNNING);
             newProcess.run(versions.get(1));
             for (int i = 0; i < 200; i++) {
-                assertThat(oldProcess.await("rolled-" + i, PATIENCE).phase()).isEqualTo(Phase.DONE);
+                assertThat(oldProcess.await("rolled-" + i, WAIT_MAX).phase()).isEqualTo(Phase.DONE);
             }
             assertThat(wrong).isEmpty();
         }
@@ -197,12 +197,12 @@ final class SagaRunnersTest {
         try (Sagas sagas = Sagas.of(db)) {
             sagas.run(mixed, 2);
             inParallel(20, i -> sagas.start(mixed, "ill-" + i, "ill"));
-            await().atMost(PATIENCE).until(() -> failing.size() == 20);
+            await().atMost(WAIT_MAX).until(() -> failing.size() == 20);
             // Two threads that stayed with two of them until their time is over would run nothing else for five
             // minutes.
             inParallel(100, i -> sagas.start(mixed, "well-" + i, "well"));
             for (int i = 0; i < 100; i++) {
-                assertThat(sagas.await("well-" + i, PATIENCE).phase()).isEqualTo(Phase.DONE);
+                assertThat(sagas.await("well-" + i, WAIT_MAX).phase()).isEqualTo(Phase.DONE);
             }
             assertThat(sagas.list().filter(saga -> saga.phase() == Phase.UNDOING))
                     .hasSize(20);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SagasTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration WAIT_MAX = Duration.ofSeconds(20);
 
     @TempDir
     static Path directory;
@@ -78,7 +78,7 @@ final class SagasTest {
                 .step("ship", step -> calls.add(step.answer("pay") + " and " + step.answer("stock")))
                 .build();
         sagas.run(buy);
-        SagaStatus end = sagas.start(buy, "order-1", "apples").await(PATIENCE);
+        SagaStatus end = sagas.start(buy, "order-1", "apples").await(WAIT_MAX);
         assertThat(end.phase()).isEqualTo(Phase.DONE);
         assertThat(end.answer("pay")).contains("receipt");
         assertThat(calls).containsExactly("receipt and shelf of apples");
@@ -97,7 +97,7 @@ final class SagasTest {
                 .step("mail", call("mail"))
                 .build();
         sagas.run(trip);
-        SagaStatus end = sagas.start(trip, "trip-1", "").await(PATIENCE);
+        SagaStatus end = sagas.start(trip, "trip-1", "").await(WAIT_MAX);
         assertThat(end.phase()).isEqualTo(Phase.UNDONE);
         assertThat(end.reason()).isEqualTo("pay refused: no money");
         assertThat(calls)
@@ -123,7 +123,7 @@ final class SagasTest {
                 .harmless()
                 .build();
         sagas.run(pair);
-        assertThat(sagas.start(pair, "pair-1", "").await(PATIENCE).phase()).isEqualTo(Phase.DONE);
+        assertThat(sagas.start(pair, "pair-1", "").await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
     }
 
     @Test
@@ -147,7 +147,7 @@ final class SagasTest {
                 .harmless()
                 .build();
         sagas.run(flaky);
-        assertThat(sagas.start(flaky, "flaky-1", "").await(PATIENCE).phase()).isEqualTo(Phase.DONE);
+        assertThat(sagas.start(flaky, "flaky-1", "").await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
         assertThat(attempts).hasValue(3);
         assertThat(db.get("count").orElseThrow().valueText()).isEqualTo("1");
         assertThat(db.queues().peek("mails", 0, 10)).hasSize(1);
@@ -163,7 +163,7 @@ final class SagasTest {
         assertThat(sagas.start(once, "once-1", "").isNew()).isTrue();
         SagaHandle again = sagas.start(once, "once-1", "");
         assertThat(again.isNew()).isFalse();
-        assertThat(again.await(PATIENCE).phase()).isEqualTo(Phase.DONE);
+        assertThat(again.await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
         assertThat(calls).hasSize(1);
         Saga<String> other = Saga.named("other", 1, Codec.TEXT)
                 .step("call", call("call"))
@@ -198,7 +198,7 @@ final class SagasTest {
                 .build();
         sagas.run(saga);
 
-        SagaStatus end = sagas.start(saga, "refused-1", "").await(PATIENCE);
+        SagaStatus end = sagas.start(saga, "refused-1", "").await(WAIT_MAX);
 
         assertThat(end.reason()).isEqualTo("pay refused: no funds");
         assertThat(end.answer("pay", Codec.LONG)).isEmpty();
@@ -223,7 +223,7 @@ final class SagasTest {
                 .build();
         sagas.run(saga);
 
-        assertThat(sagas.start(saga, "written-1", "").await(PATIENCE).phase()).isEqualTo(Phase.UNDONE);
+        assertThat(sagas.start(saga, "written-1", "").await(WAIT_MAX).phase()).isEqualTo(Phase.UNDONE);
         assertThat(calls).containsExactlyInAnyOrder("written-1/from true true", "written-1/to false false");
     }
 
@@ -244,7 +244,7 @@ final class SagasTest {
             tx.put("order", "2");
             return sagas.start(tx, follow, "follow-2", "");
         });
-        assertThat(sagas.await("follow-2", PATIENCE).phase()).isEqualTo(Phase.DONE);
+        assertThat(sagas.await("follow-2", WAIT_MAX).phase()).isEqualTo(Phase.DONE);
     }
 
     @Test
@@ -260,26 +260,26 @@ final class SagasTest {
         assertThat(sagas.signal("approve-1", "approved", "Ann")).isTrue();
         assertThat(sagas.signal("approve-1", "approved", "Bob")).isFalse();
         sagas.run(approve);
-        assertThat(early.await(PATIENCE).answer("approved")).contains("Ann");
+        assertThat(early.await(WAIT_MAX).answer("approved")).contains("Ann");
         SagaHandle late = sagas.start(approve, "approve-2", "");
         while (late.status().due().isEmpty()) {
             Thread.onSpinWait();
         }
         sagas.signal("approve-2", "approved", "Eve");
-        assertThat(late.await(PATIENCE).phase()).isEqualTo(Phase.DONE);
+        assertThat(late.await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
         assertThat(calls).contains("approved by Ann", "approved by Eve");
         assertThatThrownBy(() -> sagas.signal("approve-2", "rejected", "")).isInstanceOf(SagaPhaseException.class);
     }
 
     @Test
     void a_signal_that_does_not_come_in_time_undoes_the_saga() throws Exception {
-        Saga<String> impatient = Saga.named("impatient", 1, Codec.TEXT)
+        Saga<String> shortDeadline = Saga.named("impatient", 1, Codec.TEXT)
                 .step("ask", call("ask"))
                 .undo(call("withdraw"))
                 .signal("approved", Duration.ofMillis(50))
                 .build();
-        sagas.run(impatient);
-        SagaStatus end = sagas.start(impatient, "impatient-1", "").await(PATIENCE);
+        sagas.run(shortDeadline);
+        SagaStatus end = sagas.start(shortDeadline, "impatient-1", "").await(WAIT_MAX);
         assertThat(end.phase()).isEqualTo(Phase.UNDONE);
         assertThat(end.reason()).isEqualTo("signal approved did not come in time");
         assertThat(calls).containsExactly("ask impatient-1/ask", "withdraw impatient-1/ask");
@@ -296,7 +296,7 @@ final class SagasTest {
     void all_participants_confirm_once_all_have_reserved() throws Exception {
         Saga<String> transfer = transfer(call("expect"));
         sagas.run(transfer);
-        assertThat(sagas.start(transfer, "t-1", "").await(PATIENCE).phase()).isEqualTo(Phase.DONE);
+        assertThat(sagas.start(transfer, "t-1", "").await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
         assertThat(List.copyOf(calls).subList(0, 2)).containsExactlyInAnyOrder("hold t-1/from", "expect t-1/to");
         assertThat(List.copyOf(calls).subList(2, 4)).containsExactlyInAnyOrder("take t-1/from", "add t-1/to");
     }
@@ -305,7 +305,7 @@ final class SagasTest {
     void all_participants_cancel_if_one_cannot_reserve() throws Exception {
         Saga<String> transfer = transfer(refusal("account closed"));
         sagas.run(transfer);
-        assertThat(sagas.start(transfer, "t-2", "").await(PATIENCE).phase()).isEqualTo(Phase.UNDONE);
+        assertThat(sagas.start(transfer, "t-2", "").await(WAIT_MAX).phase()).isEqualTo(Phase.UNDONE);
         assertThat(calls).containsExactlyInAnyOrder("hold t-2/from", "free t-2/from", "forget t-2/to");
     }
 
@@ -337,7 +337,7 @@ final class SagasTest {
         try (Sagas measured = Sagas.of(db, failing)) {
             measured.run(once);
 
-            assertThat(measured.start(once, "measured-1", "").await(PATIENCE).phase())
+            assertThat(measured.start(once, "measured-1", "").await(WAIT_MAX).phase())
                     .isEqualTo(Phase.DONE);
         }
         assertThat(calls).hasSize(1);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** When a saga becomes stuck, and how an operator resolves it. */
 final class StuckSagasTest {
     private static final SagaKeys KEYS = new SagaKeys(Namespace.DEFAULT);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration WAIT_MAX = Duration.ofSeconds(30);
     private static final Duration SHORT = Duration.ofMillis(1);
 
     @TempDir
@@ -100,7 +100,7 @@ final class StuckSagasTest {
 
     private SagaStatus run(Saga<String> saga, String id) throws InterruptedException {
         sagas.run(saga);
-        return sagas.start(saga, id, "").await(PATIENCE);
+        return sagas.start(saga, id, "").await(WAIT_MAX);
     }
 
     @Test
@@ -117,7 +117,7 @@ final class StuckSagasTest {
         assertThat(sagas.stuck()).extracting(SagaStatus::id).containsExactly("undo-1");
         assertThatThrownBy(() -> sagas.compensate("undo-1")).isInstanceOf(SagaPhaseException.class);
         sagas.skip("undo-1");
-        SagaStatus end = sagas.await("undo-1", PATIENCE);
+        SagaStatus end = sagas.await("undo-1", WAIT_MAX);
         assertThat(end.phase()).isEqualTo(Phase.UNDONE);
         assertThat(end.steps().get(0).state()).isEqualTo(SagaStatus.Step.State.LEFT);
         assertThat(sagas.stuck()).isEmpty();
@@ -142,7 +142,7 @@ final class StuckSagasTest {
                 .hasMessage("cannot compensate saga behind-1: it is STUCK at step ship, past its pivot");
         mended.set(true);
         sagas.retry("behind-1");
-        assertThat(sagas.await("behind-1", PATIENCE).phase()).isEqualTo(Phase.DONE);
+        assertThat(sagas.await("behind-1", WAIT_MAX).phase()).isEqualTo(Phase.DONE);
         assertThatThrownBy(() -> sagas.retry("behind-1"))
                 .isInstanceOf(SagaPhaseException.class)
                 .hasMessage("cannot retry saga behind-1: it is DONE");
@@ -158,7 +158,7 @@ final class StuckSagasTest {
                 .build();
         assertThat(run(saga, "pivot-1").phase()).isEqualTo(Phase.STUCK);
         sagas.compensate("pivot-1");
-        SagaStatus end = sagas.await("pivot-1", PATIENCE);
+        SagaStatus end = sagas.await("pivot-1", WAIT_MAX);
         assertThat(end.phase()).isEqualTo(Phase.UNDONE);
         assertThat(end.reason()).isEqualTo("compensated by an operator");
     }
@@ -182,7 +182,7 @@ final class StuckSagasTest {
                 .hasMessage(
                         "cannot compensate saga charged-1: it is RUNNING at step pay, its pivot, which may have taken effect");
         mended.set(true);
-        assertThat(sagas.await("charged-1", PATIENCE).phase()).isEqualTo(Phase.DONE);
+        assertThat(sagas.await("charged-1", WAIT_MAX).phase()).isEqualTo(Phase.DONE);
     }
 
     @Test
@@ -248,7 +248,7 @@ final class StuckSagasTest {
                 assertThat(space).isPositive();
             }
         }
-        assertThat(handle.await(PATIENCE).phase()).isEqualTo(Phase.UNDONE);
+        assertThat(handle.await(WAIT_MAX).phase()).isEqualTo(Phase.UNDONE);
     }
 
     @Test
@@ -264,14 +264,14 @@ final class StuckSagasTest {
         SagaHandle saga = sagas.start(old, "changed-1", "");
         assertThat(sagas.withoutRunner()).contains("changed 1");
         SagaRunner wrong = sagas.run(changed);
-        SagaStatus stuck = saga.await(PATIENCE);
+        SagaStatus stuck = saga.await(WAIT_MAX);
         assertThat(stuck.phase()).isEqualTo(Phase.STUCK);
         assertThat(stuck.reason()).contains("give changed steps a new version");
         assertThat(store.metric("ratiskv_transaction_stuck_saga_keys")).isPositive();
         wrong.close();
         sagas.run(old);
         sagas.retry("changed-1");
-        assertThat(saga.await(PATIENCE).phase()).isEqualTo(Phase.DONE);
+        assertThat(saga.await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
     }
 
     /** As its message comes after so many processes have died with it. */
@@ -355,7 +355,7 @@ final class StuckSagasTest {
                 .as("when its message leaves the queue though the signal has come")
                 .isBefore(Instant.now().plus(Duration.ofMinutes(61)));
         sagas.compensate("waiting-1");
-        assertThat(handle.await(PATIENCE).phase()).isEqualTo(Phase.UNDONE);
+        assertThat(handle.await(WAIT_MAX).phase()).isEqualTo(Phase.UNDONE);
     }
 
     @Test
@@ -366,7 +366,7 @@ final class StuckSagasTest {
         sagas.run(saga);
         SagaHandle finished = sagas.start(saga, "old-1", "");
         sagas.signal("old-1", "go", "");
-        assertThat(finished.await(PATIENCE).phase()).isEqualTo(Phase.DONE);
+        assertThat(finished.await(WAIT_MAX).phase()).isEqualTo(Phase.DONE);
         SagaHandle waiting = sagas.start(saga, "old-2", "");
         new FinishedSagas(db, KEYS, Clock.offset(Clock.systemUTC(), Duration.ofHours(23))).delete();
         assertThat(finished.status().phase()).isEqualTo(Phase.DONE);
@@ -407,11 +407,11 @@ final class StuckSagasTest {
         };
         SagaHandle handle = sagas.start(saga, "twice-1", "");
         try (SagaRunner runner = SagaRunner.start(db, KEYS, saga, 1, SagaMetrics.NONE, clock)) {
-            assertThat(handle.await(PATIENCE).phase()).isEqualTo(Phase.STUCK);
+            assertThat(handle.await(WAIT_MAX).phase()).isEqualTo(Phase.STUCK);
             obeys.set(true);
             sagas.retry("twice-1");
 
-            assertThat(handle.await(PATIENCE).phase()).isEqualTo(Phase.UNDONE);
+            assertThat(handle.await(WAIT_MAX).phase()).isEqualTo(Phase.UNDONE);
         }
     }
 }

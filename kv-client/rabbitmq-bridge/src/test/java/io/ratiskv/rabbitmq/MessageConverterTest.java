@@ -20,19 +20,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class MessageFormTest {
-    private final MessageForm form = new MessageForm("shop");
+class MessageConverterTest {
+    private final MessageConverter converter = new MessageConverter("shop");
 
     private static BasicProperties.Builder properties() {
         return new BasicProperties.Builder();
     }
 
     private BasicProperties outbound(ReceivedMessage message) {
-        return form.outbound(message, "orders", 0);
+        return converter.outbound(message, "orders", 0);
     }
 
     private Message inbound(String queue, BasicProperties properties, byte[] body) {
-        return form.inbound(queue, new Envelope(1, false, "", "orders"), properties, body);
+        return converter.inbound(queue, new Envelope(1, false, "", "orders"), properties, body);
     }
 
     private static ReceivedMessage received(Message message) {
@@ -162,19 +162,19 @@ class MessageFormTest {
 
     @Test
     void the_routing_key_of_an_exchange_becomes_that_of_the_message() {
-        Message message = form.inbound(
+        Message message = converter.inbound(
                 "users",
                 new Envelope(1, false, "events", "user.created"),
                 properties().build(),
                 new byte[0]);
         assertThat(message.routingKey()).isEqualTo("user.created");
         assertThat(message.headers()).containsEntry("amqp.exchange", "events");
-        assertThat(MessageForm.routingKey(message.routingKey(""))).isEqualTo("user.created");
+        assertThat(MessageConverter.routingKey(message.routingKey(""))).isEqualTo("user.created");
     }
 
     @Test
     void the_name_of_a_queue_does_not_become_a_routing_key() {
-        assertThat(MessageForm.routingKey(inbound("users", properties().build(), new byte[0])))
+        assertThat(MessageConverter.routingKey(inbound("users", properties().build(), new byte[0])))
                 .isEmpty();
     }
 
@@ -186,7 +186,7 @@ class MessageFormTest {
 
     @Test
     void a_message_with_a_derived_id_goes_back_with_its_original_one() {
-        Message derived = MessageForm.withDerivedId(Message.to("orders").messageId("1"), "abc");
+        Message derived = MessageConverter.withDerivedId(Message.to("orders").messageId("1"), "abc");
         assertThat(derived.messageId()).isEqualTo("amqp:abc");
         assertThat(outbound(received(derived)).getMessageId()).isEqualTo("1");
         assertThat(outbound(received(derived.messageId("2"))).getMessageId()).isEqualTo("2");
@@ -203,7 +203,7 @@ class MessageFormTest {
     @Test
     void headers_that_exceed_a_frame_are_refused_before_they_are_published() {
         ReceivedMessage large = received(Message.to("orders").header("h", "x".repeat(5_000)));
-        assertThatThrownBy(() -> form.outbound(large, "orders", 4_096)).hasMessageContaining("frame_max");
+        assertThatThrownBy(() -> converter.outbound(large, "orders", 4_096)).hasMessageContaining("frame_max");
     }
 
     @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class UpkeepTest {
+final class TransactionMaintenanceTest {
     private static final Keys KEYS = new Keys(Namespace.DEFAULT);
     private static final Decisions DECISIONS = new Decisions(KEYS);
 
@@ -86,10 +86,10 @@ final class UpkeepTest {
         List.of(live, old, other).forEach(id -> db.txn(DECISIONS.abort(id, List.of(), "", longAgo)));
         db.txn(DECISIONS.abort(young, List.of(), "", now));
 
-        Upkeep upkeep =
-                new Upkeep(db, KEYS, new ProcessLease(db, KEYS, "shop"), new ToDoDeleter(db), Duration.ofMinutes(1));
-        upkeep.forgetDead(Duration.ofHours(1));
-        upkeep.close();
+        TransactionMaintenance maintenance = new TransactionMaintenance(
+                db, KEYS, new ProcessLease(db, KEYS, "shop"), new PendingRecordDeleter(db), Duration.ofMinutes(1));
+        maintenance.deleteOrphanedDecisions(Duration.ofHours(1));
+        maintenance.close();
 
         assertThat(List.of(live, old, young, other)).filteredOn(this::isDecided).containsExactly(live, young);
     }
@@ -99,11 +99,11 @@ final class UpkeepTest {
         List<String> warnings = new CopyOnWriteArrayList<>();
         Logger log = Logger.getLogger(Transactions.LOG.getName());
         log.setFilter(line -> warnings.add(line.getMessage()));
-        try (KvClient impatient = KvClient.builder()
+        try (KvClient shortDeadline = KvClient.builder()
                 .endpoints(member.endpoint())
                 .deadline(Duration.ofMillis(200))
                 .build()) {
-            ProcessLease names = new ProcessLease(impatient, KEYS, "shop");
+            ProcessLease names = new ProcessLease(shortDeadline, KEYS, "shop");
             await().ignoreExceptions().until(() -> names.next().number() > 0);
             names.lost(names.next());
 
@@ -118,7 +118,7 @@ final class UpkeepTest {
                 return names.isCurrent(names.next());
             });
             names.lost(names.next());
-            impatient.close();
+            shortDeadline.close();
             names.renewIfLost();
             assertThat(warnings).hasSize(1);
         } finally {
@@ -128,7 +128,7 @@ final class UpkeepTest {
 
     @Test
     void what_databases_have_done_is_deleted_many_at_a_time_and_nothing_that_was_written_since() {
-        ToDoDeleter done = new ToDoDeleter(db);
+        PendingRecordDeleter done = new PendingRecordDeleter(db);
         for (int i = 1; i <= 100; i++) {
             TransactionId id = new TransactionId(5, i);
             BranchName branch = new BranchName("shop/test", id, "orders", id, 0);

@@ -17,15 +17,15 @@ import java.util.concurrent.LinkedBlockingQueue;
  *
  * <p>Thread-safe.
  */
-final class ToDoDeleter {
+final class PendingRecordDeleter {
     /** Short enough that a sweep rarely examines a record whose work is done. */
-    static final Duration EVERY = Duration.ofMillis(500);
+    static final Duration INTERVAL = Duration.ofMillis(500);
 
     /**
      * The deletions in one write. Each is a transaction with a comparison and a deletion, and members allow 128
      * operations.
      */
-    private static final int AT_ONCE = 50;
+    private static final int BATCH_SIZE = 50;
 
     /** Records beyond this limit are left to recovery. */
     private static final int WAITING_MAX = 20_000;
@@ -33,21 +33,21 @@ final class ToDoDeleter {
     private final KvClient store;
     private final BlockingQueue<Txn> waiting = new LinkedBlockingQueue<>(WAITING_MAX);
 
-    ToDoDeleter(KvClient store) {
+    PendingRecordDeleter(KvClient store) {
         this.store = store;
     }
 
     /** Schedules the deletion of the record with this revision, whose work is done. */
-    void done(String toDo, long revision) {
-        waiting.offer(Decisions.done(toDo, revision));
+    void done(String pendingRecord, long revision) {
+        waiting.offer(Decisions.done(pendingRecord, revision));
     }
 
     /** Sends the scheduled deletions, without waiting for the store. */
     void flush() {
         // Excludes the deletions that arrive in the meantime, each of which would get a write of its own.
-        for (int left = waiting.size(); left > 0; left -= AT_ONCE) {
+        for (int left = waiting.size(); left > 0; left -= BATCH_SIZE) {
             List<Op> next = new ArrayList<>();
-            if (waiting.drainTo(next, AT_ONCE) == 0) {
+            if (waiting.drainTo(next, BATCH_SIZE) == 0) {
                 return;
             }
             store.async().txn(new Txn(List.of(), next, List.of())).exceptionally(e -> {

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tracks the state, the problems and the counters of a route, and logs its problems at a limited rate. Thread-safe. */
-final class RouteFigures {
+final class RouteMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(RabbitBridge.class);
 
     /** A problem is logged again after this time, and the problem of one message is reported for this long. */
@@ -49,7 +49,7 @@ final class RouteFigures {
     private long carried;
     private int skipped;
 
-    RouteFigures(Route route, LongSupplier nanoTime) {
+    RouteMonitor(Route route, LongSupplier nanoTime) {
         this.route = route;
         this.nanoTime = nanoTime;
         this.progressNanos = nanoTime.getAsLong();

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It has its own thread, so that a database that hangs delays no other. It reserves one connection of the pool,
  * because all others may be waiting for a lock that a prepared branch holds.
  */
-final class Keeper implements AutoCloseable {
+final class RecoveryWorker implements AutoCloseable {
     /** The limit on queued decisions; the next sweep finds those beyond it. */
     private static final int WAITING_MAX = 10_000;
 
@@ -75,7 +75,7 @@ final class Keeper implements AutoCloseable {
     private Set<String> reportedNow = new HashSet<>();
 
     /** When old rows are deleted next. */
-    private long forgetNanos = System.nanoTime();
+    private long nextCleanupNanos = System.nanoTime();
 
     private final Thread thread;
     private volatile @Nullable WatchHandle watch;
@@ -85,7 +85,7 @@ final class Keeper implements AutoCloseable {
 
     private volatile boolean closed;
 
-    Keeper(KvClient store, ServiceGroup group, Database database, TransactionMetrics metrics, Duration sweep) {
+    RecoveryWorker(KvClient store, ServiceGroup group, Database database, TransactionMetrics metrics, Duration sweep) {
         this.store = store;
         this.keys = group.keys();
         this.group = group;
@@ -160,12 +160,12 @@ final class Keeper implements AutoCloseable {
             while (!closed) {
                 long untilSweep = next - System.nanoTime();
                 // A sweep that is due goes first: a steady stream of decisions must not postpone it.
-                KeyValue toDo = untilSweep <= 0 ? null : decided.poll(untilSweep, TimeUnit.NANOSECONDS);
-                if (toDo == null) {
+                KeyValue pendingRecord = untilSweep <= 0 ? null : decided.poll(untilSweep, TimeUnit.NANOSECONDS);
+                if (pendingRecord == null) {
                     guarded(this::sweep);
                     next = System.nanoTime() + sweepNanos;
                 } else {
-                    guarded(() -> finishOwn(toDo));
+                    guarded(() -> finishOwn(pendingRecord));
                 }
             }
         } catch (InterruptedException e) {
@@ -220,7 +220,7 @@ final class Keeper implements AutoCloseable {
                             if (item instanceof WatchItem.Changes changes) {
                                 changes.events().stream()
                                         .map(Event::keyValue)
-                                        .filter(toDo -> own.containsKey(Keys.idOf(toDo.keyText())))
+                                        .filter(pendingRecord -> own.containsKey(Keys.idOf(pendingRecord.keyText())))
                                         .forEach(decided::offer);
                             }
                         }
@@ -258,10 +258,10 @@ final class Keeper implements AutoCloseable {
         });
     }
 
-    private void finishOwn(KeyValue toDo) throws SQLException {
-        Set<BranchName> branches = own.remove(Keys.idOf(toDo.keyText()));
+    private void finishOwn(KeyValue pendingRecord) throws SQLException {
+        Set<BranchName> branches = own.remove(Keys.idOf(pendingRecord.keyText()));
         if (branches != null) {
-            newPass().finish(toDo, branches);
+            newPass().finish(pendingRecord, branches);
         }
     }
 
@@ -281,7 +281,7 @@ final class Keeper implements AutoCloseable {
         }
         if (isUsed) {
             recover();
-            forget();
+            deleteOldRows();
         }
         failure = null;
     }
@@ -291,11 +291,11 @@ final class Keeper implements AutoCloseable {
         BranchRecovery pass = newPass();
         List<BranchName> all = pass.prepared();
         metrics.prepared(database.name(), all.size(), pass.oldest());
-        List<KeyValue> toDos = pass.toDos();
+        List<KeyValue> pendingRecords = pass.pendingRecords();
         List<BranchName> ours = new ArrayList<>();
         List<String> ofOtherClusters = new ArrayList<>();
         for (BranchName branch : all) {
-            if (branch.group().equals(ownGroup) || pass.isListed(branch, toDos)) {
+            if (branch.group().equals(ownGroup) || pass.isListed(branch, pendingRecords)) {
                 ours.add(branch);
             } else if (branch.toString().startsWith(BranchName.prefixOfAll(group.chosen()))) {
                 ofOtherClusters.add(branch.toString());
@@ -304,9 +304,9 @@ final class Keeper implements AutoCloseable {
         others.report(ofOtherClusters);
 
         Set<Long> due = seen;
-        seen = toDos.stream().map(KeyValue::modRevision).collect(Collectors.toSet());
+        seen = pendingRecords.stream().map(KeyValue::modRevision).collect(Collectors.toSet());
         reportedNow = new HashSet<>();
-        pass.recover(ours, toDos, toDo -> due.contains(toDo.modRevision()));
+        pass.recover(ours, pendingRecords, pendingRecord -> due.contains(pendingRecord.modRevision()));
         reported = reportedNow;
     }
 
@@ -343,8 +343,8 @@ final class Keeper implements AutoCloseable {
     }
 
     /** Deletes inbox rows that are no longer needed, until other work arrives. */
-    private void forget() throws SQLException {
-        if (System.nanoTime() - forgetNanos < 0) {
+    private void deleteOldRows() throws SQLException {
+        if (System.nanoTime() - nextCleanupNanos < 0) {
             return;
         }
         long endNanos = System.nanoTime() + sweepNanos;
@@ -369,7 +369,7 @@ final class Keeper implements AutoCloseable {
             discardConnectionIfUnusable(e);
         }
         if (!hasMore) {
-            forgetNanos = System.nanoTime() + FORGET_EVERY_NANOS;
+            nextCleanupNanos = System.nanoTime() + FORGET_EVERY_NANOS;
         }
     }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Converts messages between the two systems. The cluster's headers are text. RabbitMQ's headers are typed, and its
  * messages also have properties, which become headers whose names start with {@link #PROPERTY}.
  */
-final class MessageForm {
+final class MessageConverter {
     /** The prefix of the headers that represent RabbitMQ properties. */
     static final String PROPERTY = "amqp.";
 
@@ -73,7 +73,7 @@ final class MessageForm {
 
     private final String clusterId;
 
-    MessageForm(String clusterId) {
+    MessageConverter(String clusterId) {
         this.clusterId = clusterId;
     }
 
@@ -91,7 +91,7 @@ final class MessageForm {
         Message sent = message.sent();
         if (!isShort(routingKey)) {
             throw new InvalidArgumentException("routing_key", "is longer than " + SHORT_BYTES_MAX + " bytes");
-        } else if (!sent.headers().keySet().stream().allMatch(MessageForm::isShort)) {
+        } else if (!sent.headers().keySet().stream().allMatch(MessageConverter::isShort)) {
             throw new InvalidArgumentException(
                     "headers", "the name of a header is longer than " + SHORT_BYTES_MAX + " bytes");
         }

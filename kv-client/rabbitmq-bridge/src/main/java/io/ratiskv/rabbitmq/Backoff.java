@@ -4,14 +4,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Implements exponential backoff: the pause doubles until an attempt succeeds. Not thread-safe. */
-final class BackOff {
+final class Backoff {
     private final long firstMillis;
     private final long maxMillis;
     private final CountDownLatch ended;
     private long nextMillis;
 
     /** @param ended interrupts a pause when it is released */
-    BackOff(long firstMillis, long maxMillis, CountDownLatch ended) {
+    Backoff(long firstMillis, long maxMillis, CountDownLatch ended) {
         this.firstMillis = firstMillis;
         this.maxMillis = maxMillis;
         this.ended = ended;

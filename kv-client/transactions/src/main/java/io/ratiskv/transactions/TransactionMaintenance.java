@@ -33,23 +33,23 @@ import java.util.concurrent.TimeUnit;
  * process's lease is alive, only the decision blocks such a request. Requests without a response are therefore resolved
  * first.
  */
-final class Upkeep implements AutoCloseable {
+final class TransactionMaintenance implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(200);
-    private static final Duration RENEW_EVERY = Duration.ofSeconds(1);
-    private static final Duration RESOLVE_EVERY = Duration.ofSeconds(5);
+    private static final Duration RENEW_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration RESOLVE_INTERVAL = Duration.ofSeconds(5);
 
     /** How long the decisions of terminated processes are kept. */
     private static final Duration DEAD_RETENTION = Duration.ofDays(1);
 
-    private static final int DELETED_AT_ONCE = 1_000;
+    private static final int DELETE_BATCH_SIZE = 1_000;
 
-    private static final Duration MARK_EVERY = Duration.ofMinutes(1);
+    private static final Duration MARK_INTERVAL = Duration.ofMinutes(1);
 
     private final KvClient store;
     private final Keys keys;
     private final Decisions decisions;
     private final ProcessLease names;
-    private final ToDoDeleter done;
+    private final PendingRecordDeleter done;
     private final Duration retention;
     /** Its tasks never block, because databases hold their locks until it expires a transaction. */
     private final ScheduledExecutorService timer = thread("kv-transactions-timer");
@@ -65,7 +65,8 @@ final class Upkeep implements AutoCloseable {
     private record Mark(TransactionId id, long nanos) {}
 
     /** @param retention how long decisions are kept, from the start of their transactions */
-    Upkeep(KvClient store, Keys keys, ProcessLease names, ToDoDeleter done, Duration retention) {
+    TransactionMaintenance(
+            KvClient store, Keys keys, ProcessLease names, PendingRecordDeleter done, Duration retention) {
         this.store = store;
         this.keys = keys;
         this.decisions = new Decisions(keys);
@@ -87,22 +88,23 @@ final class Upkeep implements AutoCloseable {
                 () -> guarded(this::expire), TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
         timer.scheduleWithFixedDelay(
                 () -> guarded(done::flush),
-                ToDoDeleter.EVERY.toMillis(),
-                ToDoDeleter.EVERY.toMillis(),
+                PendingRecordDeleter.INTERVAL.toMillis(),
+                PendingRecordDeleter.INTERVAL.toMillis(),
                 TimeUnit.MILLISECONDS);
         worker.scheduleWithFixedDelay(
                 () -> guarded(names::renewIfLost),
-                RENEW_EVERY.toMillis(),
-                RENEW_EVERY.toMillis(),
+                RENEW_INTERVAL.toMillis(),
+                RENEW_INTERVAL.toMillis(),
                 TimeUnit.MILLISECONDS);
         worker.scheduleWithFixedDelay(
                 () -> guarded(this::resolve),
-                RESOLVE_EVERY.toMillis(),
-                RESOLVE_EVERY.toMillis(),
+                RESOLVE_INTERVAL.toMillis(),
+                RESOLVE_INTERVAL.toMillis(),
                 TimeUnit.MILLISECONDS);
-        worker.scheduleWithFixedDelay(() -> guarded(() -> forgetDead(DEAD_RETENTION)), 1, 60, TimeUnit.MINUTES);
-        long mark = Math.min(MARK_EVERY.toMillis(), retention.toMillis());
-        worker.scheduleWithFixedDelay(() -> guarded(this::forget), mark, mark, TimeUnit.MILLISECONDS);
+        worker.scheduleWithFixedDelay(
+                () -> guarded(() -> deleteOrphanedDecisions(DEAD_RETENTION)), 1, 60, TimeUnit.MINUTES);
+        long mark = Math.min(MARK_INTERVAL.toMillis(), retention.toMillis());
+        worker.scheduleWithFixedDelay(() -> guarded(this::deleteOldDecisions), mark, mark, TimeUnit.MILLISECONDS);
     }
 
     private static void guarded(Runnable task) {
@@ -146,7 +148,7 @@ final class Upkeep implements AutoCloseable {
         });
     }
 
-    private void forget() {
+    private void deleteOldDecisions() {
         long now = System.nanoTime();
         names.newest().ifPresent(id -> marks.add(new Mark(id, now)));
         while (!marks.isEmpty()
@@ -161,31 +163,31 @@ final class Upkeep implements AutoCloseable {
      * Deletes old decisions of terminated processes. These can no longer commit, so their decisions are kept only for
      * queries.
      */
-    void forgetDead(Duration age) {
+    void deleteOrphanedDecisions(Duration age) {
         KeyRange left = keys.decisions();
         List<KeyValue> first = store.range(Range.of(left).limit(1)).entries();
         while (!first.isEmpty()) {
             long process = keys.processOf(first.get(0).keyText());
             KeyRange own = keys.decisions(process);
             if (store.get(keys.process(process)).isEmpty()) {
-                forgetOlder(own, System.currentTimeMillis() - age.toMillis());
+                deleteOlder(own, System.currentTimeMillis() - age.toMillis());
             }
             left = new KeyRange(own.end(), left.end());
             first = store.range(Range.of(left).limit(1)).entries();
         }
     }
 
-    private void forgetOlder(KeyRange decisions, long millis) {
+    private void deleteOlder(KeyRange decisions, long millis) {
         List<KeyValue> old;
         do {
-            old = store.range(Range.of(decisions).limit(DELETED_AT_ONCE)).entries().stream()
+            old = store.range(Range.of(decisions).limit(DELETE_BATCH_SIZE)).entries().stream()
                     .takeWhile(entry -> Decisions.decision(entry).getDecidedMs() < millis)
                     .toList();
             if (!old.isEmpty()) {
                 store.delete(Delete.of(KeyRange.between(
                         decisions.start(), old.get(old.size() - 1).key().next())));
             }
-        } while (old.size() == DELETED_AT_ONCE);
+        } while (old.size() == DELETE_BATCH_SIZE);
     }
 
     private boolean isOver(TransactionId mark) {
