@@ -498,7 +498,7 @@ class RabbitBridgeIT {
             notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             absent.setPort(notListening.getLocalPort());
             assertThat(RabbitBridge.check(db, absent, List.of(route)).get(route).orElseThrow())
-                    .isEqualTo("no RabbitMQ answers at 127.0.0.1:" + absent.getPort());
+                    .isEqualTo("RabbitMQ does not respond at 127.0.0.1:" + absent.getPort());
         }
         InboundRoute unknown = InboundRoute.from("late").toQueue("nowhere");
         assertThat(RabbitBridge.check(db, broker(), List.of(unknown))
