@@ -11,13 +11,13 @@
     </parent>
     <artifactId>peers</artifactId>
     <name>peers</name>
-    <description>ratis-kv beside real etcd, ZooKeeper, RabbitMQ and Narayana. A module of its own, for what they bring along.</description>
+    <description>Benchmarks, including comparisons with etcd, ZooKeeper, RabbitMQ and Narayana. A separate module, to isolate their dependencies.</description>
     <dependencies>
-        <!-- Members as processes, and what else the tests have. -->
+        <!-- Starts members as processes and injects faults. -->
         <dependency><groupId>io.ratiskv</groupId><artifactId>jepsen-tests</artifactId></dependency>
-        <!-- The generator of load, and its clients of ratis-kv. -->
+        <!-- The load generator. -->
         <dependency><groupId>io.ratiskv</groupId><artifactId>cli</artifactId></dependency>
-        <!-- Peers to measure against. The shaded Netty keeps out of the way of ours. -->
+        <!-- Clients of the other systems. The shaded Netty avoids a conflict with the server's. -->
         <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
         <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
         <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId></dependency>
@@ -26,17 +26,17 @@
             <groupId>org.apache.zookeeper</groupId>
             <artifactId>zookeeper</artifactId>
             <exclusions>
-                <!-- Native code that our own members would find and use, unlike members that are not started from here. -->
+                <!-- Members started from this class path would load these native libraries, unlike installed members. -->
                 <exclusion><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId></exclusion>
                 <exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion>
-                <!-- Older than what unpacks PostgreSQL, which brings its own. -->
+                <!-- Older than the version that is needed to unpack PostgreSQL. -->
                 <exclusion><groupId>commons-io</groupId><artifactId>commons-io</artifactId></exclusion>
             </exclusions>
         </dependency>
         <dependency><groupId>org.jboss.narayana.jta</groupId><artifactId>narayana-jta</artifactId></dependency>
-        <!-- Narayana needs it, but does not bring it. -->
+        <!-- Narayana needs this but does not declare it. -->
         <dependency><groupId>org.jboss.logging</groupId><artifactId>jboss-logging</artifactId><version>${jboss-logging.version}</version><scope>runtime</scope></dependency>
-        <!-- ZooKeeper's servers need them, but do not bring them. -->
+        <!-- The ZooKeeper server needs these but does not declare them. -->
         <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><scope>runtime</scope></dependency>
         <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>
         <!-- Started as processes, never imported. -->
@@ -54,36 +54,10 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
-                    <!-- Too few members start to pay for one. -->
+                    <!-- These tests start too few members for a class archive to pay off. -->
                     <systemPropertyVariables><jepsen.class-archives>none</jepsen.class-archives></systemPropertyVariables>
                 </configuration>
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <!-- Prints what ours is to its limit, and warns of large falls: ./mvnw -B verify -Pbenchmark. Never fails for it. -->
-            <id>benchmark</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>exec-maven-plugin</artifactId>
-                        <version>3.6.2</version>
-                        <executions>
-                            <execution>
-                                <phase>verify</phase>
-                                <goals><goal>exec</goal></goals>
-                                <configuration>
-                                    <executable>${project.basedir}/../../bin/peers</executable>
-                                    <arguments><argument>guard</argument></arguments>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-    </profiles>
 </project>

@@ -12,6 +12,10 @@ import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.Directories;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Poll;
+import io.ratiskv.jepsen.peers.harness.Benchmark;
+import io.ratiskv.jepsen.peers.report.Metric;
+import io.ratiskv.jepsen.peers.report.Sample;
+import io.ratiskv.jepsen.peers.report.Table;
 import io.ratiskv.jepsen.peers.store.RabbitCluster;
 import io.ratiskv.jepsen.peers.store.RabbitStore;
 import io.ratiskv.jepsen.workload.Clients;
@@ -23,98 +27,89 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code bin/peers bridge}: messages a second through the bridge, beside RabbitMQ alone. */
+/** Measures the throughput of the RabbitMQ bridge in both directions, and of RabbitMQ's own client for comparison. */
 @Command(
-        name = "bin/peers bridge",
-        sortOptions = false,
-        usageHelpWidth = 120,
+        name = "bridge",
+        header = "Measures the throughput of the RabbitMQ bridge.",
         description = {
-            "Sends messages of 256 bytes to a quorum queue of RabbitMQ over three nodes: by RabbitMQ's client alone, then from a"
-                    + " queue of ratis-kv through the bridge; then brings them back through it. 100 are on their way at a time.",
+            "Sends messages of 256 bytes to a RabbitMQ quorum queue on three nodes, first with RabbitMQ's client and then from a"
+                    + " ratis-kv queue through the bridge. Then moves them back through the bridge. 100 messages are in flight at a"
+                    + " time.",
             ""
-        },
-        footer = {"", "Exit code 0: measured; 1: could not measure."})
-public final class BridgeCommand implements Callable<Integer> {
+        })
+final class BridgeCommand extends Benchmark {
     private static final int BODY_BYTES = 256;
-    private static final int TOGETHER = 100;
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final int IN_FLIGHT = 100;
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    @Option(names = "--messages", defaultValue = "20000", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}")
-    private int messages;
+    @Option(names = "--messages", paramLabel = "N", description = "Number of messages per direction and round.")
+    private int messages = 20_000;
 
     @Option(
             names = "--rounds",
-            defaultValue = "3",
             paramLabel = "N",
-            description = "The first ones run code that is not compiled yet. Default: ${DEFAULT-VALUE}")
-    private int rounds;
+            description = "Number of rounds. The first ones include JIT compilation.")
+    private int rounds = 3;
 
-    @SuppressWarnings("UnusedVariable") // read by picocli
-    @Mixin
-    private HelpOption help;
-
-    public static void main(String[] arguments) {
-        System.exit(HelpOption.commandLine(new BridgeCommand()).execute(arguments));
+    @Override
+    protected void validate() {
+        requireAtLeast("--messages", messages, 1);
+        requireAtLeast("--rounds", rounds, 1);
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected List<Table> measure() throws Exception {
         Path home = RabbitStore.installed().orElseThrow(() -> new IllegalArgumentException(RabbitStore.MISSING));
-        Path directory = Path.of("target", "bridge", "rabbitmq").toAbsolutePath();
-        Directories.delete(directory);
-        Files.createDirectories(directory);
-        Machine.requireDisk(directory);
-        MeasureLock held = MeasureLock.take(MeasureLock.USUAL, System.err);
-        try (RabbitCluster rabbit = RabbitCluster.started(home, directory);
-                LocalCluster cluster = LocalCluster.start(ClusterSpec.named("bridge"));
+        Path rabbitDirectory = directory().resolve("bridge-rabbitmq");
+        Directories.delete(rabbitDirectory);
+        Files.createDirectories(rabbitDirectory);
+        List<Sample> samples = new ArrayList<>();
+        try (RabbitCluster rabbit = RabbitCluster.started(home, rabbitDirectory);
+                LocalCluster cluster =
+                        LocalCluster.start(ClusterSpec.named("bridge").root(directory()));
                 KvClient db = Clients.open(cluster.endpoints(), "bridge")) {
             for (int round = 1; round <= rounds; round++) {
-                measure(rabbit.factory(0), db, "round" + round);
+                samples.addAll(measure(rabbit.factory(0), db, round));
             }
-        } finally {
-            held.close();
         }
-        return 0;
+        return List.of(Table.of("Messages per second, to and from a RabbitMQ quorum queue.", samples, List.of()));
     }
 
-    private void measure(ConnectionFactory broker, KvClient db, String queue) throws Exception {
+    private List<Sample> measure(ConnectionFactory broker, KvClient db, int round) throws Exception {
+        String queue = "round" + round;
         String back = queue + "-back";
         db.queues().define(QueueSpec.of(queue));
         db.queues().define(QueueSpec.of(back));
         try (Connection connection = broker.newConnection()) {
             Channel channel = connection.createChannel();
             channel.queueDeclare(queue, true, false, false, Map.of("x-queue-type", "quorum"));
-            double alone = perSecond(() -> publish(channel, queue));
+            Sample direct = timed(round, "RabbitMQ's client", () -> publish(channel, queue));
             channel.queuePurge(queue);
             fill(db, queue);
-            double out = perSecond(() -> carry(broker, db, OutboundRoute.from(queue)));
-            double in =
-                    perSecond(() -> carry(broker, db, InboundRoute.from(queue).toQueue(back)));
-            System.out.printf(
-                    Locale.ROOT,
-                    "%s: RabbitMQ alone %,.0f/s, out through the bridge %,.0f/s, in through the bridge %,.0f/s%n",
-                    queue,
-                    alone,
-                    out,
-                    in);
+            Sample out = timed(round, "bridge to RabbitMQ", () -> forward(broker, db, OutboundRoute.from(queue)));
+            Sample in = timed(
+                    round,
+                    "bridge from RabbitMQ",
+                    () -> forward(broker, db, InboundRoute.from(queue).toQueue(back)));
+            db.queues().purge(back);
+            return List.of(direct, out, in);
         }
-        db.queues().purge(back);
     }
 
-    private double perSecond(Callable<Boolean> work) throws Exception {
-        long began = System.nanoTime();
+    private Sample timed(int round, String path, Callable<Boolean> work) throws Exception {
+        long started = System.nanoTime();
         work.call();
-        return messages * 1e9 / (System.nanoTime() - began);
+        double perSecond = messages * 1e9 / (System.nanoTime() - started);
+        return logged(Sample.EMPTY.labeled("round", round).labeled("path", path).with(Metric.PER_SECOND, perSecond));
     }
 
     private boolean publish(Channel channel, String queue) throws IOException, InterruptedException {
@@ -122,7 +117,7 @@ public final class BridgeCommand implements Callable<Integer> {
         byte[] body = new byte[BODY_BYTES];
         for (int sent = 1; sent <= messages; sent++) {
             channel.basicPublish("", queue, MessageProperties.PERSISTENT_BASIC, body);
-            if (sent % TOGETHER == 0) {
+            if (sent % IN_FLIGHT == 0) {
                 channel.waitForConfirms();
             }
         }
@@ -130,18 +125,18 @@ public final class BridgeCommand implements Callable<Integer> {
     }
 
     private void fill(KvClient db, String queue) {
-        Message[] some = new Message[TOGETHER];
-        Arrays.fill(some, Message.to(queue).body(new byte[BODY_BYTES]));
-        for (int sent = 0; sent < messages; sent += TOGETHER) {
-            db.txn(Txn.of(some));
+        Message[] batch = new Message[IN_FLIGHT];
+        Arrays.fill(batch, Message.to(queue).body(new byte[BODY_BYTES]));
+        for (int sent = 0; sent < messages; sent += IN_FLIGHT) {
+            db.txn(Txn.of(batch));
         }
     }
 
-    private boolean carry(ConnectionFactory broker, KvClient db, Route route) {
+    private boolean forward(ConnectionFactory broker, KvClient db, Route route) {
         try (RabbitBridge bridge = RabbitBridge.start(db, broker, List.of(route))) {
             return Poll.until(
-                    "the bridge to carry all",
-                    PATIENCE,
+                    "the bridge to forward all messages",
+                    TIMEOUT,
                     () -> bridge.status().get(0).carried() >= messages ? Optional.of(true) : Optional.empty());
         }
     }

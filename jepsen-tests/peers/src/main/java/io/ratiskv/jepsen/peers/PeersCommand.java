@@ -1,252 +1,224 @@
 package io.ratiskv.jepsen.peers;
 
+import io.ratiskv.jepsen.peers.harness.Benchmark;
+import io.ratiskv.jepsen.peers.harness.Timing;
+import io.ratiskv.jepsen.peers.latency.LatencyCommand;
+import io.ratiskv.jepsen.peers.latency.OverloadCommand;
+import io.ratiskv.jepsen.peers.report.Sample;
+import io.ratiskv.jepsen.peers.report.Table;
+import io.ratiskv.jepsen.peers.scaling.KeysCommand;
+import io.ratiskv.jepsen.peers.scaling.MemoryCommand;
+import io.ratiskv.jepsen.peers.scaling.PlanCommand;
+import io.ratiskv.jepsen.peers.scaling.ValuesCommand;
 import io.ratiskv.jepsen.peers.store.EtcdStore;
-import io.ratiskv.jepsen.peers.store.OurStore;
 import io.ratiskv.jepsen.peers.store.RabbitStore;
+import io.ratiskv.jepsen.peers.store.RatisKvStore;
 import io.ratiskv.jepsen.peers.store.Store;
 import io.ratiskv.jepsen.peers.store.ZooKeeperStore;
-import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.file.Files;
+import io.ratiskv.jepsen.peers.transfer.TransfersCommand;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 
-/** {@code bin/peers}: ours, etcd, ZooKeeper and RabbitMQ in turn, the same workloads, and what they are to each other. */
+/** The entry point of {@code bin/peers}. Without a subcommand, it compares ratis-kv with etcd, ZooKeeper or RabbitMQ. */
 @Command(
         name = "bin/peers",
-        sortOptions = false,
-        usageHelpWidth = 120,
         description = {
-            "Starts ratis-kv and its peers in turn, three members each on loopback, runs the same workloads from the"
-                    + " same generator against each, several rounds, and prints how they compare.",
+            "Without a command, compares ratis-kv with other stores. It starts three members of each store in turn on the"
+                    + " loopback interface and runs the same workloads against them for several rounds.",
             ""
+        },
+        subcommands = {
+            TransfersCommand.class,
+            BridgeCommand.class,
+            TlsCommand.class,
+            ValuesCommand.class,
+            KeysCommand.class,
+            MemoryCommand.class,
+            PlanCommand.class,
+            LatencyCommand.class,
+            OverloadCommand.class
         },
         footer = {
             "",
-            "Workloads: put@N get@N local-get@N mixed@N cas@N txn@N (N outstanding), watch@NxW (N puts outstanding, W"
-                    + " watchers), queue@N, load, failover; a name alone stands for all of its rows below.",
-            "All: put@1,put@64,put@256,put@1000,put@4000,get@1,get@64,get@1000,local-get@256,mixed@1000,cas@1000,txn@256,",
-            "     watch@16x100,watch@16x1000,queue@1,queue@64,queue@1000,load,failover",
+            "Workloads: put@N, get@N, local-get@N, mixed@N, cas@N, txn@N and queue@N keep N operations in flight; watch@NxW"
+                    + " keeps N puts in flight for W watchers; load writes many keys and restarts the cluster; failover kills"
+                    + " the leader. A name without @N selects all of its entries in this list, and 'all' the whole list:",
+            "  " + Scenario.ALL_NAMES,
             "",
             "Examples:",
-            "  bin/peers --etcd=/opt/etcd/etcd                     everything, three rounds: about an hour and a half",
-            "  bin/peers --workloads=put,get --rounds=5 -o md      some rows, in Markdown",
-            "  bin/peers --stores=ours,zookeeper --workloads=put@64 --warm-up=5 --seconds=3 --rounds=1",
+            "  bin/peers --etcd=/opt/etcd/etcd                     all workloads; takes about 90 minutes",
+            "  bin/peers --workloads=put,get --rounds=5 -o md      puts and gets, as Markdown",
             "  bin/peers --stores=ours,rabbitmq --workloads=queue  messages",
-            "  bin/peers guard                                     ours beside its limit, and what was recorded of that",
-            "  bin/peers --from=target/peers/results.json -o md    what an earlier run found",
-            "",
-            "Exit code 0: all was measured; 1: something failed, and is reported below the table; 2: asked wrongly."
+            "  bin/peers tls --help                                the options of a command"
         })
-public final class PeersCommand implements Callable<Integer> {
-    private static final int KEY_SIZE = 16;
-    private static final Path DEFAULT_DIRECTORY = Path.of("target", "peers");
-
+public final class PeersCommand extends Benchmark {
     @Option(
             names = "--stores",
             split = ",",
             defaultValue = "ours,etcd,zookeeper",
             paramLabel = "NAME",
             description =
-                    "Of ours, etcd, zookeeper, rabbitmq (messages only), and limit: our members with an empty state, which is what raw Ratis"
-                            + " carries behind our batcher (puts only). Default: ${DEFAULT-VALUE}")
+                    "Stores to measure: ours (ratis-kv), etcd, zookeeper, rabbitmq (messages only) or limit (puts only;"
+                            + " ratis-kv without a state machine, which shows the cost of the network, batching and Raft).")
     private List<String> stores;
 
-    @Option(names = "--workloads", defaultValue = "all", paramLabel = "LIST", description = "Which; see below.")
-    private String workloads;
+    @Option(names = "--workloads", paramLabel = "LIST", description = "Comma-separated workloads; see below.")
+    private String workloads = "all";
 
-    @Option(names = "--rounds", defaultValue = "3", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}")
-    private int rounds;
+    @Option(names = "--rounds", paramLabel = "N", description = "Number of rounds. Each round starts new clusters.")
+    private int rounds = 3;
 
     @Option(
             names = "--warm-up",
-            defaultValue = "30",
             paramLabel = "SECONDS",
             description =
-                    "Load on each fresh cluster before anything is measured: all of its workloads in turn, several times,"
-                            + " with an equal share each. For etcd 15 s at most: it has nothing to compile. Default: ${DEFAULT-VALUE}")
-    private double warmUp;
+                    "Duration of the load on each new cluster before the first measurement, shared equally among the"
+                            + " workloads. etcd has no JIT compiler and gets at most 15 s.")
+    private double warmUp = 30;
 
     @Option(
             names = "--settle",
-            defaultValue = "2",
             paramLabel = "SECONDS",
-            description = "Of each workload, before its window. Default: ${DEFAULT-VALUE}")
-    private double settle;
+            description = "Duration of the unmeasured load before each measurement.")
+    private double settle = 2;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "6",
-            paramLabel = "SECONDS",
-            description = "Window of each workload. Default: ${DEFAULT-VALUE}")
-    private double seconds;
+    @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measurement.")
+    private double seconds = 6;
 
-    @Option(names = "--keys", defaultValue = "100000", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}")
-    private int keys;
+    @Option(names = "--keys", paramLabel = "N", description = "Number of keys that the workloads use.")
+    private int keys = 100_000;
 
-    @Option(
-            names = "--value-size",
-            defaultValue = "256",
-            paramLabel = "BYTES",
-            description = "Default: ${DEFAULT-VALUE}")
-    private int valueSize;
+    @Option(names = "--value-size", paramLabel = "BYTES", description = "Size of each value.")
+    private int valueSize = 256;
 
-    @Option(
-            names = "--load-keys",
-            defaultValue = "1000000",
-            paramLabel = "N",
-            description = "Of load. Default: ${DEFAULT-VALUE}")
-    private int loadKeys;
+    @Option(names = "--load-keys", paramLabel = "N", description = "Number of keys that the load workload writes.")
+    private int loadKeys = 1_000_000;
 
     @Option(
             names = "--trials",
-            defaultValue = "10",
             paramLabel = "N",
-            description = "Kills of failover in each round. Default: ${DEFAULT-VALUE}")
-    private int trials;
+            description = "Number of leader kills per round of the failover workload.")
+    private int trials = 10;
 
-    @Option(names = "--etcd", paramLabel = "FILE", description = "The etcd server's binary. Default: etcd on PATH")
+    @Option(
+            names = "--etcd",
+            paramLabel = "FILE",
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
+            description = "The etcd server binary. Default: etcd on the PATH")
     private @Nullable Path etcd;
 
     @Option(
             names = "--rabbitmq",
             paramLabel = "DIR",
-            description = "Holds sbin/rabbitmq-server. Default: where Debian's package puts it")
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
+            description = "Directory that contains sbin/rabbitmq-server. Default: that of the Debian package")
     private @Nullable Path rabbitmq;
 
-    @Option(
-            names = "--heap",
-            defaultValue = "1g",
-            paramLabel = "SIZE",
-            description = "Of our members. Default: ${DEFAULT-VALUE}")
-    private String heap;
+    @Option(names = "--heap", paramLabel = "SIZE", description = "Maximum heap of each ratis-kv member.")
+    private String heap = "1g";
 
-    @Option(
-            names = "--zookeeper-heap",
-            defaultValue = "2g",
-            paramLabel = "SIZE",
-            description = "Of ZooKeeper's servers. Default: ${DEFAULT-VALUE}")
-    private String zooKeeperHeap;
+    @Option(names = "--zookeeper-heap", paramLabel = "SIZE", description = "Maximum heap of each ZooKeeper server.")
+    private String zooKeeperHeap = "2g";
 
-    @Option(
-            names = "--directory",
-            paramLabel = "DIR",
-            description = "Of logs, data and results; must be on a disk. Default: target/peers, in jepsen-tests/peers")
-    private Path directory = DEFAULT_DIRECTORY;
-
-    @Option(
-            names = "--lock",
-            paramLabel = "FILE",
-            description =
-                    "Locked meanwhile, so that only one measures on this machine. Default: ratis-kv-measures.lock in"
-                            + " the directory for temporary files")
-    private Path lock = MeasureLock.USUAL;
-
-    @Option(
-            names = "--from",
-            split = ",",
-            paramLabel = "FILE",
-            description = "Measures nothing: shows the results of earlier runs, in DIR/results.json, as one.")
-    private @Nullable List<Path> from;
-
-    @Mixin
-    private OutputOptions output;
-
-    private final String typed;
-
-    private PeersCommand(String typed) {
-        this.typed = typed;
-    }
+    private PeersCommand() {}
 
     public static void main(String[] arguments) {
-        System.exit(run(arguments));
+        System.exit(commandLine().execute(arguments));
     }
 
-    /** Exit code. */
-    public static int run(String... arguments) {
-        String typed = ("bin/peers " + String.join(" ", arguments)).strip();
-        return HelpOption.commandLine(new PeersCommand(typed)).execute(arguments);
+    static CommandLine commandLine() {
+        return new CommandLine(new PeersCommand())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setExecutionStrategy(PeersCommand::execute)
+                .setParameterExceptionHandler((problem, arguments) -> usageError(problem, problem.getCommandLine()))
+                .setExecutionExceptionHandler((problem, command, parsed) -> {
+                    if (problem instanceof IllegalArgumentException) {
+                        return usageError(problem, command);
+                    }
+                    throw problem;
+                });
+    }
+
+    private static int execute(ParseResult parsed) {
+        // The subcommand would silently ignore them and measure with its own defaults.
+        if (parsed.hasSubcommand()
+                && !parsed.isUsageHelpRequested()
+                && !parsed.matchedOptions().isEmpty()) {
+            throw new ParameterException(
+                    parsed.commandSpec().commandLine(),
+                    "Options must follow the command '"
+                            + parsed.subcommand().commandSpec().name() + "'.");
+        }
+        return new CommandLine.RunLast().execute(parsed);
+    }
+
+    private static int usageError(Exception problem, CommandLine command) {
+        command.getErr().println(problem.getMessage());
+        command.getErr().println("See '" + command.getCommandSpec().qualifiedName() + " --help'.");
+        return CommandLine.ExitCode.USAGE;
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        output.check();
-        Report report = from == null ? measure() : ReportFiles.read(from);
-        ReportTable table = new ReportTable(report);
-        System.out.print(output.choose(table::text, () -> ReportJson.write(report), table::markdown));
-        return new Comparison(report.samples()).errors().isEmpty() ? 0 : 1;
+    protected void validate() {
+        requireAtLeast("--rounds", rounds, 1);
+        requireAtLeast("--trials", trials, 1);
+        requireAtLeast("--warm-up", warmUp, 0);
+        requireAtLeast("--settle", settle, 0);
+        requireAtLeast("--seconds", seconds, 0.001);
     }
 
-    private Report measure() throws IOException, InterruptedException {
-        Path root = directory.toAbsolutePath();
-        Files.createDirectories(root);
-        Machine.requireDisk(root);
-        PeersPlan plan = new PeersPlan(
-                stores(),
-                Row.parseAll(workloads),
-                rounds,
-                duration(warmUp),
-                duration(settle),
-                duration(seconds),
+    @Override
+    protected List<Table> measure() throws InterruptedException {
+        ComparisonPlan plan = new ComparisonPlan(
+                stores.stream().map(this::store).toList(),
+                Scenario.parseAll(workloads),
+                new Timing(duration(warmUp), duration(settle), duration(seconds)),
                 keys,
-                KEY_SIZE,
                 valueSize,
                 loadKeys,
                 trials,
-                root);
-        Path results = root.resolve("results.json");
-        PrintStream progress = System.err;
-        MeasureLock held = MeasureLock.take(lock, progress);
-        try {
-            return new PeersRun(plan, typed, results, progress).run();
-        } finally {
-            held.close();
-            progress.println("results: " + results);
+                directory());
+        List<Sample> samples = new ArrayList<>();
+        for (int round = 1; round <= rounds; round++) {
+            for (Store store : plan.order(round)) {
+                new StoreRound(plan, store, round, sample -> {
+                            samples.add(logged(sample));
+                            save(tables(plan, samples));
+                        })
+                        .run();
+            }
         }
+        return tables(plan, samples);
     }
 
-    private static Duration duration(double seconds) {
-        return Duration.ofMillis(Math.round(seconds * 1e3));
+    private static List<Table> tables(ComparisonPlan plan, List<Sample> samples) {
+        return List.of(new StoreComparison(samples).table(plan.method()));
     }
 
-    private List<Store> stores() {
-        List<Store> made = new ArrayList<>();
-        for (String name : stores) {
-            made.add(
-                    switch (name) {
-                        case "ours" -> OurStore.product(heap);
-                        case "limit" -> OurStore.limit(heap);
-                        case "etcd" -> etcd();
-                        case "rabbitmq" -> rabbit();
-                        case "zookeeper" -> new ZooKeeperStore(zooKeeperHeap);
-                        default ->
-                            throw new IllegalArgumentException(
-                                    "--stores: ours, etcd, zookeeper, rabbitmq or limit, not '" + name + "'");
-                    });
-        }
-        return made;
-    }
-
-    private Store rabbit() {
-        Path named = rabbitmq;
-        return new RabbitStore(
-                named != null
-                        ? named
-                        : RabbitStore.installed().orElseThrow(() -> new IllegalArgumentException(RabbitStore.MISSING)));
-    }
-
-    private Store etcd() {
-        Path named = etcd;
-        return new EtcdStore(
-                named != null
-                        ? named
-                        : EtcdStore.onPath().orElseThrow(() -> new IllegalArgumentException(EtcdStore.MISSING)));
+    private Store store(String name) {
+        return switch (name) {
+            case "ours" -> RatisKvStore.product(heap);
+            case "limit" -> RatisKvStore.limit(heap);
+            case "etcd" ->
+                new EtcdStore(Optional.ofNullable(etcd)
+                        .or(EtcdStore::onPath)
+                        .orElseThrow(() -> new IllegalArgumentException(EtcdStore.MISSING)));
+            case "rabbitmq" ->
+                new RabbitStore(Optional.ofNullable(rabbitmq)
+                        .or(RabbitStore::installed)
+                        .orElseThrow(() -> new IllegalArgumentException(RabbitStore.MISSING)));
+            case "zookeeper" -> new ZooKeeperStore(zooKeeperHeap);
+            default ->
+                throw new IllegalArgumentException(
+                        "--stores accepts ours, etcd, zookeeper, rabbitmq and limit, but not '" + name + "'");
+        };
     }
 }

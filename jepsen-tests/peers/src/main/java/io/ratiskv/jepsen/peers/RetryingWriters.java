@@ -11,19 +11,17 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writers that never give up, with one write under way each: what fails, or is not answered in time, is tried again
- * over another connection. Reports the longest time without an acknowledged write.
- *
- * <p>Thread: any.
+ * Runs writers that each keep one write in flight, and measures the longest interval without an acknowledged write. A
+ * write that fails or times out is retried on another connection. Thread-safe.
  */
 final class RetryingWriters implements AutoCloseable {
     private static final int WRITERS = 16;
     private static final long PAUSE_MILLIS = 10;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Target target;
     private final int keys;
-    private final Duration attemptMax;
+    private final Duration attemptTimeout;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "retries");
         thread.setDaemon(true);
@@ -35,11 +33,11 @@ final class RetryingWriters implements AutoCloseable {
     private long lastNanos = System.nanoTime();
     private long longestNanos;
 
-    /** @param keys of the target's data */
-    RetryingWriters(Target target, int keys, Duration attemptMax) {
+    /** Creates writers that choose among the first {@code keys} keys of the target's data. */
+    RetryingWriters(Target target, int keys, Duration attemptTimeout) {
         this.target = target;
         this.keys = keys;
-        this.attemptMax = attemptMax;
+        this.attemptTimeout = attemptTimeout;
     }
 
     void start() {
@@ -69,7 +67,7 @@ final class RetryingWriters implements AutoCloseable {
         try {
             return target.put(lane, random.nextInt(keys), 0)
                     .copy()
-                    .orTimeout(attemptMax.toMillis(), TimeUnit.MILLISECONDS);
+                    .orTimeout(attemptTimeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -86,7 +84,7 @@ final class RetryingWriters implements AutoCloseable {
         failed++;
     }
 
-    /** Forgets gaps up to now; the one that is open counts from its beginning. */
+    /** Discards the gaps measured so far. A gap that is still in progress counts from its start. */
     synchronized void resetGap() {
         longestNanos = 0;
     }
@@ -103,12 +101,12 @@ final class RetryingWriters implements AutoCloseable {
         return failed;
     }
 
-    /** Waits until writes flow: many more than were under way. */
+    /** Waits for this many more acknowledged writes, in addition to those that may already be in flight. */
     void awaitMore(int writes) {
         long before = acknowledged();
         Poll.until(
                 "writes to be acknowledged",
-                PATIENCE,
+                TIMEOUT,
                 () -> Optional.of(acknowledged()).filter(now -> now > before + writes + WRITERS));
     }
 

@@ -8,33 +8,31 @@ import io.ratiskv.cli.bench.load.Result;
 import io.ratiskv.cli.bench.load.Settings;
 import io.ratiskv.cli.bench.load.Target;
 import io.ratiskv.cli.bench.load.Workload;
+import io.ratiskv.jepsen.peers.harness.ClusterSize;
+import io.ratiskv.jepsen.peers.report.Metric;
+import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.store.Store;
 import io.ratiskv.jepsen.peers.store.StoreCluster;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One store in one round: a fresh cluster for all workloads of the generator, one for the big load, one for failing over.
- * What goes wrong becomes an error of its row.
- *
- * <p>Thread: one.
+ * Measures one store in one round. The load generator's workloads share one new cluster; {@code load} and
+ * {@code failover} each get their own. A failure becomes the error of a sample and does not stop the run.
  */
 final class StoreRound {
     private static final int FAILOVER_KEYS = 10_000;
     private static final Duration NO_TIME = Duration.ofMillis(1);
 
-    private final PeersPlan plan;
+    private final ComparisonPlan plan;
     private final Store store;
     private final int round;
     private final Consumer<Sample> samples;
 
-    StoreRound(PeersPlan plan, Store store, int round, Consumer<Sample> samples) {
+    StoreRound(ComparisonPlan plan, Store store, int round, Consumer<Sample> samples) {
         this.plan = plan;
         this.store = store;
         this.round = round;
@@ -42,99 +40,103 @@ final class StoreRound {
     }
 
     void run() throws InterruptedException {
-        List<Row> rows = plan.rows().stream()
-                .filter(row -> store.measures(row.workload().map(Workload::kind)))
+        List<Scenario> scenarios = plan.scenarios().stream()
+                .filter(scenario -> store.supports(scenario.workload().map(Workload::kind)))
                 .toList();
-        List<Row> workloads =
-                rows.stream().filter(row -> row.workload().isPresent()).toList();
+        List<Scenario> workloads = scenarios.stream()
+                .filter(scenario -> scenario.workload().isPresent())
+                .toList();
         if (!workloads.isEmpty()) {
-            inFreshCluster(workloads, cluster -> workloads(cluster, workloads));
+            inNewCluster(workloads, cluster -> workloads(cluster, workloads));
         }
-        if (rows.contains(Row.LOAD)) {
-            inFreshCluster(List.of(Row.LOAD), this::bigLoad);
+        if (scenarios.contains(Scenario.LOAD)) {
+            inNewCluster(
+                    List.of(Scenario.LOAD),
+                    cluster -> report(Scenario.LOAD, new BulkLoad(cluster, data(plan.loadKeys())).run()));
         }
-        if (rows.contains(Row.FAILOVER)) {
-            inFreshCluster(List.of(Row.FAILOVER), this::failOver);
-        }
-    }
-
-    /** What throws fails all rows: none of them has a sample yet. */
-    private void inFreshCluster(List<Row> rows, Measurement measurement) throws InterruptedException {
-        try (StoreCluster cluster = store.start(plan.directory().resolve(store.name()))) {
-            measurement.of(cluster);
-        } catch (InterruptedException e) {
-            throw e;
-        } catch (Exception e) {
-            rows.forEach(row -> fail(row, e));
+        if (scenarios.contains(Scenario.FAILOVER)) {
+            inNewCluster(List.of(Scenario.FAILOVER), this::failover);
         }
     }
 
-    private void fail(Row row, Exception e) {
-        samples.accept(Sample.failed(store.name(), round, row.name(), e.toString()));
-    }
-
-    private void workloads(StoreCluster cluster, List<Row> rows) throws Exception {
-        Data data = data(plan.keys());
-        if (rows.stream()
-                .flatMap(row -> row.workload().stream())
-                .anyMatch(w -> w.kind().needsKeys())) {
-            try (Target target = cluster.connect(data, StoreCluster.Access.LEADER)) {
-                target.prepare();
-                BenchRun.load(target, settings(cluster, data, plan.settle(), plan.measured(), 1), Progress.NONE);
+    private void inNewCluster(List<Scenario> scenarios, Measurement measurement) throws InterruptedException {
+        succeeds(scenarios, () -> {
+            try (StoreCluster cluster = store.start(plan.directory().resolve(store.name()))) {
+                measurement.of(cluster);
             }
-        }
-        List<Row> working = warmUp(cluster, data, rows);
-        CpuProfile profile = profileOf(cluster);
-        for (Row row : working) {
-            succeeds(row, () -> {
-                revive(cluster);
-                profile.begin();
-                Optional<Result> result = run(cluster, data, row, plan.settle(), plan.measured());
-                if (result.isPresent()) {
-                    samples.accept(Samples.of(store.name(), round, row.name(), result.get())
-                            .with(profile.shares()));
-                }
-            });
-        }
+        });
     }
 
-    /**
-     * Every row has an equal share of the time, run as it will be measured: members compile what they run, and a lone
-     * writer does not run what hundreds do. Several passes, so that the last row is not the only one just warmed up; watchers
-     * have all their time in the first, since opening a thousand of them can take a minute.
-     *
-     * @return rows that can be run
-     */
-    private List<Row> warmUp(StoreCluster cluster, Data data, List<Row> rows) throws InterruptedException {
-        Duration share = plan.warmUpOf(store).dividedBy((long) rows.size() * PeersPlan.WARM_UP_PASSES);
-        List<Row> left = new ArrayList<>(rows);
-        for (int pass = 0; pass < PeersPlan.WARM_UP_PASSES && !share.isZero(); pass++) {
-            boolean isFirst = pass == 0;
-            for (Row row : List.copyOf(left)) {
-                boolean atOnce = row.watchers() > 0;
-                Duration time = atOnce ? share.multipliedBy(PeersPlan.WARM_UP_PASSES) : share;
-                if ((isFirst || !atOnce) && !succeeds(row, () -> run(cluster, data, row, time, NO_TIME))) {
-                    left.remove(row);
-                }
-            }
-        }
-        return left;
-    }
-
-    /** Failures are reported as the row's error. */
-    private boolean succeeds(Row row, Step step) throws InterruptedException {
+    /** Runs a step, and reports its failure as the error of each of these scenarios. */
+    private boolean succeeds(List<Scenario> scenarios, Step step) throws InterruptedException {
         try {
             step.run();
             return true;
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
-            fail(row, e);
+            scenarios.forEach(scenario -> report(scenario, Sample.EMPTY.withError(Optional.of(e.toString()))));
             return false;
         }
     }
 
-    private static void revive(StoreCluster cluster) {
+    private void report(Scenario scenario, Sample sample) {
+        samples.accept(StoreComparison.labeled(sample, store.name(), round, scenario.name()));
+    }
+
+    private void workloads(StoreCluster cluster, List<Scenario> scenarios) throws Exception {
+        Data data = data(plan.keys());
+        if (scenarios.stream()
+                .flatMap(scenario -> scenario.workload().stream())
+                .anyMatch(w -> w.kind().needsKeys())) {
+            try (Target target = cluster.connect(data, StoreCluster.Access.LEADER)) {
+                load(cluster, target, data);
+            }
+        }
+        for (Scenario scenario : warmUp(cluster, data, scenarios)) {
+            succeeds(List.of(scenario), () -> {
+                restartDeadMembers(cluster);
+                run(
+                                cluster,
+                                data,
+                                scenario,
+                                plan.timing().settle(),
+                                plan.timing().measured())
+                        .ifPresent(result -> report(scenario, Sample.of(result)));
+            });
+        }
+    }
+
+    private void load(StoreCluster cluster, Target target, Data data) throws Exception {
+        target.prepare();
+        BenchRun.load(target, settings(cluster, data, NO_TIME, NO_TIME, 1), Progress.NONE);
+    }
+
+    /**
+     * Runs every workload for an equal share of the warm-up time, because the JIT compiler optimizes only the code that
+     * runs, and a single writer takes other paths than hundreds do. There are several passes, so that the last workload
+     * has no advantage. Watches get all their time in the first pass, since opening 1,000 of them can take a minute.
+     *
+     * @return the scenarios that did not fail
+     */
+    private List<Scenario> warmUp(StoreCluster cluster, Data data, List<Scenario> scenarios)
+            throws InterruptedException {
+        Duration share = plan.warmUpOf(store).dividedBy((long) scenarios.size() * ComparisonPlan.WARM_UP_PASSES);
+        List<Scenario> working = new ArrayList<>(scenarios);
+        for (int pass = 0; pass < ComparisonPlan.WARM_UP_PASSES && !share.isZero(); pass++) {
+            for (Scenario scenario : List.copyOf(working)) {
+                boolean isWatch = scenario.watchers() > 0;
+                Duration time = isWatch ? share.multipliedBy(ComparisonPlan.WARM_UP_PASSES) : share;
+                if ((pass == 0 || !isWatch)
+                        && !succeeds(List.of(scenario), () -> run(cluster, data, scenario, time, NO_TIME))) {
+                    working.remove(scenario);
+                }
+            }
+        }
+        return working;
+    }
+
+    private static void restartDeadMembers(StoreCluster cluster) {
         for (int i = 0; i < cluster.processes().size(); i++) {
             if (!cluster.processes().get(i).isAlive()) {
                 cluster.start(i);
@@ -143,14 +145,16 @@ final class StoreRound {
         cluster.awaitServing();
     }
 
-    /** Empty if the store has no such workload. */
-    private Optional<Result> run(StoreCluster cluster, Data data, Row row, Duration settle, Duration measured)
+    /** Returns an empty result if the store does not support the workload. */
+    private Optional<Result> run(StoreCluster cluster, Data data, Scenario scenario, Duration settle, Duration measured)
             throws Exception {
-        Workload workload = row.workload().orElseThrow();
+        Workload workload = scenario.workload().orElseThrow();
         try (Target target = cluster.connect(data, access(workload.kind()))) {
             return target.supports(workload.kind())
                     ? Optional.of(BenchRun.run(
-                            target, workload, settings(cluster, data, settle, measured, Math.max(1, row.watchers()))))
+                            target,
+                            workload,
+                            settings(cluster, data, settle, measured, Math.max(1, scenario.watchers()))))
                     : Optional.empty();
         }
     }
@@ -161,45 +165,17 @@ final class StoreRound {
                 : StoreCluster.Access.LEADER;
     }
 
-    private void bigLoad(StoreCluster cluster) throws Exception {
-        Data data = data(plan.loadKeys());
-        CpuProfile profile = profileOf(cluster);
-        BigLoad load = new BigLoad(cluster, data);
-        profile.begin();
-        Map<Figure, Double> figures = new LinkedHashMap<>(load.write());
-        Map<String, Double> shares = profile.shares();
-        figures.put(Figure.RESTART, load.restartSeconds());
-        samples.accept(new Sample(store.name(), round, Row.LOAD.name(), figures, shares, Optional.empty()));
-    }
-
-    private CpuProfile profileOf(StoreCluster cluster) throws IOException, InterruptedException {
-        return new CpuProfile(store.isOurs() ? cluster.pids() : List.of());
-    }
-
-    private void failOver(StoreCluster cluster) throws Exception {
+    private void failover(StoreCluster cluster) throws Exception {
         Data data = data(FAILOVER_KEYS);
-        try (Target target = cluster.connect(data, StoreCluster.Access.FAIL_OVER)) {
-            target.prepare();
-            BenchRun.load(target, settings(cluster, data, plan.settle(), plan.measured(), 1), Progress.NONE);
-            FailOver failOver = new FailOver(cluster, target, FAILOVER_KEYS, store.attemptMax());
-            List<Double> gaps = failOver.run(plan.trials());
-            Map<String, Double> more = new LinkedHashMap<>();
-            for (int i = 0; i < gaps.size(); i++) {
-                more.put("gap_" + (i + 1), gaps.get(i));
-            }
-            more.put("failed_attempts", (double) failOver.failedAttempts());
-            samples.accept(new Sample(
-                    store.name(),
-                    round,
-                    Row.FAILOVER.name(),
-                    Map.of(Figure.GAP, Spread.of(gaps).median()),
-                    more,
-                    Optional.empty()));
+        try (Target target = cluster.connect(data, StoreCluster.Access.FAILOVER)) {
+            load(cluster, target, data);
+            List<Double> gaps = new Failover(cluster, target, FAILOVER_KEYS, store.attemptTimeout()).run(plan.trials());
+            report(Scenario.FAILOVER, Sample.EMPTY.with(Metric.GAP, StoreComparison.median(gaps)));
         }
     }
 
     private Data data(int keys) {
-        return new Data(Data.PREFIX, keys, plan.keySize(), plan.valueSize(), round);
+        return new Data(Data.PREFIX, keys, ClusterSize.KEY_SIZE, plan.valueSize(), round);
     }
 
     private Settings settings(StoreCluster cluster, Data data, Duration warmUp, Duration measured, int watchers) {

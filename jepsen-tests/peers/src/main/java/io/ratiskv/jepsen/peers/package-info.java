@@ -1,11 +1,11 @@
 /**
- * Compares ratis-kv with etcd and ZooKeeper: the same workloads from the same generator, on the same machine, in turn
- * ({@code bin/peers}). Read {@link io.ratiskv.jepsen.peers.PeersCommand} first, then
- * {@link io.ratiskv.jepsen.peers.Comparison}.
+ * The benchmark tool {@code bin/peers}. This package compares ratis-kv with etcd, ZooKeeper and RabbitMQ; the
+ * subpackages hold the other benchmarks. Start with {@link io.ratiskv.jepsen.peers.PeersCommand}, then read
+ * {@link io.ratiskv.jepsen.peers.StoreComparison}.
  *
- * <p>Invariant: only figures of one round are divided by each other; a store that fails a workload is reported as an
- * error and stops nothing else.
- * <p>Never here: how load is made ({@code io.ratiskv.cli.bench}), how a store is started ({@code store}).
+ * <p>Invariant: a ratio is computed only from measurements of the same round. If a store fails a workload, the error is
+ * reported and the run continues.
+ * <p>Not here: generating load ({@code io.ratiskv.cli.bench}), starting the stores ({@code store}).
  */
 @NullMarked
 package io.ratiskv.jepsen.peers;

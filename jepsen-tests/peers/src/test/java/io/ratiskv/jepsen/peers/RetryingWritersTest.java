@@ -28,14 +28,14 @@ class RetryingWritersTest {
     }
 
     @Test
-    void writes_go_on_over_other_members_when_one_refuses_and_another_is_silent() {
+    void writes_continue_on_other_members_when_one_refuses_and_another_is_silent() {
         silent = 0;
         refusing = 1;
         try (RetryingWriters writers = new RetryingWriters(target(), 10, Duration.ofMillis(50))) {
             writers.start();
             writers.awaitMore(500);
             assertThat(writers.failed()).isPositive();
-            // Each of them has found the one that answers.
+            // Eventually every writer has found the member that responds.
             AtomicLong before = new AtomicLong();
             await().during(Duration.ofMillis(300))
                     .atMost(Duration.ofSeconds(20))
@@ -44,12 +44,12 @@ class RetryingWritersTest {
     }
 
     @Test
-    void the_longest_gap_is_the_one_in_which_nobody_answered() {
+    void the_longest_gap_is_the_one_without_any_response() {
         try (RetryingWriters writers = new RetryingWriters(target(), 10, Duration.ofMillis(20))) {
             writers.start();
             writers.awaitMore(500);
             writers.resetGap();
-            network.submit(RetryingWritersTest::standStill);
+            network.submit(RetryingWritersTest::stall);
             writers.awaitMore(500);
             assertThat(writers.longestGapSeconds()).isBetween(0.3, 10.0);
             writers.resetGap();
@@ -58,24 +58,24 @@ class RetryingWritersTest {
         }
     }
 
-    /** The network itself stalls: nobody is answered meanwhile. */
-    private static boolean standStill() throws InterruptedException {
+    /** Stalls the network, so that no writer gets a response. */
+    private static boolean stall() throws InterruptedException {
         return new CountDownLatch(1).await(300, TimeUnit.MILLISECONDS);
     }
 
-    /** Answers from one other thread, as a network would; only puts are asked of it. */
+    /** Returns a target that supports only puts and responds on another thread, as a network would. */
     private Target target() {
         return (Target) Proxy.newProxyInstance(
                 Target.class.getClassLoader(), new Class<?>[] {Target.class}, (proxy, method, arguments) -> {
                     int member = (int) arguments[0] % MEMBERS;
-                    CompletableFuture<Object> answer = new CompletableFuture<>();
+                    CompletableFuture<Object> response = new CompletableFuture<>();
                     if (member == refusing) {
                         throw new IllegalStateException("refused");
                     }
                     if (member != silent) {
-                        network.execute(() -> answer.complete("written"));
+                        network.execute(() -> response.complete("written"));
                     }
-                    return answer;
+                    return response;
                 });
     }
 }

@@ -1,4 +1,4 @@
-/** How samples are put side by side, and what of them is printed. */
+/** Tests of the command line and of the comparison with other stores. */
 @NullMarked
 package io.ratiskv.jepsen.peers;
 

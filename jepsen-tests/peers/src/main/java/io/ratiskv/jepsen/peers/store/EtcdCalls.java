@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd's methods over bare gRPC calls: no stubs, no executor, one array for each message. The cheapest there is in a JVM, so
- * that the client's cost is not taken for etcd's.
+ * Calls etcd's gRPC methods directly, without stubs or an executor and with one array per message. This is the cheapest
+ * way in a JVM, so that the client's overhead is not attributed to etcd.
  */
 final class EtcdCalls {
     static final MethodDescriptor<EtcdApi.RangeRequest, EtcdApi.RangeResponse> RANGE =
@@ -38,37 +38,37 @@ final class EtcdCalls {
     private EtcdCalls() {}
 
     private static <Q extends MessageLite, A extends MessageLite> MethodDescriptor<Q, A> unary(
-            String name, Parser<Q> request, Parser<A> answer) {
-        return method(name, MethodDescriptor.MethodType.UNARY, request, answer);
+            String name, Parser<Q> request, Parser<A> response) {
+        return method(name, MethodDescriptor.MethodType.UNARY, request, response);
     }
 
     private static <Q extends MessageLite, A extends MessageLite> MethodDescriptor<Q, A> method(
-            String name, MethodDescriptor.MethodType type, Parser<Q> request, Parser<A> answer) {
+            String name, MethodDescriptor.MethodType type, Parser<Q> request, Parser<A> response) {
         return MethodDescriptor.<Q, A>newBuilder()
                 .setType(type)
                 .setFullMethodName(name)
                 .setRequestMarshaller(new Messages<>(request))
-                .setResponseMarshaller(new Messages<>(answer))
+                .setResponseMarshaller(new Messages<>(response))
                 .build();
     }
 
-    /** One request, one answer; a cancelled future cancels the call. */
-    static <Q, A> CompletableFuture<A> ask(
+    /** Makes a unary call. Cancelling the future cancels the call. */
+    static <Q, A> CompletableFuture<A> call(
             ManagedChannel channel, MethodDescriptor<Q, A> method, Q request, CallOptions options) {
         CompletableFuture<A> answered = new CompletableFuture<>();
         ClientCall<Q, A> call = channel.newCall(method, options);
         call.start(
                 new ClientCall.Listener<>() {
-                    private @Nullable A answer;
+                    private @Nullable A response;
 
                     @Override
                     public void onMessage(A message) {
-                        answer = message;
+                        response = message;
                     }
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        A whole = answer;
+                        A whole = response;
                         if (status.isOk() && whole != null) {
                             answered.complete(whole);
                         } else {

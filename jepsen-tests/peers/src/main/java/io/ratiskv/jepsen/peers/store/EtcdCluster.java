@@ -15,9 +15,9 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** Three etcd processes on loopback. */
+/** Runs three etcd processes on the loopback interface. */
 final class EtcdCluster implements StoreCluster {
-    /** What differs from etcd's defaults, except addresses, names and directories. */
+    /** The flags that differ from etcd's defaults, apart from addresses, names and directories. */
     static final List<String> FLAGS = List.of("--quota-backend-bytes=8589934592", "--log-level=warn");
 
     static final int MEMBERS = 3;
@@ -42,7 +42,7 @@ final class EtcdCluster implements StoreCluster {
         }
     }
 
-    /** The command line of a member, the program first. */
+    /** Returns a member's command line, starting with the program. */
     static List<String> commandLine(Path binary, Path directory, int member, List<Integer> client, List<Integer> peer) {
         StringBuilder cluster = new StringBuilder();
         for (int i = 0; i < client.size(); i++) {
@@ -89,7 +89,7 @@ final class EtcdCluster implements StoreCluster {
     @Override
     public boolean serves(int member) {
         try {
-            EtcdCalls.ask(
+            EtcdCalls.call(
                             channels.get(member),
                             EtcdCalls.RANGE,
                             EtcdApi.RangeRequest.newBuilder()
@@ -99,8 +99,8 @@ final class EtcdCluster implements StoreCluster {
                     .join();
             return true;
         } catch (CompletionException e) {
-            // Not yet: whoever waits reports it when its time is over. A channel that failed would pause before its
-            // next try.
+            // Not ready yet; the caller polls and reports a timeout. Reset the backoff, which would delay the next
+            // attempt.
             channels.get(member).resetConnectBackoff();
             return false;
         }
@@ -113,7 +113,7 @@ final class EtcdCluster implements StoreCluster {
                 continue;
             }
             try {
-                EtcdApi.StatusResponse status = EtcdCalls.ask(
+                EtcdApi.StatusResponse status = EtcdCalls.call(
                                 channels.get(i), EtcdCalls.STATUS, EtcdApi.StatusRequest.getDefaultInstance(), soon())
                         .join();
                 if (status.getLeader() != 0

@@ -10,19 +10,19 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Real etcd, from a binary of this machine. */
+/** Starts etcd clusters from a binary that is installed on this machine. */
 public final class EtcdStore implements Store {
-    /** The message when there is no binary. */
+    /** The error message for a missing binary. */
     public static final String MISSING =
-            "no etcd binary: install one (Debian: apt-get install etcd-server; version 3.5 or"
-                    + " newer is what the goals speak of) and put it on PATH, or name it with --etcd=FILE; --stores=ours,zookeeper"
-                    + " goes without";
+            "etcd was not found. Install it (Debian: apt-get install etcd-server) and put it on the"
+                    + " PATH, name it with --etcd=FILE, or omit it with --stores=ours,zookeeper.";
 
     private final Path binary;
     private final String version;
 
     /**
-     * @param binary the etcd server
+     * Uses this etcd server binary.
+     *
      * @throws IllegalArgumentException if it cannot be run
      */
     public EtcdStore(Path binary) {
@@ -30,7 +30,7 @@ public final class EtcdStore implements Store {
         this.version = askVersion(this.binary);
     }
 
-    /** The binary of this name on PATH. */
+    /** Finds etcd on the {@code PATH}. */
     public static Optional<Path> onPath() {
         String path = System.getenv().getOrDefault("PATH", "");
         return Arrays.stream(path.split(":"))
@@ -77,7 +77,7 @@ public final class EtcdStore implements Store {
     public List<String> settings() {
         return List.of(
                 "defaults, so fsync on, plus: " + String.join(" ", EtcdCluster.FLAGS)
-                        + " (a run may write more than the 2 GiB that it takes by default)",
+                        + " (a run may exceed the default quota of 2 GiB)",
                 "client: plain gRPC, direct executor, no retries; 3 channels to the leader, one to each member for local"
                         + " reads and watches; a stream per watcher; linearizable reads are Range, local ones"
                         + " serializable Range; compare-and-set is Txn on the mod revision");
@@ -96,6 +96,6 @@ public final class EtcdStore implements Store {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return Fresh.started(new EtcdCluster(binary, directory));
+        return ClusterStarter.started(new EtcdCluster(binary, directory));
     }
 }

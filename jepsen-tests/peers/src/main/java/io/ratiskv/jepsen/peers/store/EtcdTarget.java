@@ -17,16 +17,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 
-/** etcd, over channels of its own to the endpoints it is given; lanes are spread over them. Thread: any. */
+/**
+ * Runs the load generator's operations on etcd. It opens its own channels and spreads the lanes over them. Thread-safe.
+ */
 final class EtcdTarget implements Target {
     private final Data data;
     private final ManagedChannel[] channels;
     private final ByteString[] keys;
     private final ByteString[] values;
 
-    /**
-     * @param endpoints {@code host:port}; one channel for each, so an endpoint may be named more than once
-     */
+    /** Opens one channel for each {@code host:port} in the list, which may contain duplicates. */
     EtcdTarget(List<String> endpoints, Data data) {
         this.data = data;
         channels = endpoints.stream().map(EtcdTarget::channel).toArray(ManagedChannel[]::new);
@@ -58,12 +58,12 @@ final class EtcdTarget implements Target {
         return channels[lane % channels.length];
     }
 
-    private CompletableFuture<EtcdApi.TxnResponse> ask(int lane, EtcdApi.TxnRequest request) {
-        return EtcdCalls.ask(channel(lane), EtcdCalls.TXN, request, CallOptions.DEFAULT);
+    private CompletableFuture<EtcdApi.TxnResponse> call(int lane, EtcdApi.TxnRequest request) {
+        return EtcdCalls.call(channel(lane), EtcdCalls.TXN, request, CallOptions.DEFAULT);
     }
 
-    private CompletableFuture<EtcdApi.RangeResponse> ask(int lane, EtcdApi.RangeRequest request) {
-        return EtcdCalls.ask(channel(lane), EtcdCalls.RANGE, request, CallOptions.DEFAULT);
+    private CompletableFuture<EtcdApi.RangeResponse> call(int lane, EtcdApi.RangeRequest request) {
+        return EtcdCalls.call(channel(lane), EtcdCalls.RANGE, request, CallOptions.DEFAULT);
     }
 
     @Override
@@ -72,10 +72,10 @@ final class EtcdTarget implements Target {
                 .setKey(keys[0])
                 .setRangeEnd(end())
                 .setLimit(1);
-        return ask(0, all.build()).thenApply(EtcdApi.RangeResponse::getCount);
+        return call(0, all.build()).thenApply(EtcdApi.RangeResponse::getCount);
     }
 
-    /** Just behind the last key of the data. */
+    /** Returns the exclusive end of the data's key range. */
     private ByteString end() {
         return keys[keys.length - 1].concat(ByteString.copyFrom(new byte[1]));
     }
@@ -87,7 +87,7 @@ final class EtcdTarget implements Target {
 
     @Override
     public CompletableFuture<?> put(int lane, int key, int value) {
-        return EtcdCalls.ask(channel(lane), EtcdCalls.PUT, putOf(key, value), CallOptions.DEFAULT);
+        return EtcdCalls.call(channel(lane), EtcdCalls.PUT, putOf(key, value), CallOptions.DEFAULT);
     }
 
     private EtcdApi.PutRequest putOf(int key, int value) {
@@ -108,10 +108,10 @@ final class EtcdTarget implements Target {
     }
 
     private CompletableFuture<Integer> read(int lane, EtcdApi.RangeRequest.Builder request) {
-        return ask(lane, request.build())
-                .thenApply(answer -> answer.getKvsCount() == 0
+        return call(lane, request.build())
+                .thenApply(response -> response.getKvsCount() == 0
                         ? -1
-                        : answer.getKvs(0).getValue().size());
+                        : response.getKvs(0).getValue().size());
     }
 
     @Override
@@ -120,14 +120,14 @@ final class EtcdTarget implements Target {
                 .setKey(keys[key])
                 .setRangeEnd(end())
                 .setLimit(count);
-        return ask(lane, some.build()).thenApply(EtcdApi.RangeResponse::getKvsCount);
+        return call(lane, some.build()).thenApply(EtcdApi.RangeResponse::getKvsCount);
     }
 
     @Override
     public CompletableFuture<Long> version(int lane, int key) {
-        return ask(lane, EtcdApi.RangeRequest.newBuilder().setKey(keys[key]).build())
-                .thenApply(answer ->
-                        answer.getKvsCount() == 0 ? 0 : answer.getKvs(0).getModRevision());
+        return call(lane, EtcdApi.RangeRequest.newBuilder().setKey(keys[key]).build())
+                .thenApply(response ->
+                        response.getKvsCount() == 0 ? 0 : response.getKvs(0).getModRevision());
     }
 
     @Override
@@ -138,9 +138,9 @@ final class EtcdTarget implements Target {
                 .setKey(keys[key])
                 .setModRevision(version);
         swap.addSuccessBuilder().setRequestPut(putOf(key, value));
-        return ask(lane, swap.build())
-                .thenApply(answer -> answer.getSucceeded()
-                        ? new Swap(true, answer.getHeader().getRevision())
+        return call(lane, swap.build())
+                .thenApply(response -> response.getSucceeded()
+                        ? new Swap(true, response.getHeader().getRevision())
                         : new Swap(false, VERSION_NOT_TOLD));
     }
 
@@ -150,7 +150,7 @@ final class EtcdTarget implements Target {
         for (int i = 0; i < written.length; i++) {
             all.addSuccessBuilder().setRequestPut(putOf(written[i], with[i]));
         }
-        return ask(lane, all.build());
+        return call(lane, all.build());
     }
 
     @Override
@@ -158,7 +158,7 @@ final class EtcdTarget implements Target {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("leases"));
     }
 
-    /** A stream for each watcher: what programs of their own would have. */
+    /** Opens a separate stream for each watcher, as independent programs would. */
     @Override
     public CompletableFuture<AutoCloseable> watch(int watcher, IntConsumer onPut) {
         CompletableFuture<AutoCloseable> open = new CompletableFuture<>();
@@ -181,7 +181,7 @@ final class EtcdTarget implements Target {
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        // The generator notices the failure of an open watch by missing events.
+                        // If an established watch fails, the load generator reports the missing events.
                         open.completeExceptionally(status.asRuntimeException());
                     }
                 },

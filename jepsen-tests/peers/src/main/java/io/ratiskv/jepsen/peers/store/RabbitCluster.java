@@ -25,7 +25,10 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** RabbitMQ nodes on loopback, with a port mapper of their own, so that they meet no other installation. */
+/**
+ * Runs RabbitMQ nodes on the loopback interface. They use their own port mapper (epmd), which isolates them from any
+ * other installation.
+ */
 public final class RabbitCluster implements StoreCluster {
     static final int MEMBERS = 3;
 
@@ -42,8 +45,10 @@ public final class RabbitCluster implements StoreCluster {
     private final List<ServerProcess> processes = new ArrayList<>();
 
     /**
-     * @param home holds {@code sbin}
-     * @param directory of logs and data; empty
+     * Prepares the nodes without starting them.
+     *
+     * @param home the directory that contains {@code sbin}
+     * @param directory an empty directory for logs and data
      */
     public RabbitCluster(Path home, Path directory, int members) {
         this.home = home;
@@ -54,7 +59,7 @@ public final class RabbitCluster implements StoreCluster {
         nodePorts = ports.subList(members, 2 * members);
         portMapperPort = ports.get(2 * members);
         try {
-            // Who knows it may command the nodes.
+            // The Erlang cookie grants full control of the nodes.
             Path secret = Files.createFile(
                     this.directory.resolve(".erlang.cookie"),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -71,9 +76,9 @@ public final class RabbitCluster implements StoreCluster {
         }
     }
 
-    /** Three nodes, when they are one cluster. */
+    /** Starts three nodes and waits until they have formed a cluster. */
     public static RabbitCluster started(Path home, Path directory) {
-        RabbitCluster cluster = Fresh.started(new RabbitCluster(home, directory, MEMBERS));
+        RabbitCluster cluster = ClusterStarter.started(new RabbitCluster(home, directory, MEMBERS));
         cluster.awaitJoined();
         return cluster;
     }
@@ -86,7 +91,7 @@ public final class RabbitCluster implements StoreCluster {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), portMapperPort)) {
             return Optional.of(socket.isConnected());
         } catch (IOException e) {
-            return Optional.empty(); // Not yet: the wait has an end of its own.
+            return Optional.empty(); // Not ready yet; the caller polls and reports a timeout.
         }
     }
 
@@ -94,7 +99,10 @@ public final class RabbitCluster implements StoreCluster {
         return "n" + (member + 1) + "@localhost";
     }
 
-    /** A program of RabbitMQ with the variables by which it finds its node; {@code env} becomes the program. */
+    /**
+     * Returns the command line of a RabbitMQ program with the environment variables that select its node. {@code env}
+     * replaces itself with the program.
+     */
     private List<String> command(int member, String program, List<String> arguments) {
         Path own = processes.get(member).directory();
         List<String> line = new ArrayList<>(List.of(
@@ -109,7 +117,7 @@ public final class RabbitCluster implements StoreCluster {
                 "ERL_EPMD_ADDRESS=127.0.0.1",
                 "ERL_EPMD_PORT=" + portMapperPort,
                 "RABBITMQ_DIST_PORT=" + nodePorts.get(member),
-                // The script becomes the node, instead of waiting for it.
+                // Makes the script exec the node instead of running it as a child.
                 "RABBITMQ_ALLOW_INPUT=1",
                 "RABBITMQ_SERVER_ERL_ARGS=-noinput -kernel inet_dist_use_interface {127,0,0,1}",
                 program(home, program).toString()));
@@ -138,12 +146,12 @@ public final class RabbitCluster implements StoreCluster {
         processes.get(member).start(command(member, "rabbitmq-server", List.of()));
     }
 
-    /** Waits until all nodes are one cluster: a queue would else have fewer copies. */
+    /** Waits until all nodes have joined the cluster. A queue declared earlier would have fewer replicas. */
     private void awaitJoined() {
         control("await_online_nodes", Integer.toString(members));
     }
 
-    /** Runs {@code rabbitmqctl} with the first node. */
+    /** Runs {@code rabbitmqctl} against the first node. */
     public void control(String... words) {
         try {
             Path log = directory.resolve("control.log");
@@ -160,11 +168,11 @@ public final class RabbitCluster implements StoreCluster {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while rabbitmqctl runs", e);
+            throw new IllegalStateException("interrupted while waiting for rabbitmqctl", e);
         }
     }
 
-    /** For connections to a node. */
+    /** Returns a factory for connections to this node. */
     public ConnectionFactory factory(int member) {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
@@ -180,11 +188,11 @@ public final class RabbitCluster implements StoreCluster {
         try (Connection connection = factory(member).newConnection()) {
             return connection.isOpen();
         } catch (IOException | TimeoutException e) {
-            return false; // Not yet: whoever waits reports it when its time is over.
+            return false; // Not ready yet; the caller polls and reports a timeout.
         }
     }
 
-    /** Queues are led by the node at which they were declared. */
+    /** The leader of a queue is the node on which it was declared. */
     @Override
     public OptionalInt leader() {
         return processes.get(0).isAlive() ? OptionalInt.of(0) : OptionalInt.empty();

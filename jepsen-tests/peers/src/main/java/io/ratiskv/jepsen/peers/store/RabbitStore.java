@@ -11,12 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Real RabbitMQ, as it is installed on this machine: a quorum queue over three nodes. */
+/** Starts three nodes of the RabbitMQ that is installed on this machine, for measuring a quorum queue. */
 public final class RabbitStore implements Store {
-    /** What is printed when there is none. */
+    /** The error message for a missing installation. */
     public static final String MISSING =
-            "no RabbitMQ: install one (Debian: apt-get install --no-install-recommends rabbitmq-server), or name the"
-                    + " directory that holds its sbin/rabbitmq-server with --rabbitmq=DIR";
+            "RabbitMQ was not found. Install it (Debian: apt-get install --no-install-recommends"
+                    + " rabbitmq-server), or name the directory that contains sbin/rabbitmq-server with"
+                    + " --rabbitmq=DIR.";
 
     private static final Path DEBIAN = Path.of("/usr/lib/rabbitmq/lib");
     private static final String DIRECTORY_PREFIX = "rabbitmq_server-";
@@ -24,17 +25,18 @@ public final class RabbitStore implements Store {
     private final Path home;
 
     /**
-     * @param home holds {@code sbin/rabbitmq-server}
-     * @throws IllegalArgumentException if it does not
+     * Uses the installation in this directory.
+     *
+     * @throws IllegalArgumentException if it does not contain {@code sbin/rabbitmq-server}
      */
     public RabbitStore(Path home) {
         if (!Files.isExecutable(RabbitCluster.program(home, "rabbitmq-server"))) {
-            throw new IllegalArgumentException(home + " holds no sbin/rabbitmq-server; " + MISSING);
+            throw new IllegalArgumentException(home + " does not contain sbin/rabbitmq-server. " + MISSING);
         }
         this.home = home.toAbsolutePath().normalize();
     }
 
-    /** Where Debian's package puts it; of several versions the last by name. */
+    /** Finds the installation of the Debian package. If there are several versions, returns the last by name. */
     public static Optional<Path> installed() {
         if (!Files.isDirectory(DEBIAN)) {
             return Optional.empty();
@@ -68,7 +70,7 @@ public final class RabbitStore implements Store {
     }
 
     @Override
-    public boolean measures(Optional<Kind> kind) {
+    public boolean supports(Optional<Kind> kind) {
         return kind.equals(Optional.of(Kind.QUEUE));
     }
 

@@ -18,9 +18,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
-/** RabbitMQ's official client, for messages alone. Senders and consumers have connections of their own, as its guide advises. */
+/**
+ * Runs the message workload on RabbitMQ with its official client. Publishers and consumers use separate connections, as
+ * RabbitMQ's guide recommends.
+ */
 final class RabbitTarget implements Target {
-    /** That messages are sent on: a channel takes one call at a time. */
+    /** The number of channels for publishing. A channel handles one call at a time. */
     static final int CHANNELS = 12;
 
     private final List<Connection> sending = new ArrayList<>();
@@ -88,7 +91,7 @@ final class RabbitTarget implements Target {
         }
     }
 
-    /** A channel with confirms. */
+    /** A channel with publisher confirms. */
     private static final class Sender {
         private final Channel channel;
         private final String queue;

@@ -6,46 +6,44 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A kind of store that this machine can run, three members of it on loopback. Thread: any. */
+/** A product that the comparison can start as three members on the loopback interface. Thread-safe. */
 public interface Store {
-    /** As it is typed and printed: {@code ours}, {@code etcd}, {@code zookeeper}. */
+    /** Returns the name used in {@code --stores} and in reports, such as {@code etcd}. */
     String name();
 
-    /** Product and version, as in {@code etcd 3.5.16}. */
+    /** Returns the product and its version, such as {@code etcd 3.5.16}. */
     String version();
 
-    /** What is set for its members and clients beyond addresses and directories, a sentence each. */
+    /** Describes the settings of its members and clients, apart from addresses and directories. */
     List<String> settings();
 
     /**
-     * Whether there is any sense in measuring it.
+     * Returns whether the store can be measured with this kind of workload.
      *
-     * @param kind of workload; empty: loading, restarting, failing over
+     * @param kind empty for the {@code load} and {@code failover} scenarios
      */
-    default boolean measures(@SuppressWarnings("unused") Optional<Kind> kind) { // For those that measure only some.
+    default boolean supports(@SuppressWarnings("unused") Optional<Kind> kind) { // Used by overriding methods.
         return true;
     }
 
-    /** Whether its members get faster for minutes after their start, as those in Java do. */
+    /** Returns whether the members have a JIT compiler, and therefore get faster for minutes after they start. */
     default boolean compilesWhileRunning() {
         return true;
     }
 
-    /** Whether its members are ratis-kv's, whose threads are known by their names. */
-    default boolean isOurs() {
-        return false;
-    }
-
-    /** How long a writer waits for an answer before it tries elsewhere, where the store's client does not do so itself. */
-    default Duration attemptMax() {
+    /**
+     * Returns how long a writer waits before it retries on another member, if the store's client does not retry by
+     * itself.
+     */
+    default Duration attemptTimeout() {
         return Duration.ofMillis(250);
     }
 
     /**
-     * Starts a fresh cluster and waits until each member serves.
+     * Starts a new cluster and waits until every member serves.
      *
-     * @param directory of its logs and data; deleted first
-     * @throws IllegalStateException if it does not serve within {@link StoreCluster#START_TIMEOUT}
+     * @param directory the directory for logs and data, which is deleted first
+     * @throws IllegalStateException if a member does not serve within {@link StoreCluster#START_TIMEOUT}
      */
     StoreCluster start(Path directory);
 }

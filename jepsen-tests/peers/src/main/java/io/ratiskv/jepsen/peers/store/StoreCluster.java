@@ -9,48 +9,44 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/**
- * Three running members of a store. Members are numbered from 0.
- *
- * <p>Thread: one.
- */
+/** A running cluster of a {@link Store}. Members are numbered from 0. Not thread-safe. */
 public interface StoreCluster extends AutoCloseable {
-    /** How long members may take until they serve, also after a restart with much data. */
+    /** The maximum time until a member serves, even after a restart with a large store. */
     Duration START_TIMEOUT = Duration.ofMinutes(2);
 
     /** The members' processes. */
     List<ServerProcess> processes();
 
-    /** Starts a member that has ended, on what it has. Does not wait until it serves. */
+    /** Starts a stopped member with its existing data. Does not wait until it serves. */
     void start(int member);
 
-    /** Whether this member answers a linearizable read just now. */
+    /** Returns whether this member currently serves linearizable reads. */
     boolean serves(int member);
 
-    /** Who leads just now, if a running member reports that it does. */
+    /** Returns the current leader, if a running member reports that it leads. */
     OptionalInt leader();
 
     /**
-     * Clients of the running cluster for the generator, with keys of {@code data}.
+     * Opens clients for the load generator, which use the keys of {@code data}.
      *
      * @throws Exception if they cannot connect
      */
     Target connect(Data data, Access access) throws Exception;
 
-    /** Where clients connect. */
+    /** Selects the members that clients connect to. */
     enum Access {
-        /** {@link #CONNECTIONS} connections, all to the leader: what suits writes and linearizable reads best. */
+        /** {@link #CONNECTIONS} connections to the leader, which is best for writes and linearizable reads. */
         LEADER,
-        /** One connection to each member, for reads of what a member holds and for watches. */
+        /** One connection to each member, for local reads and watches. */
         EACH_MEMBER,
-        /** Clients that find another member by themselves when theirs is gone. */
-        FAIL_OVER;
+        /** Clients that switch to another member when theirs fails. */
+        FAILOVER;
 
-        /** Connections of a client to the leader. */
+        /** The number of connections to the leader. */
         public static final int CONNECTIONS = 3;
     }
 
-    /** Process ids of the members that run. */
+    /** Returns the process IDs of the running members. */
     default List<Long> pids() {
         return processes().stream()
                 .filter(ServerProcess::isAlive)
@@ -65,18 +61,18 @@ public interface StoreCluster extends AutoCloseable {
         }
     }
 
-    /** Waits until this member serves; fails at once if its process has ended. */
+    /** Waits until this member serves. Fails immediately if its process has exited. */
     default void awaitServing(int member) {
         ServerProcess process = processes().get(member);
         Poll.until("member " + member + " to serve", START_TIMEOUT, () -> {
             if (!process.isAlive()) {
-                throw new IllegalStateException("member " + member + " has ended; see " + process.logFile());
+                throw new IllegalStateException("member " + member + " has exited; see " + process.logFile());
             }
             return serves(member) ? Optional.of(member) : Optional.empty();
         });
     }
 
-    /** Waits until somebody leads. */
+    /** Waits until there is a leader, and returns it. */
     default int awaitLeader() {
         return Poll.until("a leader", START_TIMEOUT, () -> {
             OptionalInt leader = leader();
@@ -84,7 +80,7 @@ public interface StoreCluster extends AutoCloseable {
         });
     }
 
-    /** SIGKILL for all. Logs and data stay. */
+    /** Kills all members with SIGKILL. Their logs and data are kept. */
     @Override
     default void close() {
         processes().forEach(ServerProcess::close);

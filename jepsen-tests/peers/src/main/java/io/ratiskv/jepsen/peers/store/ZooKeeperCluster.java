@@ -18,12 +18,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** ZooKeeper servers on loopback, each a JVM with our own class path. */
+/** Runs ZooKeeper servers on the loopback interface, each in a JVM with this process's class path. */
 final class ZooKeeperCluster implements StoreCluster {
     static final int MEMBERS = 3;
     static final String MAIN = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
 
-    /** Of the sample configuration that ZooKeeper comes with, and what keeps other parts of it out of the measurement. */
+    /**
+     * The settings of ZooKeeper's sample configuration, plus those that disable features unrelated to the measurement.
+     */
     static final List<String> SETTINGS = List.of(
             "tickTime=2000",
             "initLimit=10",
@@ -59,7 +61,9 @@ final class ZooKeeperCluster implements StoreCluster {
         }
     }
 
-    /** Text of a server's {@code zoo.cfg}. A lone server gets no quorum, as ZooKeeper wants it. */
+    /**
+     * Returns the content of a server's {@code zoo.cfg}. A single server has no quorum settings, as ZooKeeper requires.
+     */
     static String configuration(Path data, int clientPort, List<Integer> quorum, List<Integer> election) {
         List<String> lines = new ArrayList<>(SETTINGS);
         lines.add("dataDir=" + data);
@@ -100,7 +104,7 @@ final class ZooKeeperCluster implements StoreCluster {
                         MAIN, jvmFlags(heap), List.of(configuration(member).toString()), ServerCommand.ownClassPath()));
     }
 
-    /** A server reports its mode only while it serves: synced with a leader, or leading. */
+    /** A server reports its mode only while it serves, that is, while it leads or is in sync with the leader. */
     @Override
     public boolean serves(int member) {
         return !mode(member).isEmpty();
@@ -122,14 +126,14 @@ final class ZooKeeperCluster implements StoreCluster {
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPorts.get(member)), ASK_MILLIS);
             socket.setSoTimeout(ASK_MILLIS);
             socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-            return answer.lines()
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            return response.lines()
                     .filter(line -> line.startsWith("Mode: "))
                     .map(line -> line.substring("Mode: ".length()))
                     .findFirst()
                     .orElse("");
         } catch (IOException e) {
-            // Not up: whoever waits reports it when its time is over.
+            // Not running yet; the caller polls and reports a timeout.
             return "";
         }
     }
@@ -145,8 +149,8 @@ final class ZooKeeperCluster implements StoreCluster {
                 all.add(endpoint(i));
             }
             for (int i = 0; i < processes.size(); i++) {
-                // A session that knows all servers tries them in an order of chance and moves on by itself.
-                connections.add(access == Access.FAIL_OVER ? String.join(",", all) : all.get(i));
+                // A session that knows all servers tries them in random order and fails over by itself.
+                connections.add(access == Access.FAILOVER ? String.join(",", all) : all.get(i));
             }
         }
         return ZooKeeperTarget.connect(connections, data);

@@ -7,11 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Real ZooKeeper, from this JVM's class path. */
+/** Starts ZooKeeper clusters from this JVM's class path. */
 public final class ZooKeeperStore implements Store {
     private final String heap;
 
-    /** @param heap of each server's JVM, as in {@code 2g} */
+    /** Uses this maximum heap for each server, such as {@code 2g}. */
     public ZooKeeperStore(String heap) {
         this.heap = heap;
     }
@@ -45,6 +45,6 @@ public final class ZooKeeperStore implements Store {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return Fresh.started(new ZooKeeperCluster(directory, ZooKeeperCluster.MEMBERS, heap));
+        return ClusterStarter.started(new ZooKeeperCluster(directory, ZooKeeperCluster.MEMBERS, heap));
     }
 }

@@ -24,10 +24,8 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * ZooKeeper's asynchronous API over some sessions; lanes are spread over them. A key is a node below one of 256 parents,
- * since a node with very many children is slow to change.
- *
- * <p>Thread: any.
+ * Runs the load generator's operations on ZooKeeper's asynchronous API, spreading the lanes over several sessions. Each
+ * key is a node below one of 256 parents, because a node with very many children is slow to modify. Thread-safe.
  */
 final class ZooKeeperTarget implements Target {
     private static final String ROOT = "/b";
@@ -57,7 +55,7 @@ final class ZooKeeperTarget implements Target {
         return String.format("%s/%02x", ROOT, number);
     }
 
-    /** A session for each of these; one that lists several servers, comma-separated, moves between them. */
+    /** Opens one session per entry. An entry with several comma-separated servers fails over between them. */
     static ZooKeeperTarget connect(List<String> endpoints, Data data) throws Exception {
         ZooKeeperTarget target = new ZooKeeperTarget(endpoints, data);
         try {
@@ -71,7 +69,7 @@ final class ZooKeeperTarget implements Target {
         }
     }
 
-    /** A session that is connected. */
+    /** Returns a future that completes when the new session is connected. */
     private static CompletableFuture<ZooKeeper> session(String endpoint) {
         CompletableFuture<ZooKeeper> made = new CompletableFuture<>();
         CompletableFuture<ZooKeeper> connected = new CompletableFuture<>();
@@ -102,10 +100,10 @@ final class ZooKeeperTarget implements Target {
         return sessions.get(lane % sessions.size());
     }
 
-    /** Whether the call went well; if not, the future is failed. */
-    private static boolean went(int code, String path, CompletableFuture<?> answer) {
+    /** Returns whether the call succeeded. Otherwise completes the future exceptionally. */
+    private static boolean succeeded(int code, String path, CompletableFuture<?> response) {
         if (code != 0) {
-            answer.completeExceptionally(KeeperException.create(KeeperException.Code.get(code), path));
+            response.completeExceptionally(KeeperException.create(KeeperException.Code.get(code), path));
         }
         return code == 0;
     }
@@ -114,7 +112,7 @@ final class ZooKeeperTarget implements Target {
     public void prepare() throws Exception {
         for (int i = -1; i < PARENTS; i++) {
             String path = i < 0 ? ROOT : parent(i);
-            // There, if an earlier client of the same cluster has prepared it.
+            // The node exists if an earlier client has prepared this cluster.
             if (sessions.get(0).exists(path, false) == null) {
                 sessions.get(0).create(path, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             }
@@ -123,22 +121,22 @@ final class ZooKeeperTarget implements Target {
 
     @Override
     public CompletableFuture<Long> count() {
-        CompletableFuture<Long> answer = new CompletableFuture<>();
+        CompletableFuture<Long> response = new CompletableFuture<>();
         session(0)
                 .getAllChildrenNumber(
                         ROOT,
                         (code, path, context, number) -> {
-                            if (went(code, path, answer)) {
-                                answer.complete((long) number - PARENTS);
+                            if (succeeded(code, path, response)) {
+                                response.complete((long) number - PARENTS);
                             }
                         },
                         null);
-        return answer;
+        return response;
     }
 
     @Override
     public CompletableFuture<?> load(int lane, int key, int value) {
-        CompletableFuture<Object> answer = new CompletableFuture<>();
+        CompletableFuture<Object> response = new CompletableFuture<>();
         session(lane)
                 .create(
                         paths[key],
@@ -147,62 +145,62 @@ final class ZooKeeperTarget implements Target {
                         CreateMode.PERSISTENT,
                         (AsyncCallback.StringCallback) (code, path, context, name) -> {
                             if (code == KeeperException.Code.NODEEXISTS.intValue()) {
-                                set(lane, key, value, answer);
-                            } else if (went(code, path, answer)) {
-                                answer.complete(name);
+                                set(lane, key, value, response);
+                            } else if (succeeded(code, path, response)) {
+                                response.complete(name);
                             }
                         },
                         null);
-        return answer;
+        return response;
     }
 
     @Override
     public CompletableFuture<?> put(int lane, int key, int value) {
-        CompletableFuture<Object> answer = new CompletableFuture<>();
-        set(lane, key, value, answer);
-        return answer;
+        CompletableFuture<Object> response = new CompletableFuture<>();
+        set(lane, key, value, response);
+        return response;
     }
 
-    private void set(int lane, int key, int value, CompletableFuture<Object> answer) {
+    private void set(int lane, int key, int value, CompletableFuture<Object> response) {
         session(lane)
                 .setData(
                         paths[key],
                         data.value(value),
                         -1,
                         (code, path, context, stat) -> {
-                            if (went(code, path, answer)) {
-                                answer.complete(stat);
+                            if (succeeded(code, path, response)) {
+                                response.complete(stat);
                             }
                         },
                         null);
     }
 
-    /** The two requests keep their order on a session, so the read sees whatever was there when the sync was asked for. */
+    /** A session keeps its requests in order, so the read sees every write that was committed before the sync. */
     @Override
     public CompletableFuture<Integer> get(int lane, int key) {
-        CompletableFuture<Integer> answer = new CompletableFuture<>();
-        session(lane).sync(paths[key], (code, path, context) -> went(code, path, answer), null);
-        read(lane, key, answer);
-        return answer;
+        CompletableFuture<Integer> response = new CompletableFuture<>();
+        session(lane).sync(paths[key], (code, path, context) -> succeeded(code, path, response), null);
+        read(lane, key, response);
+        return response;
     }
 
     @Override
     public CompletableFuture<Integer> localGet(int lane, int key) {
-        CompletableFuture<Integer> answer = new CompletableFuture<>();
-        read(lane, key, answer);
-        return answer;
+        CompletableFuture<Integer> response = new CompletableFuture<>();
+        read(lane, key, response);
+        return response;
     }
 
-    private void read(int lane, int key, CompletableFuture<Integer> answer) {
+    private void read(int lane, int key, CompletableFuture<Integer> response) {
         session(lane)
                 .getData(
                         paths[key],
                         false,
                         (AsyncCallback.DataCallback) (code, path, context, value, stat) -> {
                             if (code == KeeperException.Code.NONODE.intValue()) {
-                                answer.complete(-1);
-                            } else if (went(code, path, answer)) {
-                                answer.complete(value.length);
+                                response.complete(-1);
+                            } else if (succeeded(code, path, response)) {
+                                response.complete(value.length);
                             }
                         },
                         null);
@@ -215,24 +213,24 @@ final class ZooKeeperTarget implements Target {
 
     @Override
     public CompletableFuture<Long> version(int lane, int key) {
-        CompletableFuture<Long> answer = new CompletableFuture<>();
-        session(lane).sync(paths[key], (code, path, context) -> went(code, path, answer), null);
+        CompletableFuture<Long> response = new CompletableFuture<>();
+        session(lane).sync(paths[key], (code, path, context) -> succeeded(code, path, response), null);
         session(lane)
                 .exists(
                         paths[key],
                         false,
                         (code, path, context, stat) -> {
-                            if (went(code, path, answer)) {
-                                answer.complete((long) stat.getVersion());
+                            if (succeeded(code, path, response)) {
+                                response.complete((long) stat.getVersion());
                             }
                         },
                         null);
-        return answer;
+        return response;
     }
 
     @Override
     public CompletableFuture<Swap> compareAndSet(int lane, int key, long version, int value) {
-        CompletableFuture<Swap> answer = new CompletableFuture<>();
+        CompletableFuture<Swap> response = new CompletableFuture<>();
         session(lane)
                 .setData(
                         paths[key],
@@ -240,18 +238,18 @@ final class ZooKeeperTarget implements Target {
                         Math.toIntExact(version),
                         (code, path, context, stat) -> {
                             if (code == KeeperException.Code.BADVERSION.intValue()) {
-                                answer.complete(new Swap(false, VERSION_NOT_TOLD));
-                            } else if (went(code, path, answer)) {
-                                answer.complete(new Swap(true, stat.getVersion()));
+                                response.complete(new Swap(false, VERSION_NOT_TOLD));
+                            } else if (succeeded(code, path, response)) {
+                                response.complete(new Swap(true, stat.getVersion()));
                             }
                         },
                         null);
-        return answer;
+        return response;
     }
 
     @Override
     public CompletableFuture<?> txn(int lane, int[] keys, int[] values) {
-        CompletableFuture<Object> answer = new CompletableFuture<>();
+        CompletableFuture<Object> response = new CompletableFuture<>();
         List<Op> all = new ArrayList<>();
         for (int i = 0; i < keys.length; i++) {
             all.add(Op.setData(paths[keys[i]], data.value(values[i]), -1));
@@ -260,12 +258,12 @@ final class ZooKeeperTarget implements Target {
                 .multi(
                         all,
                         (code, path, context, results) -> {
-                            if (went(code, path, answer)) {
-                                answer.complete(results);
+                            if (succeeded(code, path, response)) {
+                                response.complete(results);
                             }
                         },
                         null);
-        return answer;
+        return response;
     }
 
     @Override
@@ -273,7 +271,7 @@ final class ZooKeeperTarget implements Target {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("leases"));
     }
 
-    /** A session for each watcher: within one, all watchers of a path share one event. */
+    /** Opens a session for each watcher, because the watchers of a path within one session share a single event. */
     @Override
     public CompletableFuture<AutoCloseable> watch(int watcher, IntConsumer onPut) {
         return session(endpoints.get(watcher % endpoints.size())).thenCompose(session -> {
@@ -288,7 +286,7 @@ final class ZooKeeperTarget implements Target {
                     },
                     AddWatchMode.PERSISTENT_RECURSIVE,
                     (code, path, context) -> {
-                        if (went(code, path, open)) {
+                        if (succeeded(code, path, open)) {
                             open.complete(() -> session.close(CLOSE_MILLIS));
                         }
                     },

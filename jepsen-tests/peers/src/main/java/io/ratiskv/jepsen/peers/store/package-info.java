@@ -1,10 +1,11 @@
 /**
- * Stores that can be started on this machine and measured: ours, etcd, ZooKeeper. Read
- * {@link io.ratiskv.jepsen.peers.store.Store} first.
+ * Starts the stores that are compared (ratis-kv, etcd, ZooKeeper and RabbitMQ) and connects the load generator to them.
+ * Start with {@link io.ratiskv.jepsen.peers.store.Store}.
  *
- * <p>Invariant: every process that was started is dead after {@code close}; each store runs with its own defaults, and
- * {@link io.ratiskv.jepsen.peers.store.Store#settings} lists whatever was set beyond them.
- * <p>Never here: what is measured, and what is a good figure.
+ * <p>Invariant: closing a cluster kills every process that it started. Each store runs with its own defaults, and
+ * {@link io.ratiskv.jepsen.peers.store.Store#settings} lists every deviation.
+ *
+ * <p>Not here: choosing workloads and evaluating results.
  */
 @NullMarked
 package io.ratiskv.jepsen.peers.store;

@@ -23,8 +23,9 @@ import javax.transaction.xa.XAResource;
 import org.postgresql.xa.PGXADataSource;
 
 /**
- * By Narayana's JTA with its log in files, which it syncs. Its recovery looks every ten seconds, the shortest time that it is meant
- * for (its default is two minutes), and rolls back branches of its own node that its log does not know.
+ * Makes transfers with Narayana's JTA implementation, which syncs its log to local files. Recovery runs every ten
+ * seconds, the shortest period that Narayana is designed for (the default is two minutes). It rolls back the branches
+ * of its own node that are not in its log.
  */
 final class NarayanaTransfers implements TransferManager {
     private static final String NODE = "1";
@@ -33,7 +34,7 @@ final class NarayanaTransfers implements TransferManager {
     private final TransactionManager manager;
     private final BlockingQueue<Sessions> free = new LinkedBlockingQueue<>();
 
-    /** One session of each database, used by one transfer at a time. */
+    /** One connection to each database, used by one transfer at a time. */
     private record Sessions(XAConnection first, XAConnection second) {}
 
     NarayanaTransfers(Path log, String firstUrl, String secondUrl, int threads) throws Exception {
@@ -107,7 +108,7 @@ final class NarayanaTransfers implements TransferManager {
 
     private void add(XAConnection session, int account, long amount) throws Exception {
         if (!manager.getTransaction().enlistResource(session.getXAResource())) {
-            throw new IllegalStateException("the database does not take part");
+            throw new IllegalStateException("the database could not be enlisted in the transaction");
         }
         try (Connection connection = session.getConnection()) {
             TransferManager.add(connection, account, amount);

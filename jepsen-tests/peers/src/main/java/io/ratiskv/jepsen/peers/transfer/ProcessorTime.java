@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.stream.Stream;
 
 /**
- * What the machine's processors have done since it started: waiting for one of them costs a transfer far more than its own work does, so
- * that figures taken beside other work say little.
+ * A reading of the CPU time used since the machine started, to detect interference from other programs. Waiting for a
+ * CPU costs a transfer far more than its own work, so such interference makes the results meaningless.
  *
- * @param busySeconds of all processes
- * @param allSeconds of all processors, idle or not
- * @param ownSeconds of this process and those below it that run
+ * @param busySeconds the CPU time of all processes
+ * @param allSeconds the time of all CPUs, including idle time
+ * @param ownSeconds the CPU time of this process and its running descendants
  */
 record ProcessorTime(double busySeconds, double allSeconds, double ownSeconds) {
     private static final double TICKS_PER_SECOND = 100;
@@ -20,7 +20,7 @@ record ProcessorTime(double busySeconds, double allSeconds, double ownSeconds) {
     static ProcessorTime now() throws IOException {
         String[] fields = Files.readAllLines(Path.of("/proc/stat")).get(0).split("\\s+");
         double all = 0;
-        // user nice system idle iowait irq softirq steal; guests are counted in user already.
+        // The fields are user, nice, system, idle, iowait, irq, softirq and steal. Guest time is included in user.
         for (int i = 1; i <= 8; i++) {
             all += Long.parseLong(fields[i]) / TICKS_PER_SECOND;
         }
@@ -33,7 +33,7 @@ record ProcessorTime(double busySeconds, double allSeconds, double ownSeconds) {
         return new ProcessorTime(all - idle, all, own);
     }
 
-    /** Share of the processors that others have used since then. */
+    /** Returns the share of CPU time that other programs have used since an earlier reading. */
     double othersSince(ProcessorTime before) {
         double others = (busySeconds - before.busySeconds) - (ownSeconds - before.ownSeconds);
         return Math.max(0, others) / Math.max(1 / TICKS_PER_SECOND, allSeconds - before.allSeconds);

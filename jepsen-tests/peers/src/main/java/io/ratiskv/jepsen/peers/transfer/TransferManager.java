@@ -4,11 +4,11 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
-/** Moves money from one database to another, all or nothing. Thread-safe. */
+/** Moves money from one database to another atomically. Thread-safe. */
 interface TransferManager {
     String UPDATE = "UPDATE account SET balance = balance + ? WHERE id = ?";
 
-    /** Takes from the account in the first database, and adds to the one in the second. */
+    /** Debits the account in the first database and credits the same account in the second. */
     void transfer(int account, long amount) throws Exception;
 
     static void add(Connection connection, int account, long amount) throws SQLException {

@@ -10,21 +10,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A service that makes transfers as fast as answers come, and prints a {@link TransferRow} for each number outstanding; then it goes on
- * with the last one until it is killed.
+ * The coordinating process of the transfer benchmark. It runs a closed loop at each concurrency and prints a
+ * {@link TransferResult} for it, then continues at the highest concurrency until it is killed.
  *
- * <p>Arguments: {@code ours} or {@code narayana}; members, or directory of the log; URLs of both databases; seconds to warm up; seconds for
- * each number; numbers outstanding, comma-separated, or 0: it finishes what another process has begun.
+ * <p>The arguments are: {@code ours} or {@code narayana}; the cluster's endpoints, or Narayana's log directory; the
+ * URLs of both databases; the seconds of warm-up; the seconds of each measurement; and the comma-separated
+ * concurrencies. With a concurrency of 0, the process only recovers the transactions of its predecessor.
  */
 public final class TransferProcess {
     static final int ACCOUNTS = 10_000;
 
-    /** Share of a number's time in which it settles, before that is measured. */
+    /** Each measurement is preceded by unmeasured load for its duration divided by this number. */
     private static final int SETTLE_SHARE = 4;
 
     private static final int AMOUNT = 1;
 
-    /** Printed when measuring begins. */
+    /** Printed when the warm-up has finished. */
     static final String WARM = "warm";
 
     private TransferProcess() {}
@@ -34,12 +35,12 @@ public final class TransferProcess {
                 Arrays.stream(arguments[6].split(",", -1)).map(Integer::valueOf).toList();
         int most = outstanding.stream().mapToInt(Integer::intValue).max().orElse(0);
         TransferManager manager = arguments[0].equals(TransfersCommand.OURS)
-                ? new OurTransfers(arguments[1], arguments[2], arguments[3], most)
+                ? new RatisKvTransfers(arguments[1], arguments[2], arguments[3], most)
                 : new NarayanaTransfers(Path.of(arguments[1]), arguments[2], arguments[3], most);
         System.out.println("ready");
         long nanos = TimeUnit.SECONDS.toNanos(Long.parseLong(arguments[5]));
         if (most > 0) {
-            // With the most, so that members, databases and this process are all compiled soon.
+            // Warm up at the highest concurrency, so that JIT compilation finishes early.
             run(manager, most, TimeUnit.SECONDS.toNanos(Long.parseLong(arguments[4])));
             System.out.println(WARM);
             for (int threads : outstanding) {
@@ -51,15 +52,15 @@ public final class TransferProcess {
         TimeUnit.DAYS.sleep(1);
     }
 
-    private static TransferRow run(TransferManager manager, int threads, long nanos) throws InterruptedException {
-        long begun = System.nanoTime();
+    private static TransferResult run(TransferManager manager, int threads, long nanos) throws InterruptedException {
+        long started = System.nanoTime();
         List<List<Long>> times = new ArrayList<>();
         List<Thread> all = new ArrayList<>();
         AtomicInteger failed = new AtomicInteger();
         for (int i = 0; i < threads; i++) {
             List<Long> own = new ArrayList<>();
             times.add(own);
-            all.add(new Thread(() -> transfer(manager, begun, nanos, own, failed)));
+            all.add(new Thread(() -> transfer(manager, started, nanos, own, failed)));
         }
         all.forEach(Thread::start);
         for (Thread thread : all) {
@@ -70,12 +71,12 @@ public final class TransferProcess {
                 .mapToLong(Long::longValue)
                 .sorted()
                 .toArray();
-        return TransferRow.of(threads, sorted, System.nanoTime() - begun, failed.get());
+        return TransferResult.of(threads, sorted, System.nanoTime() - started, failed.get());
     }
 
     private static void transfer(
-            TransferManager manager, long begun, long nanos, List<Long> times, AtomicInteger failed) {
-        while (System.nanoTime() - begun < nanos) {
+            TransferManager manager, long started, long nanos, List<Long> times, AtomicInteger failed) {
+        while (System.nanoTime() - started < nanos) {
             long start = System.nanoTime();
             try {
                 manager.transfer(ThreadLocalRandom.current().nextInt(ACCOUNTS), AMOUNT);

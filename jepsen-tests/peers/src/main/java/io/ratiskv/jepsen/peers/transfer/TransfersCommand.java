@@ -6,8 +6,10 @@ import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
-import io.ratiskv.jepsen.peers.HelpOption;
-import io.ratiskv.jepsen.peers.MeasureLock;
+import io.ratiskv.jepsen.peers.harness.Benchmark;
+import io.ratiskv.jepsen.peers.report.Metric;
+import io.ratiskv.jepsen.peers.report.Sample;
+import io.ratiskv.jepsen.peers.report.Table;
 import io.ratiskv.transactions.testing.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,159 +19,155 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code bin/peers transfers}: transfers between two databases, by ratis-kv and by Narayana. */
+/** Compares two-phase commit over two PostgreSQL databases with ratis-kv and with Narayana, including crash recovery. */
 @Command(
-        name = "bin/peers transfers",
-        sortOptions = false,
-        usageHelpWidth = 120,
+        name = "transfers",
+        header = "Compares two-phase commit with Narayana's.",
         description = {
-            "Moves money between two PostgreSQL databases by two-phase commit: with ratis-kv over three members, and with Narayana"
-                    + " and its log in files. Then the process that coordinates is killed under load and its disk deleted, and"
-                    + " another instance finishes: seconds until no database has anything prepared, and money missing.",
+            "Transfers money between two PostgreSQL databases, coordinated by ratis-kv on three members and by Narayana with its"
+                    + " log in local files. Then kills the coordinating process under load, deletes its disk and starts another"
+                    + " instance. Reports the time until no branch is left prepared, and the amount of money missing.",
             ""
-        },
-        footer = {"", "Exit code 0: measured; 1: could not measure."})
-public final class TransfersCommand implements Callable<Integer> {
-    /** Two for each transfer of the most that are outstanding. */
+        })
+public final class TransfersCommand extends Benchmark {
+    static final String OURS = "ours";
+
+    /** PostgreSQL's limit on prepared transactions: two for each transfer in flight, with room to spare. */
     private static final int PREPARED_MAX = 200;
 
     private static final String MEMBER_HEAP = "512m";
-
-    static final String OURS = "ours";
-
-    private static final Duration START_MAX = Duration.ofMinutes(2);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final long BALANCE = 1_000_000;
-
-    /** Share of the processors. */
-    private static final double OTHERS_MAX = 0.1;
 
     @Option(
             names = "--warm-up",
-            defaultValue = "90",
-            paramLabel = "N",
-            description =
-                    "Seconds of load before anything is measured: processes compile for a minute or two. Default: ${DEFAULT-VALUE}")
-    private int warmUpSeconds;
+            paramLabel = "SECONDS",
+            description = "Duration of the load before the first measurement. JIT compilation takes a minute or two.")
+    private int warmUpSeconds = 90;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "15",
-            paramLabel = "N",
-            description = "For each number outstanding. Default: ${DEFAULT-VALUE}")
-    private int seconds;
+    @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measurement.")
+    private int seconds = 15;
 
     @Option(
             names = "--outstanding",
+            split = ",",
             defaultValue = "1,16,64",
-            paramLabel = "N,...",
-            description = "Transfers at a time. Default: ${DEFAULT-VALUE}")
-    private String outstanding = "";
+            paramLabel = "N",
+            description = "Numbers of concurrent transfers.")
+    private List<Integer> outstanding = List.of();
 
     @Option(
             names = "--managers",
             split = ",",
             defaultValue = "ours,narayana",
-            paramLabel = "NAME,...",
-            description = "What to measure. Default: ${DEFAULT-VALUE}")
+            paramLabel = "NAME",
+            description = "Transaction managers to measure: ours (ratis-kv) or narayana.")
     private List<String> managers = List.of();
 
     @Option(
             names = "--settle-seconds",
-            defaultValue = "120",
-            paramLabel = "N",
-            description = "How long to wait for the other instance to finish. Default: ${DEFAULT-VALUE}")
-    private int settleSeconds;
+            paramLabel = "SECONDS",
+            description = "Maximum time to wait for recovery after the crash.")
+    private int settleSeconds = 120;
 
-    @SuppressWarnings("UnusedVariable") // read by picocli
-    @Mixin
-    private HelpOption help;
+    private final List<Sample> throughput = new ArrayList<>();
+    private final List<Sample> recovery = new ArrayList<>();
 
-    public static void main(String[] arguments) {
-        System.exit(HelpOption.commandLine(new TransfersCommand()).execute(arguments));
+    @Override
+    protected void validate() {
+        requireAtLeast("--warm-up", warmUpSeconds, 0);
+        requireAtLeast("--seconds", seconds, 1);
+        outstanding.forEach(count -> requireAtLeast("--outstanding", count, 1));
+        if (!List.of(OURS, "narayana").containsAll(managers)) {
+            throw new IllegalArgumentException(
+                    "--managers accepts ours and narayana, but is " + String.join(",", managers));
+        }
     }
 
     @Override
-    public Integer call() throws Exception {
-        MeasureLock held = MeasureLock.take(MeasureLock.USUAL, System.err);
-        try (LocalCluster cluster =
-                LocalCluster.start(ClusterSpec.named("transfers").inEarnest(MEMBER_HEAP))) {
+    protected List<Table> measure() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(
+                ClusterSpec.named("transfers").root(directory()).inEarnest(MEMBER_HEAP))) {
             for (String manager : managers) {
                 measure(manager, manager.equals(OURS) ? cluster.endpoints() : "", cluster.directory());
             }
-        } finally {
-            held.close();
         }
-        return 0;
+        return List.of(
+                Table.of("Transfers between two PostgreSQL databases.", throughput, List.of()),
+                Table.of("Recovery after the coordinator crashes and loses its disk.", recovery, List.of()));
     }
 
-    /** @param members empty: the manager has a log of its own */
+    /** Measures one manager. {@code members} is empty if the manager keeps its own log. */
     private void measure(String manager, String members, Path directory) throws Exception {
         try (PostgresServer first = database();
                 PostgresServer second = database();
                 ServerProcess process = new ServerProcess(manager, directory.resolve(manager));
-                ServerProcess heir = new ServerProcess(manager, directory.resolve(manager + "-heir"))) {
+                ServerProcess successor = new ServerProcess(manager, directory.resolve(manager + "-successor"))) {
             long before = total(first) + total(second);
-            start(process, manager, members, first, second, outstanding);
-            int rows = outstanding.split(",", -1).length;
-            Poll.until(
-                    manager + " to be warm",
-                    START_MAX.plusSeconds(warmUpSeconds),
-                    () -> requireAlive(process).log().lines().anyMatch(TransferProcess.WARM::equals)
-                            ? Optional.of(true)
-                            : Optional.empty());
-            ProcessorTime warm = ProcessorTime.now();
-            Poll.until(
-                    manager + " to be measured",
-                    START_MAX.plusSeconds(2L * seconds * rows),
-                    () -> rows(process).size() == rows ? Optional.of(true) : Optional.empty());
-            double others = ProcessorTime.now().othersSince(warm);
-            for (TransferRow row : rows(process)) {
-                System.out.printf(
-                        Locale.ROOT,
-                        "%-9s %3d outstanding: %,7.0f/s, p50 %7.2f ms, p99 %7.2f ms, %d failed%n",
-                        manager,
-                        row.outstanding(),
-                        row.perSecond(),
-                        row.p50Millis(),
-                        row.p99Millis(),
-                        row.failed());
-            }
-            System.out.printf(
-                    Locale.ROOT,
-                    "%-9s others used %.0f %% of the processors meanwhile%s%n",
+            start(
+                    process,
                     manager,
-                    others * 100,
-                    others > OTHERS_MAX ? ": these figures are not reliable" : "");
-            // It works on with the last number outstanding.
+                    members,
+                    first,
+                    second,
+                    outstanding.stream().map(String::valueOf).collect(Collectors.joining(",")));
+            awaitResults(manager, process);
+
+            // The process keeps transferring. Let it reach full concurrency again before the kill.
             TimeUnit.SECONDS.sleep(1);
             process.kill();
             Directories.delete(log(process));
             long killed = System.nanoTime();
-            int left = prepared(first) + prepared(second);
-            start(heir, manager, members, first, second, "0");
+            int inDoubt = prepared(first) + prepared(second);
+            start(successor, manager, members, first, second, "0");
             while (prepared(first) + prepared(second) > 0 && seconds(killed) < settleSeconds) {
                 TimeUnit.MILLISECONDS.sleep(100);
             }
             double took = seconds(killed);
-            int still = prepared(first) + prepared(second);
-            System.out.printf(
-                    Locale.ROOT,
-                    "%-9s killed with its disk, %d branches prepared: %s, money missing: %d%n",
-                    manager,
-                    left,
-                    still == 0
-                            ? String.format(Locale.ROOT, "none after %.1f s", took)
-                            : still + " still are after " + settleSeconds + " s",
-                    before - total(first) - total(second));
+            int unresolved = prepared(first) + prepared(second);
+            Sample sample = Sample.EMPTY
+                    .labeled("manager", manager)
+                    .with(Metric.PREPARED, inDoubt)
+                    .with(Metric.MONEY_MISSING, (double) (before - total(first) - total(second)));
+            recovery.add(logged(
+                    unresolved == 0
+                            ? sample.with(Metric.RECOVERY, took)
+                            : sample.with(Metric.STILL_PREPARED, unresolved)));
+        }
+    }
+
+    private void awaitResults(String manager, ServerProcess process) throws IOException {
+        Poll.until(
+                manager + " to warm up",
+                START_TIMEOUT.plusSeconds(warmUpSeconds),
+                () -> requireAlive(process)
+                        .log()
+                        .lines()
+                        .filter(TransferProcess.WARM::equals)
+                        .findFirst());
+        ProcessorTime warm = ProcessorTime.now();
+        List<TransferResult> results = Poll.until(
+                manager + " to be measured",
+                START_TIMEOUT.plusSeconds(2L * seconds * outstanding.size()),
+                () -> Optional.of(results(process)).filter(found -> found.size() == outstanding.size()));
+        double others = ProcessorTime.now().othersSince(warm);
+        for (TransferResult result : results) {
+            throughput.add(logged(Sample.EMPTY
+                    .labeled("manager", manager)
+                    .labeled("concurrency", result.outstanding())
+                    .with(Metric.PER_SECOND, result.perSecond())
+                    .with(Metric.P50, result.p50Millis())
+                    .with(Metric.P99, result.p99Millis())
+                    .with(Metric.OTHER_CPU, 100 * others)
+                    .with(Metric.FAILED, (double) result.failed())));
         }
     }
 
@@ -211,22 +209,22 @@ public final class TransfersCommand implements Callable<Integer> {
         return process;
     }
 
-    private static List<TransferRow> rows(ServerProcess process) {
+    private static List<TransferResult> results(ServerProcess process) {
         return requireAlive(process)
                 .log()
                 .lines()
-                .map(TransferRow::parse)
+                .map(TransferResult::parse)
                 .flatMap(Optional::stream)
                 .toList();
     }
 
     private static PostgresServer database() throws IOException, InterruptedException, SQLException {
-        PostgresServer made = PostgresServer.start(PREPARED_MAX);
-        made.execute(
+        PostgresServer server = PostgresServer.start(PREPARED_MAX);
+        server.execute(
                 "CREATE TABLE account (id int PRIMARY KEY, balance bigint NOT NULL)",
                 "INSERT INTO account SELECT id, " + BALANCE + " FROM generate_series(0, "
                         + (TransferProcess.ACCOUNTS - 1) + ") AS id");
-        return made;
+        return server;
     }
 
     private static int prepared(PostgresServer database) throws SQLException {

@@ -1,8 +1,8 @@
 /**
- * Transfers between two PostgreSQL databases, by {@code kv-transactions} and by Narayana. Start with
+ * Compares {@code kv-transactions} with Narayana on transfers between two PostgreSQL databases. Start with
  * {@link io.ratiskv.jepsen.peers.transfer.TransfersCommand}.
  *
- * <p>Invariant: both run in the same kind of process, with the same SQL on the same databases.
+ * <p>Invariant: both managers run with the same JVM options, SQL statements and database settings.
  */
 @NullMarked
 package io.ratiskv.jepsen.peers.transfer;

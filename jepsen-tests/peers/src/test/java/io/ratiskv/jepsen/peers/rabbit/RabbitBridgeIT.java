@@ -50,10 +50,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The bridge between a real member and a real RabbitMQ; left out where that is not installed. */
+/** Tests the bridge between a real member and a real RabbitMQ. Skipped if RabbitMQ is not installed. */
 @EnabledIf(value = "isInstalled", disabledReason = RabbitStore.MISSING)
 class RabbitBridgeIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     static Path directory;
@@ -90,7 +90,7 @@ class RabbitBridgeIT {
         return RabbitBridge.start(db, broker(), List.of(routes));
     }
 
-    /** A durable queue at both ends. */
+    /** Creates a durable queue with this name in both systems. */
     private static void queue(String name, Map<String, Object> arguments) throws Exception {
         db.queues().define(QueueSpec.of(name));
         try (Connection connection = broker().newConnection()) {
@@ -99,7 +99,7 @@ class RabbitBridgeIT {
     }
 
     private static Optional<GetResponse> next(Channel channel, String queue) {
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .until(() -> Optional.ofNullable(channel.basicGet(queue, true)), Optional::isPresent);
     }
 
@@ -108,7 +108,7 @@ class RabbitBridgeIT {
     }
 
     @Test
-    void a_message_and_its_answer_cross_with_their_headers() throws Exception {
+    void a_message_and_its_reply_cross_with_their_headers() throws Exception {
         queue("requests", Map.of());
         queue("answers", Map.of());
         try (RabbitBridge bridge = bridge(OutboundRoute.from("requests"), InboundRoute.from("answers"));
@@ -133,11 +133,11 @@ class RabbitBridgeIT {
                             .correlationId(request.getProps().getMessageId())
                             .build(),
                     "7".getBytes(UTF_8));
-            Delivery answer = answers.poll(PATIENCE).orElseThrow();
-            assertThat(answer.message().bodyText()).isEqualTo("7");
-            assertThat(answer.message().header("amqp.correlation-id"))
+            Delivery response = answers.poll(TIMEOUT).orElseThrow();
+            assertThat(response.message().bodyText()).isEqualTo("7");
+            assertThat(response.message().header("amqp.correlation-id"))
                     .hasValue(request.getProps().getMessageId());
-            answer.done();
+            response.done();
             assertThat(bridge.status())
                     .allSatisfy(route -> assertThat(route.problem()).isEmpty());
         }
@@ -167,7 +167,7 @@ class RabbitBridgeIT {
         try (RabbitBridge last = bridge;
                 Connection connection = broker().newConnection()) {
             Channel channel = connection.createChannel();
-            await().atMost(PATIENCE).until(() -> {
+            await().atMost(TIMEOUT).until(() -> {
                 for (GetResponse next = channel.basicGet("out", true);
                         next != null;
                         next = channel.basicGet("out", true)) {
@@ -189,22 +189,22 @@ class RabbitBridgeIT {
             for (int i = 0; i < messages; i++) {
                 channel.basicPublish("", "in", withId("m" + i), ("m" + i).getBytes(UTF_8));
             }
-            channel.waitForConfirmsOrDie(PATIENCE.toMillis());
+            channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
         }
         for (int restarts = 0; restarts < 3; restarts++) {
             try (RabbitBridge bridge = bridge(InboundRoute.from("in"))) {
                 int before = restarts;
-                await().atMost(PATIENCE).until(() -> status(bridge).carried() > before);
+                await().atMost(TIMEOUT).until(() -> status(bridge).carried() > before);
             }
         }
         try (RabbitBridge bridge = bridge(InboundRoute.from("in"))) {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> db.queues().find("in").orElseThrow().ready() == messages);
             assertThat(status(bridge).withoutId()).isZero();
         }
         try (Connection connection = broker().newConnection()) {
-            // Nothing is left there that could come a second time.
-            await().atMost(PATIENCE).until(() -> connection.createChannel().messageCount("in") == 0);
+            // RabbitMQ has no message left that it could redeliver.
+            await().atMost(TIMEOUT).until(() -> connection.createChannel().messageCount("in") == 0);
         }
         assertThat(db.queues().find("in").orElseThrow().ready()).isEqualTo(messages);
     }
@@ -220,14 +220,14 @@ class RabbitBridgeIT {
     }
 
     private static void awaitCarried(RabbitBridge bridge, long messages) {
-        await().atMost(PATIENCE).until(() -> status(bridge).carried(), carried -> carried == messages);
+        await().atMost(TIMEOUT).until(() -> status(bridge).carried(), carried -> carried == messages);
     }
 
     /** Makes RabbitMQ mark the queue's messages as redelivered, as if a bridge had died with them. */
     private static void deliverAndRequeue(Connection connection, String queue, int messages) throws Exception {
         try (Channel channel = connection.createChannel()) {
             for (int i = 0; i < messages; i++) {
-                await().atMost(PATIENCE).until(() -> channel.basicGet(queue, false) != null);
+                await().atMost(TIMEOUT).until(() -> channel.basicGet(queue, false) != null);
             }
         }
     }
@@ -274,7 +274,7 @@ class RabbitBridgeIT {
             deliverAndRequeue(connection, "upgraded", 2);
         }
         try (RabbitBridge bridge = bridge(InboundRoute.from("upgraded"))) {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> status(bridge).carried() + status(bridge).duplicates() == 2);
         }
         assertThat(messages("upgraded")).extracting(Message::bodyText).containsExactly("committed", "other");
@@ -334,7 +334,7 @@ class RabbitBridgeIT {
         db.queues().define(QueueSpec.of("mails").failuresMax(1));
         db.txn(Txn.of(Message.to("mails"), Message.to("mails").header("BCC", "not a list"), Message.to("mails")));
         try (RabbitBridge bridge = bridge(OutboundRoute.from("mails"))) {
-            await().atMost(PATIENCE).until(() -> messages("mails").isEmpty());
+            await().atMost(TIMEOUT).until(() -> messages("mails").isEmpty());
             assertThat(status(bridge).carried()).isEqualTo(2);
         }
         assertThat(db.queues().peek("mails.dead", 0, 10))
@@ -367,7 +367,7 @@ class RabbitBridgeIT {
                 assertThat(status(bridge).rejected()).isEqualTo(1);
             }
             try (RabbitBridge bridge = bridge(InboundRoute.from("large"))) {
-                await().atMost(PATIENCE).until(() -> messages("large").size() == 3);
+                await().atMost(TIMEOUT).until(() -> messages("large").size() == 3);
                 assertThat(bridge.trouble()).isEmpty();
             }
         }
@@ -387,10 +387,10 @@ class RabbitBridgeIT {
                 MeterRegistry registry = new SimpleMeterRegistry();
                 new BridgeMeters(bridge).bindTo(registry);
                 Gauge stalled = registry.get("ratiskv.bridge.stalled.seconds").gauge();
-                await().atMost(PATIENCE).until(() -> status(bridge).state() == RouteStatus.State.BLOCKED);
-                await().atMost(PATIENCE).until(() -> stalled.value() > 2.5 && channel.messageCount("limited") == 2);
+                await().atMost(TIMEOUT).until(() -> status(bridge).state() == RouteStatus.State.BLOCKED);
+                await().atMost(TIMEOUT).until(() -> stalled.value() > 2.5 && channel.messageCount("limited") == 2);
                 db.queues().define(QueueSpec.of("limited"));
-                await().atMost(PATIENCE).until(() -> messages("limited").size() >= 3);
+                await().atMost(TIMEOUT).until(() -> messages("limited").size() >= 3);
             }
         }
         assertThat(messages("limited"))
@@ -403,10 +403,10 @@ class RabbitBridgeIT {
         queue("deleted", Map.of());
         try (Connection connection = broker().newConnection();
                 RabbitBridge bridge = bridge(InboundRoute.from("deleted"))) {
-            await().atMost(PATIENCE).until(() -> status(bridge).state() == RouteStatus.State.RUNNING);
+            await().atMost(TIMEOUT).until(() -> status(bridge).state() == RouteStatus.State.RUNNING);
             Channel channel = connection.createChannel();
             channel.queueDelete("deleted");
-            await().atMost(PATIENCE).until(() -> bridge.trouble().isPresent());
+            await().atMost(TIMEOUT).until(() -> bridge.trouble().isPresent());
             queue("deleted", Map.of());
             channel.basicPublish("", "deleted", null, new byte[1]);
             awaitCarried(bridge, 1);
@@ -423,18 +423,18 @@ class RabbitBridgeIT {
             for (int i = 0; i < 30; i++) {
                 channel.basicPublish("", "narrow", withId("m" + i), new byte[1]);
             }
-            await().atMost(PATIENCE).until(() -> status(bridge).state() == RouteStatus.State.BLOCKED);
+            await().atMost(TIMEOUT).until(() -> status(bridge).state() == RouteStatus.State.BLOCKED);
             assertThat(status(bridge).problem().orElseThrow())
                     .contains("narrow")
                     .contains("10");
             assertThat(status(bridge).carried()).isEqualTo(10);
             try (Deliveries taken = db.queues().take(Consume.from("narrow"))) {
                 for (int i = 0; i < 30; i++) {
-                    Delivery next = taken.poll(PATIENCE).orElseThrow();
+                    Delivery next = taken.poll(TIMEOUT).orElseThrow();
                     next.done();
                 }
             }
-            await().atMost(PATIENCE).until(() -> status(bridge).state() == RouteStatus.State.RUNNING);
+            await().atMost(TIMEOUT).until(() -> status(bridge).state() == RouteStatus.State.RUNNING);
         }
     }
 
@@ -442,17 +442,17 @@ class RabbitBridgeIT {
     void a_broker_without_memory_stops_the_flow_until_it_has_some() throws Exception {
         queue("blocked", Map.of());
         try (RabbitBridge bridge = bridge(OutboundRoute.from("blocked"))) {
-            await().atMost(PATIENCE).until(() -> status(bridge).state() == RouteStatus.State.RUNNING);
+            await().atMost(TIMEOUT).until(() -> status(bridge).state() == RouteStatus.State.RUNNING);
             rabbit.control("set_vm_memory_high_watermark", "0.00001");
             try {
                 for (int i = 0; i < 5; i++) {
                     db.queues().send(Message.to("blocked").body("m" + i));
                 }
-                await().atMost(PATIENCE).until(() -> status(bridge).state() == RouteStatus.State.BLOCKED);
+                await().atMost(TIMEOUT).until(() -> status(bridge).state() == RouteStatus.State.BLOCKED);
             } finally {
                 rabbit.control("set_vm_memory_high_watermark", "0.4");
             }
-            await().atMost(PATIENCE).until(() -> status(bridge).carried() == 5);
+            await().atMost(TIMEOUT).until(() -> status(bridge).carried() == 5);
             assertThat(status(bridge).state()).isEqualTo(RouteStatus.State.RUNNING);
         }
     }
@@ -465,7 +465,7 @@ class RabbitBridgeIT {
         }
         try (RabbitBridge bridge = bridge(OutboundRoute.from("unbound").toExchange("nobody", "here"))) {
             db.queues().send(Message.to("unbound").body("x"));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> db.queues().find("unbound.dead").orElseThrow().ready() == 1);
             assertThat(status(bridge).returned()).isEqualTo(1);
             assertThat(status(bridge).problem().orElseThrow()).contains("NO_ROUTE");
@@ -478,14 +478,14 @@ class RabbitBridgeIT {
         OutboundRoute route = OutboundRoute.from("late");
         try (RabbitBridge bridge = bridge(route)) {
             db.queues().send(Message.to("late").body("x"));
-            await().atMost(PATIENCE).until(() -> status(bridge).problem().isPresent());
+            await().atMost(TIMEOUT).until(() -> status(bridge).problem().isPresent());
             assertThat(status(bridge).problem().orElseThrow()).contains("NOT_FOUND - no queue 'late'");
             assertThat(RabbitBridge.check(db, broker(), List.of(route))
                             .get(route)
                             .orElseThrow())
                     .contains("no queue 'late'");
             queue("late", Map.of());
-            await().atMost(PATIENCE).until(() -> status(bridge).carried() == 1);
+            await().atMost(TIMEOUT).until(() -> status(bridge).carried() == 1);
         }
         assertThat(RabbitBridge.check(db, broker(), List.of(route)).get(route)).isEmpty();
 

@@ -12,7 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One real server: what the generator asks of ZooKeeper means what it means for the other stores. */
+/**
+ * Checks against a real server that the load generator's operations mean the same in ZooKeeper as in the other stores.
+ */
 class ZooKeeperIT {
     private static final Data DATA = new Data(Data.PREFIX, 500, 16, 100, 1);
 
@@ -21,7 +23,7 @@ class ZooKeeperIT {
 
     @Test
     void keys_are_written_read_swapped_and_watched() throws Exception {
-        try (StoreCluster cluster = Fresh.started(new ZooKeeperCluster(directory, 1, "128m"));
+        try (StoreCluster cluster = ClusterStarter.started(new ZooKeeperCluster(directory, 1, "128m"));
                 Target target = cluster.connect(DATA, StoreCluster.Access.LEADER)) {
             target.prepare();
             assertThat(target.count().join()).isZero();

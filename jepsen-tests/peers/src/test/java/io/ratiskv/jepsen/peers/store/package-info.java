@@ -1,4 +1,4 @@
-/** How the other stores are started and asked. */
+/** Tests of how the other stores are configured and called. */
 @NullMarked
 package io.ratiskv.jepsen.peers.store;
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class ProcessorTimeTest {
     @Test
-    void what_is_busy_and_not_our_own_is_others_work() {
+    void busy_time_outside_this_process_tree_counts_as_other_programs() {
         ProcessorTime before = new ProcessorTime(100, 1_000, 40);
 
         assertThat(new ProcessorTime(118, 1_020, 52).othersSince(before)).isCloseTo(0.3, within(1e-9));
@@ -15,7 +15,7 @@ final class ProcessorTimeTest {
     }
 
     @Test
-    void this_machine_tells_its_time() throws Exception {
+    void the_cpu_time_of_this_machine_can_be_read() throws Exception {
         ProcessorTime now = ProcessorTime.now();
 
         assertThat(now.ownSeconds()).isPositive();

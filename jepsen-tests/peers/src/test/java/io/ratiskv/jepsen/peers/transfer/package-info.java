@@ -1,4 +1,4 @@
-/** Tests of this package. */
+/** Tests of the parts of the transfer benchmark. */
 @NullMarked
 package io.ratiskv.jepsen.peers.transfer;
 

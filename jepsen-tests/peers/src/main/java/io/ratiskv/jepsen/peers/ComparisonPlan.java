@@ -1,0 +1,78 @@
+package io.ratiskv.jepsen.peers;
+
+import io.ratiskv.jepsen.peers.harness.ClusterSize;
+import io.ratiskv.jepsen.peers.harness.Timing;
+import io.ratiskv.jepsen.peers.report.Metric;
+import io.ratiskv.jepsen.peers.store.Store;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The stores, scenarios and sizes of a comparison.
+ *
+ * @param keys the number of keys that are written before the workloads start
+ * @param loadKeys the number of keys that the {@code load} scenario writes
+ * @param trials the number of leader kills in the {@code failover} scenario
+ * @param directory the directory for logs and data
+ */
+record ComparisonPlan(
+        List<Store> stores,
+        List<Scenario> scenarios,
+        Timing timing,
+        int keys,
+        int valueSize,
+        int loadKeys,
+        int trials,
+        Path directory) {
+    /** How often the warm-up cycles through the workloads. */
+    static final int WARM_UP_PASSES = 3;
+
+    /** Enough to fill the caches of a store without a JIT compiler. */
+    private static final Duration WARM_UP_NATIVE_MAX = Duration.ofSeconds(15);
+
+    ComparisonPlan {
+        stores = List.copyOf(stores);
+        scenarios = List.copyOf(scenarios);
+    }
+
+    /** Returns the stores in the order for a round. The order rotates, so that no store is always first. */
+    List<Store> order(int round) {
+        List<Store> order = new ArrayList<>(stores);
+        Collections.rotate(order, 1 - round);
+        return order;
+    }
+
+    Duration warmUpOf(Store store) {
+        return store.compilesWhileRunning()
+                ? timing.warmUp()
+                : Collections.min(List.of(timing.warmUp(), WARM_UP_NATIVE_MAX));
+    }
+
+    /** Describes the method, and the version and settings of each store, for the report. */
+    List<String> method() {
+        List<String> lines = new ArrayList<>();
+        lines.add(String.format(
+                Locale.ROOT,
+                "Method: each round starts a new cluster of 3 members for each store, on loopback, with fsync on. Workloads"
+                        + " choose uniformly from %,d keys of %d bytes with values of %,d bytes. Each runs for %s s unmeasured and"
+                        + " %s s measured. CPU time is the user and system time of all members.",
+                keys,
+                ClusterSize.KEY_SIZE,
+                valueSize,
+                seconds(timing.settle()),
+                seconds(timing.measured())));
+        for (Store store : stores) {
+            lines.add(store.name() + ": " + store.version() + "; " + seconds(warmUpOf(store)) + " s of warm-up; "
+                    + String.join("; ", store.settings()));
+        }
+        return lines;
+    }
+
+    private static String seconds(Duration duration) {
+        return Metric.format(duration.toMillis() / 1e3);
+    }
+}

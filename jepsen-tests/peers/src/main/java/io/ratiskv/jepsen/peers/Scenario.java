@@ -1,0 +1,79 @@
+package io.ratiskv.jepsen.peers;
+
+import io.ratiskv.cli.bench.load.Kind;
+import io.ratiskv.cli.bench.load.Workload;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One entry of {@code --workloads}. {@code put@64} is a closed loop with 64 operations in flight, {@code watch@16x100}
+ * keeps 16 puts in flight for 100 watchers, {@code load} fills an empty cluster, and {@code failover} kills the leader.
+ *
+ * @param workload what the load generator runs; empty for {@code load} and {@code failover}
+ * @param watchers the number of watchers, or 0 if the workload is not a watch
+ */
+record Scenario(String name, Optional<Workload> workload, int watchers) {
+    static final Scenario LOAD = new Scenario("load", Optional.empty(), 0);
+    static final Scenario FAILOVER = new Scenario("failover", Optional.empty(), 0);
+
+    static final String ALL_NAMES =
+            "put@1 put@64 put@256 put@1000 put@4000 get@1 get@64 get@1000 local-get@256 mixed@1000"
+                    + " cas@1000 txn@256 watch@16x100 watch@16x1000 queue@1 queue@64 queue@1000 load failover";
+
+    private static final Pattern WATCH = Pattern.compile("watch@(\\d{1,6})x(\\d{1,6})");
+    private static final int WATCHERS_MAX = 100_000;
+
+    /** The scenarios that run by default. */
+    static final List<Scenario> ALL =
+            Arrays.stream(ALL_NAMES.split(" ")).map(Scenario::parse).toList();
+
+    /**
+     * Parses a comma-separated list. An entry is a scenario, a kind such as {@code put} that selects all default scenarios
+     * of that kind, or {@code all}.
+     *
+     * @throws IllegalArgumentException if an entry is invalid
+     */
+    static List<Scenario> parseAll(String list) {
+        List<Scenario> scenarios = new ArrayList<>();
+        for (String entry : list.split(",", -1)) {
+            List<Scenario> group = ALL.stream()
+                    .filter(scenario -> entry.equals("all") || scenario.kind().equals(entry))
+                    .toList();
+            scenarios.addAll(group.isEmpty() ? List.of(parse(entry)) : group);
+        }
+        return scenarios.stream().distinct().toList();
+    }
+
+    static Scenario parse(String name) {
+        if (name.equals(LOAD.name)) {
+            return LOAD;
+        }
+        if (name.equals(FAILOVER.name)) {
+            return FAILOVER;
+        }
+        Matcher watch = WATCH.matcher(name);
+        if (watch.matches()) {
+            int watchers = Integer.parseInt(watch.group(2));
+            if (watchers < 1 || watchers > WATCHERS_MAX) {
+                throw new IllegalArgumentException(
+                        "workload '" + name + "' must have 1 to " + WATCHERS_MAX + " watchers");
+            }
+            return new Scenario(name, Optional.of(Workload.parse("watch@" + watch.group(1))), watchers);
+        }
+        Workload workload = Workload.parse(name);
+        if (workload.kind() == Kind.WATCH) {
+            throw new IllegalArgumentException(
+                    "workload '" + name
+                            + "' lacks the number of watchers; for example, watch@16x100 keeps 16 puts in flight for 100 watchers");
+        }
+        return new Scenario(name, Optional.of(workload), 0);
+    }
+
+    private String kind() {
+        return workload.map(w -> w.kind().typed()).orElse(name);
+    }
+}

@@ -1,0 +1,77 @@
+package io.ratiskv.jepsen.peers.report;
+
+import java.util.Locale;
+
+/** A quantity that a benchmark reports. Tables show their columns in this order. */
+public enum Metric {
+    OFFERED("offered/s"),
+    /** Successful operations per second; for a watch, events per second. */
+    PER_SECOND("ops/s"),
+    SLOWEST_ROUND("min ops/s"),
+    FASTEST_ROUND("max ops/s"),
+    /** The prediction of {@code kvctl plan}. */
+    PREDICTED("predicted ops/s"),
+    /** The throughput of the cluster that the first one is compared with. */
+    SECOND_PER_SECOND("ops/s of the second"),
+    CHANGE("change %"),
+    STANDARD_ERROR("standard error"),
+    /** Responses per second that arrived within the caller's deadline. */
+    GOODPUT("in time/s"),
+    MEBIBYTES("MiB/s"),
+    P50("p50 ms"),
+    PREDICTED_P50("predicted p50 ms"),
+    P99("p99 ms"),
+    PREDICTED_P99("predicted p99 ms"),
+    P999("p99.9 ms"),
+    MAX("max ms"),
+    /** The longest interval without a successful response. */
+    STALL("longest stall ms"),
+    /** The CPU time of all members together. */
+    CPU("server CPU µs/op"),
+    GENERATOR_CPU("client CPU µs/op"),
+    /** The share of the machine's CPU time that neither the members nor the load generator used. */
+    OTHER_CPU("other CPU %"),
+    RESIDENT("resident MiB/member"),
+    RESIDENT_MAX("largest member MiB"),
+    STORE("store MiB/member"),
+    LOADED("loaded keys/s"),
+    /** The time from starting all members, which were killed before, until each of them serves. */
+    RESTART("restart s"),
+    /** The longest interval without an acknowledged write after the leader is killed. */
+    GAP("gap s"),
+    REJECTED("rejected %"),
+    /** Operations that neither succeeded in time nor were rejected: late, unsent, or with an unknown outcome. */
+    LOST("late or lost %"),
+    COUNT("count"),
+    HEAP_BYTES("heap bytes each"),
+    OFF_HEAP_BYTES("off-heap bytes each"),
+    DISK_BYTES("disk bytes each"),
+    FAILED("failed"),
+    PREPARED("prepared at the crash"),
+    RECOVERY("recovery s"),
+    STILL_PREPARED("still prepared"),
+    MONEY_MISSING("money missing");
+
+    private final String label;
+
+    Metric(String label) {
+        this.label = label;
+    }
+
+    /** Returns the column heading, which includes the unit. */
+    public String label() {
+        return label;
+    }
+
+    /** Returns the name in JSON, such as {@code per_second}. */
+    String key() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Formats a value with about three significant digits, or as a whole number. */
+    public static String format(double value) {
+        double size = Math.abs(value);
+        int decimals = size >= 100 || value == Math.rint(value) ? 0 : size >= 10 ? 1 : size >= 1 ? 2 : 3;
+        return String.format(Locale.ROOT, "%,." + decimals + "f", value);
+    }
+}

@@ -1,0 +1,46 @@
+package io.ratiskv.jepsen.peers.transfer;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The result at one concurrency. {@link TransferProcess} passes it to the benchmark as a line of its log.
+ *
+ * @param failed the number of transfers that were rolled back or have an unknown outcome
+ */
+record TransferResult(int outstanding, double perSecond, double p50Millis, double p99Millis, long failed) {
+    private static final String PREFIX = "row";
+    private static final double NANOS_PER_MILLI = 1e6;
+
+    /** Computes the result from latencies in nanoseconds, sorted in ascending order. */
+    static TransferResult of(int outstanding, long[] sorted, long lastedNanos, long failed) {
+        return new TransferResult(
+                outstanding, sorted.length * 1e9 / lastedNanos, quantile(sorted, 0.5), quantile(sorted, 0.99), failed);
+    }
+
+    private static double quantile(long[] sorted, double share) {
+        return sorted.length == 0
+                ? Double.NaN
+                : sorted[Math.min(sorted.length - 1, (int) (sorted.length * share))] / NANOS_PER_MILLI;
+    }
+
+    /** Parses a line written by {@link #toString}. Returns an empty result for any other line. */
+    static Optional<TransferResult> parse(String line) {
+        List<String> words = List.of(line.split(" ", -1));
+        return words.size() == 6 && words.get(0).equals(PREFIX)
+                ? Optional.of(new TransferResult(
+                        Integer.parseInt(words.get(1)),
+                        Double.parseDouble(words.get(2)),
+                        Double.parseDouble(words.get(3)),
+                        Double.parseDouble(words.get(4)),
+                        Long.parseLong(words.get(5))))
+                : Optional.empty();
+    }
+
+    @Override
+    public String toString() {
+        return String.format(
+                Locale.ROOT, "%s %d %.1f %.3f %.3f %d", PREFIX, outstanding, perSecond, p50Millis, p99Millis, failed);
+    }
+}

@@ -1,0 +1,60 @@
+package io.ratiskv.jepsen.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PeersCommandTest {
+    private final StringWriter output = new StringWriter();
+
+    private int run(String... arguments) {
+        return PeersCommand.commandLine()
+                .setOut(new PrintWriter(output))
+                .setErr(new PrintWriter(output))
+                .execute(arguments);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--rounds=0                 | --rounds must be at least 1",
+                "-o xml                     | --output",
+                "keyz                       | Unmatched argument",
+                "keys --keys=1000000,1      | --keys must be at least 1,000",
+                "overload --clients=0       | --clients must be at least 1",
+                "latency --seconds=0        | --seconds must be at least",
+                "latency slow-dusk          | unknown disturbance",
+                "tls --compare=jdk          | --compare needs two modes",
+                "transfers --managers=other | --managers accepts ours and narayana",
+                "--seconds=1 values         | Options must follow the command"
+            })
+    void invalid_arguments_are_rejected_before_anything_starts(String arguments, String message) {
+        assertThat(run(arguments.split(" ", -1))).isEqualTo(2);
+        assertThat(output.toString()).contains(message, "--help");
+    }
+
+    /** The manual gives the command for each published result, so these commands must keep working. */
+    @ParameterizedTest
+    @ValueSource(strings = {"performance.md", "benchmarking.md"})
+    void every_command_in_the_manual_can_be_parsed(String page) throws IOException {
+        List<String> commands = Pattern.compile("bin/peers ([^`#\\n]+)")
+                .matcher(Files.readString(Path.of("../../docs", page)))
+                .results()
+                .map(match -> match.group(1).strip())
+                .toList();
+
+        assertThat(commands)
+                .isNotEmpty()
+                .allSatisfy(command -> PeersCommand.commandLine().parseArgs(command.split(" +", -1)));
+    }
+}

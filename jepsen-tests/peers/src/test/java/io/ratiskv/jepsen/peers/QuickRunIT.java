@@ -1,0 +1,46 @@
+package io.ratiskv.jepsen.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the smallest version of the benchmarks on real members, to check that they work. */
+@Tag("soak")
+class QuickRunIT {
+    @TempDir
+    Path temporary;
+
+    @ParameterizedTest
+    @CsvSource({
+        "--stores=ours --workloads=put@4 --rounds=1 --keys=1000 --warm-up=0 --settle=0 --seconds=1, p99 ms",
+        "values --quick, MiB/s",
+        "keys --quick, store MiB/member",
+        "memory --quick, heap bytes each",
+        "plan --quick, predicted ops/s",
+        "latency collection --quick, longest stall ms",
+        "overload --clients=3 --quick, rejected %",
+        "tls --workloads=put@4 --quick, change %"
+    })
+    void a_benchmark_prints_its_table(String command, String column) {
+        StringWriter output = new StringWriter();
+        // The data must be on a disk, and the temporary directory may not be.
+        String arguments = command + " --directory=target/peers-it";
+        String[] all = Stream.concat(
+                        Arrays.stream(arguments.split(" ")), Stream.of("--lock=" + temporary.resolve("lock")))
+                .toArray(String[]::new);
+
+        int exitCode =
+                PeersCommand.commandLine().setOut(new PrintWriter(output)).execute(all);
+
+        assertThat(output.toString()).contains(column).doesNotContain("ERROR");
+        assertThat(exitCode).isZero();
+    }
+}
