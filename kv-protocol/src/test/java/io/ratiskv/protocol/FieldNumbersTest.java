@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Names, numbers and types are read by people and by other languages: they stay what they were. */
+/** Field names, numbers and types must not change, because users and code in other languages depend on them. */
 class FieldNumbersTest {
     @Test
     void fields_and_enum_values_keep_name_number_and_type() throws IOException {

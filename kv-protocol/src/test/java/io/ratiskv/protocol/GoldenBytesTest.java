@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What was written by any version must be read by every later one, and the other way round. */
+/** Every version must read the messages that any earlier or later version wrote. */
 class GoldenBytesTest {
     private static final HexFormat HEX = HexFormat.of();
 

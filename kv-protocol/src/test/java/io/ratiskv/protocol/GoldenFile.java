@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Lines {@code name = what was written down} under {@code src/test/resources/golden}. */
+/** A file of recorded {@code name = value} lines under {@code src/test/resources/golden}. */
 final class GoldenFile {
     /** Adds what is missing and never changes what is there. */
     static final String HOW_TO_ADD = "./mvnw -q -pl kv-protocol test -Dratiskv.regenerate=true";

@@ -26,8 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Clients and members of two versions communicate. Of every release there is kept what it sent, {@code frames.txt}, and
- * how it reads what it receives, {@code protocol.desc} (its message descriptors): both are tried against the present.
+ * Tests that clients and members of different versions interoperate. For every release, the frames that it sent
+ * ({@code frames.txt}) and its message descriptors ({@code protocol.desc}) are recorded and checked against the current
+ * code.
  */
 class RecordedFramesTest {
     private static final Path RELEASES = Path.of("src", "test", "resources", "compat");

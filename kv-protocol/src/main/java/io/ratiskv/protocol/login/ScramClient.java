@@ -45,7 +45,7 @@ public final class ScramClient {
         Attributes attributes = new Attributes(serverFirst);
         String continued = attributes.next('r');
         if (!continued.startsWith(nonce) || continued.length() == nonce.length()) {
-            throw new ScramException("the server answered another login");
+            throw new ScramException("the server's message belongs to another login");
         }
         byte[] salt = attributes.nextBytes('s');
         String iterations = attributes.next('i');

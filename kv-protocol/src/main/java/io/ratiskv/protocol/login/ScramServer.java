@@ -99,7 +99,7 @@ public final class ScramServer {
                                 + " between client and member is relaying it");
             }
             if (!same(attributes.next('r'), nonce)) {
-                throw new ScramException("the client answered another login");
+                throw new ScramException("the client's message belongs to another login");
             }
             byte[] proof = attributes.nextBytes('p');
             String withoutProof = clientFinal.substring(0, clientFinal.lastIndexOf(",p="));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class CertificateFingerprintTest {
     private static final TestCertificates AUTHORITY = TestCertificates.authority("users");
 
-    /** Of (r, s) anybody can make (r, n - s), which is as good a signature. */
+    /** From a signature (r, s), an attacker can compute (r, n - s), which is equally valid. */
     @Test
     void whoever_changes_the_signature_has_the_same_certificate() throws Exception {
         X509Certificate ann = AUTHORITY.user("ann").certificate();

@@ -55,7 +55,7 @@ public final class Handshake {
 
     private Handshake() {}
 
-    /** Lets them agree and answers what the caller has shown; throws what either side refused. */
+    /** Completes the handshake and returns the caller's certificates; throws if either side refuses. */
     public static X509Certificate[] between(SSLEngine caller, SSLEngine called) throws SSLException {
         End from = new End(caller);
         End to = new End(called);

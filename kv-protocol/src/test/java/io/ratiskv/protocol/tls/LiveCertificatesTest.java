@@ -167,7 +167,7 @@ class LiveCertificatesTest {
         assertThat(renewed).isZero();
     }
 
-    /** Somebody copies them, and the disk is full, or it is the wrong directory. */
+    /** As if a copy ran out of disk space, or came from the wrong directory. */
     @Test
     void files_that_are_empty_cut_off_or_of_somebody_else_leave_the_old_ones_working() throws IOException {
         TestCertificates other = TestCertificates.authority("members").localMember("n1");

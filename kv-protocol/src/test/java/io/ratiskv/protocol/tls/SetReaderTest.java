@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificate files that cannot be used, and what is said about them. */
+/** Tests the error messages for unusable certificate files. */
 class SetReaderTest {
     private static final TestCertificates MEMBERS = TestCertificates.authority("members");
     private static final TestCertificates USERS = TestCertificates.authority("users");

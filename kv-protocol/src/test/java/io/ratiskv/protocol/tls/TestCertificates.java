@@ -43,8 +43,8 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * A certificate with its key, for tests: an authority, or what one issued. Files are written as members and clients read
- * them.
+ * A test certificate with its key: a CA, or a certificate that one issued. Files are written as members and clients
+ * read them.
  */
 public final class TestCertificates {
     private static final AtomicLong SERIAL = new AtomicLong(1);

@@ -50,7 +50,7 @@ final class AnswerChunks {
         return inlineBytes > INLINE_BYTES_MAX;
     }
 
-    /** Those that lie in the session's row, so that who writes it need not look at all that are open. */
+    /** The responses in the session's row, so that writing the row need not scan all unconfirmed ones. */
     Iterable<KeptAnswer> inRow() {
         return inRow;
     }

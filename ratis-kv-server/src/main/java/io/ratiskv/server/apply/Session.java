@@ -57,7 +57,7 @@ final class Session {
 
     /** Differs from the row on disk. */
     boolean touched;
-    /** Under which time it stands in {@link Deadlines}. */
+    /** The deadline under which it is queued in {@link Deadlines}. */
     long queuedDeadline;
 
     final AnswerChunks chunks = new AnswerChunks();

@@ -42,8 +42,8 @@ final class RangeScan {
     }
 
     /**
-     * @param stepsMax keys to look at: then it is others' turn, and the page is not the last one
-     * @param readBytesMax likewise, bytes of keys and values to pass over
+     * @param stepsMax the keys to scan before yielding to other reads; the page is then not the last one
+     * @param readBytesMax likewise, the bytes of keys and values to scan
      */
     RangePage next(int pageBytes, long stepsMax, long readBytesMax) {
         if (done) {

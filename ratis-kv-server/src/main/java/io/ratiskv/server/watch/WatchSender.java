@@ -88,7 +88,7 @@ final class WatchSender {
 
     // ---- what -------------------------------------------------------------------------------------------------
 
-    /** Events; the watch goes on after them. */
+    /** Sends events, and advances the watch's position past them. */
     void sendEvents(Watcher watcher, EventFrame frame) {
         watcher.events += frame.events();
         sentEvents += frame.events();

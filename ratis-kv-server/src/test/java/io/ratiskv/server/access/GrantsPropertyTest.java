@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whether somebody may do something, against a model that tries every key. */
+/** Tests permission checks against a model that tries every key. */
 class GrantsPropertyTest {
     private static final int REQUESTS_PER_USER = 10;
     private static final Caller ANN = Caller.certificate(RandomGrants.USER);

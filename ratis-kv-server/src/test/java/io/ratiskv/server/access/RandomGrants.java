@@ -13,8 +13,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Roles with grants of chance over few and short keys, so that ranges often touch, overlap and leave gaps; and a model that
- * looks at every key by itself.
+ * Generates roles with random grants over a few short keys, so that ranges often touch, overlap and leave gaps. It also
+ * provides a model that checks every key separately.
  */
 final class RandomGrants {
     static final String USER = "ann";

@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** A command of chance, and everything that it reads or writes: noted when a part is made, not found in it afterwards. */
+/**
+ * A random command, with everything that it reads or writes. That is recorded as each part is generated, not derived
+ * from the command afterwards.
+ */
 final class RandomRequest {
     /** Keys that the command could read or write. */
     record Touch(Verb verb, ByteString key, ByteString end) {}

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Answers as scripts write them. */
+/** Formats responses as they appear in scripts. */
 final class Answers {
     private Answers() {}
 

@@ -17,7 +17,10 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Whatever a client can send, applying it gives an answer: an entry that throws would stop every member for good. */
+/**
+ * Tests that applying any command a client can send produces a response. An entry that throws would stop every member
+ * permanently.
+ */
 class AnyCommandTest {
     private static final int DEPTH_MAX = 20;
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is bounded is refused beyond the bound, by name, and changes nothing. */
+/** Tests that a request beyond a limit is refused with the limit's name, and changes nothing. */
 class BoundsTest {
     private static final ByteString END = ByteString.copyFrom(new byte[1]);
 

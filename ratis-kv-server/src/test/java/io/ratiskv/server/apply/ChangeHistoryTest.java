@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happened, read back. */
+/** Tests reading the history of changes. */
 class ChangeHistoryTest {
     private static final ChangeQuery EVERYTHING = query(KeyInterval.of(bytes("a"), bytes("z")), false);
 

@@ -55,7 +55,7 @@ class DamageTest {
                 found++;
             }
         }
-        // Most of a table is data; what is left is padding and statistics that nobody reads.
+        // Most of a table is data; the rest is padding and statistics that are never read.
         assertThat(found).isGreaterThan(TRIALS / 2);
     }
 

@@ -37,9 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Leases and fences where they meet entries, the store and who listens. Their behaviour is described by the scripts.
- */
+/** Tests how leases and fencing interact with entries, the store and listeners. The scripts describe their behavior. */
 class LeaseStateTest {
     @TempDir
     Path parent;
@@ -120,7 +118,7 @@ class LeaseStateTest {
                             .setId(LeaseTable.GIVEN_IDS_FROM)
                             .setTtlMs(1_000)
                             .build());
-            // And whoever was granted it then keeps it by its id alone.
+            // And the client that was granted it then renews it by its id alone.
             assertThat(parse(state.apply(1, 1, entry(keepAlive(5, 0))).get(0))
                             .getLeaseKeepAlive()
                             .getTtlMs(0))

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Protected ranges as a list, and every key looked at for every range. */
+/** A reference model of protected ranges: a list, with every key checked against every range. */
 final class PlainFences {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 

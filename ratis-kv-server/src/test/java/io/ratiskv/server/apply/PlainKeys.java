@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Keys through time as plainly as can be: a whole copy of everything for every revision. */
+/** A reference model of multi-version storage, with a full copy of all keys for every revision. */
 final class PlainKeys {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
@@ -84,7 +84,7 @@ final class PlainKeys {
         return found;
     }
 
-    /** The whole answer to a range. */
+    /** The whole result of a range read. */
     static RangeResponse range(NavigableMap<ByteString, KeyValue> keys, RangeRequest request, long revision) {
         NavigableMap<ByteString, KeyValue> inRange = in(keys, request.getKey(), request.getRangeEnd());
         RangeResponse.Builder response = RangeResponse.newBuilder().setRevision(revision);

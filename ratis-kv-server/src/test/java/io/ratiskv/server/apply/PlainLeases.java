@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** When leases end, and nothing else: which keys are attached to them is in the keys. */
+/** A reference model of lease expiry. The model of the keys records which keys are attached. */
 final class PlainLeases {
     private record PlainLease(long grant, long ttl, long deadline) {}
 

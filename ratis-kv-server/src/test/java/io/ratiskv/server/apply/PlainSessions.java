@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Sessions that never forget anything, and so know what a session that does must answer. */
+/** A reference model of sessions that never forgets anything, and so knows the correct response of the real table. */
 final class PlainSessions {
     /** What is to be done with a write. */
     sealed interface Outcome {

@@ -32,7 +32,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 
 /**
- * What the replicated state must answer, modelled without any care for memory or time. Answers are texts of
+ * A reference model of the replicated state, without regard to memory or time. Responses are formatted by
  * {@link Answers}.
  */
 final class PlainState {

@@ -214,7 +214,7 @@ class QueueStateTest {
         return ReplicatedState.open(parent.resolve(name), Requests.SMALL);
     }
 
-    /** Answers the last one. */
+    /** Returns the last response. */
     private Response run(ReplicatedState state, Command... commands) {
         List<byte[]> answers = state.apply(1, index++, entry(commands));
         return parse(answers.get(answers.size() - 1));

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What users of queues go through, with one member's state and time that the test makes. */
+/** End-to-end scenarios for queues, on one member's state with a manual clock. */
 class QueueStoriesTest {
     private static final String QUEUE = "orders";
     private static final String DEAD = "orders.dead";
@@ -75,7 +75,7 @@ class QueueStoriesTest {
                 deaths++;
             }
             pass(LEASE_MILLIS);
-            pass(DAY_MILLIS); // Nobody waits for the next attempt longer than that.
+            pass(DAY_MILLIS); // The delay before the next attempt never exceeds that.
         }
         assertThat(deaths).isEqualTo(FAILURES_MAX);
         assertThat(peek(DEAD)).singleElement().satisfies(letter -> {
@@ -105,7 +105,7 @@ class QueueStoriesTest {
         return take(consumer).size();
     }
 
-    /** What may be handed out is found at once: the others do not stand in line. */
+    /** Deliverable messages are found immediately, because the others are not in the ready queue. */
     @Test
     void a_hundred_thousand_messages_behind_one_that_fails_are_not_looked_at() {
         run(lease(1), consumer(1, 1), commit(send("first", "failing")));
@@ -255,7 +255,7 @@ class QueueStoriesTest {
         state.apply(1, ++index, entry(now, List.of()));
     }
 
-    /** Answers the last one. */
+    /** Returns the last response. */
     private Response run(Command... commands) {
         List<byte[]> answers = state.apply(1, ++index, entry(now, List.of(commands)));
         return parse(answers.get(answers.size() - 1));

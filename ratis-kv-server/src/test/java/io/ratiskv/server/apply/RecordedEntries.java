@@ -23,8 +23,9 @@ import java.util.zip.GZIPOutputStream;
 import net.jqwik.api.Arbitrary;
 
 /**
- * Raft entries that a release has applied to an empty state, with what it answered and the state's hash after each: a line
- * for each entry, {@code entry answers hash} in hexadecimal digits, answers separated by commas; compressed.
+ * The Raft entries that a release applied to an empty state, with their responses and the state's hash after each. The
+ * compressed file has one line for each entry: {@code entry responses hash} in hexadecimal, with the responses
+ * separated by commas.
  */
 final class RecordedEntries {
     /** Next to the tests, one directory for each release. */

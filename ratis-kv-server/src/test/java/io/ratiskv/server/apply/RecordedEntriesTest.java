@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Members of two versions apply the same entries while an upgrade goes on: this one must make of the entries of every
- * release what that release made of them. What is to have another effect needs a new log format (docs/compatibility.md).
+ * During a rolling upgrade, members of two versions apply the same entries. This build must therefore apply the entries
+ * of every release exactly as that release did. A different effect needs a new log format (docs/compatibility.md).
  */
 class RecordedEntriesTest {
     @TempDir

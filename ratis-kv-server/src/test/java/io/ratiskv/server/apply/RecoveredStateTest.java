@@ -176,8 +176,7 @@ class RecoveredStateTest {
                 first.add(parse(state.apply(1, i, entry(as(1, 1, i, 1, large))).get(0)));
             }
             assertThat(state.figures().retainedBytes()).isGreaterThan(19 * 3_000);
-            // The session, and a chunk for each answer that alone is more than the session's row takes: all but the
-            // first.
+            // The session, and a chunk for each response that alone exceeds the session's row: all but the first.
             assertThat(StoreRows.sessionRows(state, parent.resolve("db"))).isEqualTo(20);
         }
         try (ReplicatedState state = open("db")) {

@@ -80,7 +80,7 @@ class RestoredStateInitTest {
         oldCluster();
         RestoredStateInit.make(parent.resolve("old"), parent.resolve("new"), Requests.SMALL, FORWARD);
         try (ReplicatedState state = ReplicatedState.open(parent.resolve("new"), Requests.SMALL)) {
-            // The old cluster had applied it and kept the answer; it had also opened sessions after the backup.
+            // The old cluster had applied it and stored the response; it had also opened sessions after the backup.
             for (long session = 1; session < 4; session++) {
                 Response answer = parse(state.apply(1, session, entry(as(session, 1, 1, 1, put("a", "again"))))
                         .get(0));
@@ -165,7 +165,7 @@ class RestoredStateInitTest {
         }
     }
 
-    /** Answers its revision. */
+    /** Returns its revision. */
     private long oldCluster() {
         try (ReplicatedState state = ReplicatedState.open(parent.resolve("old"), Requests.SMALL)) {
             state.apply(3, 0, entry(Requests.open("client", 5), put("a", "1"), put("gone", "1")));

@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Has a conversation with a state: each line sends something, and the answer is written behind it. Lines beginning
- * with {@code &} go into one Raft entry together with the line that follows them.
+ * Runs a script against a state: each line sends a request, and the response is written after it. Lines that start with
+ * {@code &} go into one Raft entry with the line that follows them.
  */
 final class Script implements AutoCloseable {
     /** Opening a store costs a few writes to disk. */
@@ -38,7 +38,7 @@ final class Script implements AutoCloseable {
     private long logTimeMillis;
     private int lines;
 
-    /** What happens in the background after lines, and must change no answer. */
+    /** Background work that runs after lines, and must not change any response. */
     enum Upkeep {
         NONE,
         REOPEN,
@@ -51,7 +51,7 @@ final class Script implements AutoCloseable {
         this.state = ReplicatedState.open(directory, Requests.SMALL);
     }
 
-    /** The script again, with what was really answered. */
+    /** The script with the actual responses. */
     List<String> replay(List<String> lines) {
         List<String> replayed = new ArrayList<>();
         List<String> together = new ArrayList<>();

@@ -15,10 +15,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Behaviour to check by eye: {@code src/test/resources/scripts}. Each script also runs with restarts, and with
- * scrubbing and flushing, after every line: neither may change an answer.
+ * Runs the golden scripts in {@code src/test/resources/scripts}. Each script also runs with a restart, and with
+ * scrubbing and flushing, after every line; neither may change a response.
  *
- * <p>{@code -Dscripts.rewrite=true} writes what is really answered into the scripts, for review.
+ * <p>{@code -Dscripts.rewrite=true} writes the actual responses into the scripts, for review.
  */
 class ScriptsTest {
     @TempDir
@@ -51,7 +51,7 @@ class ScriptsTest {
         }
     }
 
-    /** White space is for people. */
+    /** White space is only for readability. */
     private static String normal(List<String> lines) {
         return String.join(
                 "\n",

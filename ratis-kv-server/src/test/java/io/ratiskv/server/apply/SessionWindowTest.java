@@ -36,7 +36,7 @@ class SessionWindowTest {
             assertThat(full.getError().getCode()).isEqualTo(ErrorCode.SESSION_WINDOW_FULL);
             assertThat(full.getError().getLimit()).isEqualTo(Session.WINDOW);
 
-            // A refusal is no answer: once one is confirmed, the same write is done.
+            // A refusal is not stored: once a response is confirmed, the same write is executed.
             Response done = apply(state, List.of(as(1, 1, next, 1_000_001, put("k", "v"))))
                     .get(0);
             assertThat(done.hasPut()).isTrue();

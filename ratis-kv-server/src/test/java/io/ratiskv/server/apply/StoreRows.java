@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Looks at the rows beneath a state, which it closes for that. */
+/** Inspects the rows of a state, which it closes first. */
 final class StoreRows {
     private StoreRows() {}
 

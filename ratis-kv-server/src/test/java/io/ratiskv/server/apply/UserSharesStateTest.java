@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One user cannot take from the others what all share. */
+/** Tests that one user cannot exhaust a shared resource. */
 class UserSharesStateTest {
     private static final int SHARE = SessionTable.SESSIONS_MAX / 2;
 

@@ -8,11 +8,11 @@ import io.ratiskv.server.mvcc.WeakStore;
 import io.ratiskv.server.queue.QueueTable;
 import java.util.List;
 
-/** What applying does, done at the wrong place or to the wrong extent. */
+/** Mutants that apply commands at the wrong place or to the wrong extent. */
 public final class WeakApply {
     private WeakApply() {}
 
-    /** Whether compares of single keys hold in the state as this member has it now, entries under way not counted. */
+    /** Whether the comparisons of single keys hold in this member's current state, ignoring entries in flight. */
     public static boolean holdsNow(ReplicatedState state, List<Compare> compares) {
         try (ReadView view = state.readAt(0)) {
             return compares.stream().allMatch(compare -> {

@@ -15,7 +15,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** Answers as they are written by hand, against protobuf. */
+/** Compares the hand-encoded responses with protobuf's encoding. */
 class RangeEncoderTest {
     @Property
     void the_bytes_are_those_that_protobuf_writes(

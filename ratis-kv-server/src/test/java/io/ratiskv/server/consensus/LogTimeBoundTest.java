@@ -21,7 +21,7 @@ class LogTimeBoundTest {
     @Test
     void a_follower_adds_all_the_time_since_it_asked() {
         long asked = nanos.getAsLong();
-        nanos.advance(Duration.ofMillis(30)); // the answer was on its way
+        nanos.advance(Duration.ofMillis(30)); // the response was in flight
         bound.noted(5_000, asked);
         nanos.advance(Duration.ofMillis(100));
         assertThat(bound.atMostMs()).isBetween(5_130L, 5_132L);
@@ -31,7 +31,7 @@ class LogTimeBoundTest {
     void the_answer_to_the_latest_question_counts() {
         long first = nanos.getAsLong();
         nanos.advance(Duration.ofMillis(50));
-        bound.noted(4_000, nanos.getAsLong()); // of a leader that went on from an older stamp
+        bound.noted(4_000, nanos.getAsLong()); // from a leader that continued from an older timestamp
         bound.noted(5_000, first);
         assertThat(bound.atMostMs()).isBetween(4_000L, 4_002L);
     }

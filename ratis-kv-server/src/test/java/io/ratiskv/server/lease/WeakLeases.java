@@ -2,7 +2,7 @@ package io.ratiskv.server.lease;
 
 import java.util.List;
 
-/** Leases and fences that do not hold what they promise. Thread: the writer. */
+/** Mutants of leases and fencing that violate their guarantees. Thread: the writer. */
 public final class WeakLeases {
     private WeakLeases() {}
 

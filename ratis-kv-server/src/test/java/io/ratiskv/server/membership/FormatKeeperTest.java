@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** n1 leads, alone, and reads formats 2 and 3. n2 is taken in. */
+/** n1 is the only member and the leader, and reads formats 2 and 3. n2 is being added. */
 class FormatKeeperTest {
     private static final GroupMember N1 = new GroupMember(new MemberId("n1", "a"), "n1:1", "n1:2");
     private static final GroupMember N2 = new GroupMember(new MemberId("n2", "b"), "n2:1", "n2:2");

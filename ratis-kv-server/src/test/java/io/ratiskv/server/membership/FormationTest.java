@@ -91,7 +91,7 @@ class FormationTest {
             CompletableFuture<IdentifyResponse> answer = there == null
                     ? CompletableFuture.failedFuture(new NotAnswered("nobody listens", false, null))
                     : CompletableFuture.completedFuture(there.answer());
-            // Much may happen before the asking member gets the next answer, or acts on it.
+            // Much may happen before the polling member gets the next response, or acts on it.
             meanwhile.run();
             return answer;
         }
@@ -206,7 +206,7 @@ class FormationTest {
         } else {
             started.round();
         }
-        // Of a group that everybody has lost nothing is left, and another may be formed.
+        // If all members have lost a group, nothing is left of it, and another may be formed.
         groups.clear();
         running.values().stream()
                 .map(l -> l.formed)

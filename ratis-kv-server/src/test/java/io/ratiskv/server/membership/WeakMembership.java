@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Ways in which members are not who they should be, or count too soon. */
+/** Mutants in which members have the wrong identity, or count towards a majority too soon. */
 public final class WeakMembership {
     private WeakMembership() {}
 
@@ -21,13 +21,13 @@ public final class WeakMembership {
         };
     }
 
-    /** Whoever starts while the others do not answer is a cluster of its own. */
+    /** A member that starts while the others do not respond forms its own cluster. */
     public static MembershipParts formingAlone() {
         return new MembershipParts() {
             @Override
             public Optional<Formation.Decision> round(Formation formation) {
                 Optional<Formation.Decision> decided = formation.round();
-                // There is a proposal as soon as all have answered.
+                // There is a proposal as soon as all have responded.
                 return decided.isPresent() || !formation.proposal().isEmpty()
                         ? decided
                         : Optional.of(new Formation.Decision(List.of(formation.self())));
@@ -49,7 +49,7 @@ public final class WeakMembership {
         private final Group group;
         private volatile List<GroupMember> claimed = List.of();
 
-        @SuppressWarnings("unused") // nobody waits for it
+        @SuppressWarnings("unused") // the result is not awaited
         private volatile CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 
         private Hasty(Group group) {

@@ -3,7 +3,7 @@ package io.ratiskv.server.mvcc;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Events that no store has seen. */
+/** Creates events without a store. */
 public final class KeyEvents {
     private KeyEvents() {}
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Pages that no store has answered. */
+/** Creates pages without a store. */
 public final class RangePages {
     private RangePages() {}
 

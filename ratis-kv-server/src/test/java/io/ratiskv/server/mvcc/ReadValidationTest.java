@@ -84,7 +84,7 @@ class ReadValidationTest {
         KeyInterval unchanged = KeyInterval.of(key(0), key(KEYS));
         int scanned = ReadValidation.FEW_KEYS + 1;
         assertThat(steps(List.of(unchanged), read)).isEqualTo(scanned + 1 + many);
-        // Sorted for the second range, the changes answer for all others.
+        // The changes are sorted for the second range, and then decide all the others.
         assertThat(steps(Collections.nCopies(100, unchanged), read)).isEqualTo(2 * scanned + 1 + many);
     }
 

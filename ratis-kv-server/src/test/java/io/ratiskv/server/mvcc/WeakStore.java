@@ -7,7 +7,7 @@ import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.storage.StoreCursor;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Takes from a store what it must keep. */
+/** Mutants that delete data which a store must keep. */
 public final class WeakStore {
     private static final int SLICE = 1_000;
 

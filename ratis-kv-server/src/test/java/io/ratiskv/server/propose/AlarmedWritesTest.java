@@ -14,7 +14,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-/** Writes whose batcher is ticked by nobody but its alarm: everything happens as soon as it is due, and no later. */
+/** Tests a batcher that only its alarm ticks: everything happens as soon as it is due. */
 class AlarmedWritesTest extends BatchedWrites {
     private static final Duration LATE_MAX = AlarmClock.PACE;
 

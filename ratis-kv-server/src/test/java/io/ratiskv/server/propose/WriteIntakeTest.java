@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Which writes are taken in when more come than can be done: those that will be answered in time. */
+/** Tests that under overload only the writes that will complete in time are admitted. */
 class WriteIntakeTest {
     private static final int BATCH = 10;
     private static final Duration ENTRY = Duration.ofMillis(100);

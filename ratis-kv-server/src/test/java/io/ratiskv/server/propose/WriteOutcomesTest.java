@@ -14,7 +14,7 @@ import io.ratiskv.server.fakes.TaskQueue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Outcomes of writes that are not simply applied: each write gets exactly one, and it is true. */
+/** Tests the outcomes of writes that are not simply applied: each write gets exactly one, and it is correct. */
 class WriteOutcomesTest extends BatchedWrites {
     @Test
     void a_write_whose_deadline_passed_before_it_was_proposed_was_not_done() {

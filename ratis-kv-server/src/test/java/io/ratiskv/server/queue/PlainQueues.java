@@ -16,10 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What queues promise, as plainly as it can be modelled: one list of messages that is looked through for everything.
- * Slow, and right by reading it.
- */
+/** A reference model of queues: one list of messages that every operation scans. It is slow, but obviously correct. */
 final class PlainQueues {
     static final long NEVER = Long.MAX_VALUE;
 
@@ -99,7 +96,7 @@ final class PlainQueues {
         lastServed.remove(queue);
     }
 
-    /** All of it or nothing; answers why nothing. */
+    /** Applies all of it or nothing, and returns the reason for a refusal. */
     @Nullable
     Reason commit(List<NewMessage> sends, List<Settled> settles, long now) {
         Map<String, int[]> growths = new TreeMap<>();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** Queues that do not hold what they promise. Thread: the writer. */
+/** Mutants of queues that violate their guarantees. Thread: the writer. */
 public final class WeakQueues {
     private WeakQueues() {}
 

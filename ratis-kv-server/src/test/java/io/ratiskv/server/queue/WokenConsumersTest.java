@@ -7,7 +7,10 @@ import io.ratiskv.server.queue.QueueSettings.Overflow;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who waits for messages is asked to look when it has got or lost some: each look is an answer and another question. */
+/**
+ * Tests that a waiting consumer is woken when it has gained or lost messages. Each wakeup costs a response and a new
+ * request.
+ */
 class WokenConsumersTest {
     private static final long CONSUMER = 7;
     private static final long HANDLER_MILLIS = 1_000;

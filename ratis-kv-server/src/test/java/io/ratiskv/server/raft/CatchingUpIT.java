@@ -20,7 +20,7 @@ import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that has much more of the log than it has applied, as one that is being filled. */
+/** Tests a member whose log is far ahead of what it has applied, as while it catches up. */
 class CatchingUpIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int ENTRIES = 40;

@@ -109,7 +109,8 @@ class DirectLogAppenderIT {
         for (int i = 0; i < 20; i++) {
             writes.add(group.propose("key " + i, LocalGroup.ENTRY_BYTES_MAX * 3 / 4));
         }
-        // A leader that no majority answers steps down after the longest election timeout, which is twice this.
+        // A leader without responses from a majority steps down after the maximum election timeout, which is twice
+        // this.
         await("the same leader, and no acknowledged write")
                 .atMost(LocalGroup.PATIENCE)
                 .during(LocalGroup.ELECTION_TIMEOUT.multipliedBy(3))

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three members in this process, of whose Ratis a part dies: the group goes on without a restart, or the member logs
- * its reason.
+ * Kills a part of Ratis in one of three in-process members. The group continues without a restart, or the member logs
+ * why it cannot.
  */
 class DivisionWatchdogIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -85,7 +85,7 @@ class DivisionWatchdogIT {
 
     @AfterEach
     void stop_them() {
-        // At once: each would wait for connections that another still holds.
+        // Concurrently, because each would wait for connections that another still holds.
         CompletableFuture.allOf(members.stream()
                         .map(member -> CompletableFuture.runAsync(() -> stop(member), task -> new Thread(task).start()))
                         .toArray(CompletableFuture[]::new))
@@ -194,7 +194,7 @@ class DivisionWatchdogIT {
         }
     }
 
-    /** Threads end here by what nobody catches, and that is no failure of the test. */
+    /** Threads end here by uncaught exceptions, which do not fail the test. */
     private static ConditionFactory eventually() {
         return await().dontCatchUncaughtExceptions().atMost(PATIENCE);
     }

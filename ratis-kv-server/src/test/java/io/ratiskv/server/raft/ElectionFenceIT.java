@@ -239,7 +239,7 @@ class ElectionFenceIT {
         assertThat(group.member().handOver().standInPlaceOf("n2")).isTrue();
     }
 
-    /** Starts n1 and has it stand in term 2; returns the grant of n2's vote. */
+    /** Starts n1 and makes it a candidate in term 2; returns the grant of n2's vote. */
     private Runnable stand() throws Exception {
         group.start();
         assertThat(standAfterTerm(1)).isTrue();
@@ -248,7 +248,7 @@ class ElectionFenceIT {
         return grant;
     }
 
-    /** Gives n1 an entry of a term, and has it stand in place of the leader of that term. */
+    /** Gives n1 an entry of a term, and makes it start an election to replace the leader of that term. */
     private boolean standAfterTerm(long term) throws Exception {
         group.append(term, null, -1, entry(term, 0));
         return group.member().handOver().standInPlaceOf("n2");

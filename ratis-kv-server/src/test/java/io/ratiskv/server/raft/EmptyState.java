@@ -9,14 +9,14 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A state that holds nothing: what network, batcher and raw Ratis carry, and so the limit that the product is measured
- * against. An entry of puts alone is answered when it is committed, and only the position moves; sessions and everything
- * else work as ever.
+ * A state machine that stores nothing. It measures the capacity of the network, the batcher and Ratis alone, which is
+ * the upper bound for the product. An entry with only puts completes when it is committed and advances only the
+ * position; sessions and everything else work as usual.
  */
 public final class EmptyState {
     private EmptyState() {}
 
-    /** Every put is answered with the index of its entry for a revision. */
+    /** Every put returns the index of its entry as its revision. */
     public static RaftParts answeringPuts() {
         return new RaftParts() {
             @Override

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that has nothing is filled while snapshots are taken more often than one can be sent, over real Ratis. */
+/** Tests, over real Ratis, that an empty member catches up while snapshots are taken faster than one can be sent. */
 class FillUnderWritesIT {
     /** The name under which Ratis lets a test see what a member is sent: {@code RaftServerImpl.INSTALL_SNAPSHOT}. */
     private static final String RECEIVED = "RaftServerImpl.installSnapshot";

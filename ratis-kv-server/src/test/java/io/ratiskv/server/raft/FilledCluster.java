@@ -72,7 +72,7 @@ public final class FilledCluster {
         try {
             new FilledCluster(Path.of(arguments[0]), Path.of(arguments[1])).run();
             exitCode = 0;
-        } catch (Throwable e) { // Nobody else would report it: the process halts below.
+        } catch (Throwable e) { // It would not be reported otherwise, because the process halts below.
             LOG.error("It did not come to its end.", e);
         } finally {
             // What is not synced by now is lost, as in a power cut.
@@ -157,7 +157,7 @@ public final class FilledCluster {
         change(group -> group.add(newcomer));
     }
 
-    /** Writes that nobody acknowledges without this member, since another one is down. */
+    /** Writes that cannot be acknowledged without this member, because another one is down. */
     private void acknowledge(String filled) throws Exception {
         OneMember leader = leader();
         long end = leader.ratis.division().getRaftLog().getLastCommittedIndex();

@@ -64,7 +64,7 @@ public final class FilledMember {
         try {
             new FilledMember(Path.of(arguments[0]), Path.of(arguments[1])).run();
             exitCode = 0;
-        } catch (Throwable e) { // Nobody else would report it: the process halts below.
+        } catch (Throwable e) { // It would not be reported otherwise, because the process halts below.
             LOG.error("It did not come to its end.", e);
         } finally {
             // What is not synced by now is lost, as in a power cut.

@@ -12,7 +12,7 @@ final class GroupOfOne {
         return List.of(new MemberAddresses("n1", "127.0.0.1:" + port, "127.0.0.1:1"));
     }
 
-    /** Nobody else votes: its elections may be quick. */
+    /** It is the only voter, so its elections can be quick. */
     static RaftMemberConfig config(int port) {
         return config("n1", members(port), port, Duration.ofMillis(150));
     }

@@ -6,7 +6,10 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 
-/** A leader sends all over gRPC, as {@code raft.direct-connections=false} has it. Ratis' own reads wait for answers that come so. */
+/**
+ * A leader that sends everything over gRPC, as with {@code raft.direct-connections=false}. Ratis' own reads wait for
+ * responses that arrive over gRPC.
+ */
 public final class GrpcLeader implements RpcType {
     /** Has a member use it. */
     public static RaftParts parts() {

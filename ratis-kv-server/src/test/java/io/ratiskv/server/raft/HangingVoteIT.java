@@ -16,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk that hangs while it stores a vote: Ratis begins with a new file, and a pipe of that name lets nobody write until somebody reads. */
+/**
+ * Tests a disk that hangs while it stores a vote. Ratis first creates a new file, and a named pipe in its place blocks
+ * writers until there is a reader.
+ */
 class HangingVoteIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -64,7 +67,7 @@ class HangingVoteIT {
         try {
             new RoleReset(member.division()).becomeFollowerInNextTerm();
         } catch (IOException pipesCannotBeSynced) {
-            // The term is written anew, by whoever is next.
+            // The next request writes the term again.
         }
     }
 }

@@ -10,7 +10,10 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 
-/** Whom a leader that stops hands over to: while one is tried who is not there, every write waits. */
+/**
+ * Tests to which member a stopping leader transfers leadership. All writes wait during an attempt with an absent
+ * member.
+ */
 class LeadershipTransferTest {
     private static final long SILENCE_MILLIS = 1_000;
 

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which leaders BoringSSL serves at the Raft port, and that it lets in nobody whom Java's TLS refuses. */
+/** Tests which leaders BoringSSL serves at the Raft port, and that it accepts no peer that the JDK's TLS refuses. */
 @EnabledOnOs(OS.LINUX)
 class NativePeerTlsTest {
     private static final List<String> COMMON = List.of("secp256r1", "RSA", "secp384r1");

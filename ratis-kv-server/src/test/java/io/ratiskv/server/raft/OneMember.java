@@ -74,7 +74,7 @@ final class OneMember implements AutoCloseable {
         }
     }
 
-    /** Small, so that the log often goes on in another file. */
+    /** Small, so that the log often rolls over to another file. */
     private static final long SEGMENT_BYTES = 16 * 1024;
 
     static GroupMember at(String name, int port) {

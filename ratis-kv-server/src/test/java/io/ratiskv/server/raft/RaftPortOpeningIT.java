@@ -15,7 +15,7 @@ import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whom a member lets in depends on its state: so that is open before the Raft port is. */
+/** The state determines which peers a member accepts, so it must be open before the Raft port is. */
 class RaftPortOpeningIT {
     @TempDir
     Path root;

@@ -88,7 +88,7 @@ class RaftTlsIT {
         return root.resolve("files").resolve(id);
     }
 
-    /** Puts go on meanwhile, so that a connection that is cut would be missed. */
+    /** Puts continue meanwhile, so that the loss of a connection would be noticed. */
     private void takeFiles(List<String> ids) throws Exception {
         for (String id : ids) {
             CertificateDirectory.look(certificates.get(id));
@@ -96,7 +96,7 @@ class RaftTlsIT {
         }
     }
 
-    /** Certificates of the next authority, which is trusted beside the old one. */
+    /** Certificates of the next CA, which is trusted in addition to the old one. */
     private void exchangeCertificates(List<String> ids, TestCertificates next) throws Exception {
         for (String id : ids) {
             TestCertificates.writeMembersCa(filesOf(id), CertificateDirectory.MEMBERS, next);
@@ -244,7 +244,7 @@ class RaftTlsIT {
         }
     }
 
-    /** Answers the first byte of the member's answer; fails if it does not take the certificate. */
+    /** Returns the first byte of the member's response; fails if the member refuses the certificate. */
     private static int talk(int port, LiveCertificates certificates) throws IOException {
         try (SSLSocket socket = (SSLSocket) certificates
                 .context(Callers.MEMBERS)

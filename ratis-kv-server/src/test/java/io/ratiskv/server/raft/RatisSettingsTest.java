@@ -81,7 +81,7 @@ class RatisSettingsTest {
                 .handleAttemptFailure(() -> errors)
                 .getSleepTime();
 
-        // A heartbeat is due half of the shortest election timeout after the last answer.
+        // A heartbeat is due half the minimum election timeout after the last response.
         assertThat(pause.toLong(TimeUnit.NANOSECONDS))
                 .isPositive()
                 .isLessThan(Duration.ofMillis(electionTimeoutMinMillis / 2).toNanos());

@@ -22,7 +22,7 @@ class SlowFollowerIT {
     /** The name under which Ratis lets a test see what a member receives: {@code RaftServerImpl.APPEND_ENTRIES}. */
     private static final String RECEIVED = "RaftServerImpl.appendEntries";
 
-    /** Messages with entries that Ratis lets wait for an answer. */
+    /** The number of messages with entries that Ratis allows in flight. */
     private static final int WINDOW = 8;
 
     /** Ratis sends one when half the shortest election timeout has passed, and none within a quarter of it. */

@@ -10,11 +10,11 @@ import io.ratiskv.server.queue.WeakQueues;
 import java.util.List;
 import java.util.Random;
 
-/** Ways from the log to the state in which messages are not handed out, settled or moved as they should be. */
+/** Mutants that deliver, settle or move messages incorrectly. */
 public final class WeakDeliveries {
     private WeakDeliveries() {}
 
-    /** Whoever had a message once may commit with it. */
+    /** Any consumer that ever held a message may commit with it. */
     public static RaftParts tokensUnchecked() {
         return new RaftParts() {
             @Override

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each sabotage of queues breaks the promise that it names, which the product keeps. */
+/** Tests that each mutant of queues violates the guarantee that it names, and that the product does not. */
 class WeakDeliveriesTest {
     private static final long CONSUMER = 5;
     private static final long CONSUMER_OF_LETTERS = 6;
@@ -141,7 +141,7 @@ class WeakDeliveriesTest {
                 .build();
     }
 
-    /** Beside a put, as those of consumers are. */
+    /** Together with a put, as consumers' settlements are. */
     private static Command commit(Operation... operations) {
         Operation put = Operation.newBuilder()
                 .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")))

@@ -8,7 +8,7 @@ import io.ratiskv.server.command.CommandBatch;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Ways from the log to the state in which leases and fences do not hold what they promise. */
+/** Mutants in which leases and fencing violate their guarantees. */
 public final class WeakHolds {
     private WeakHolds() {}
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each sabotage of leases and fences breaks the promise that it names, which the product keeps. */
+/** Tests that each mutant of leases and fencing violates the guarantee that it names, and that the product does not. */
 class WeakHoldsTest {
     @TempDir
     Path directory;

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** Proposers that put something else into the log than they were asked to, or answer something else than came out. */
+/** Mutant proposers that append something other than what was submitted, or return something other than its result. */
 public final class WeakLogs {
     /** Of so many writes one is treated wrongly. */
     private static final int ONE_IN = 50;
@@ -41,7 +41,7 @@ public final class WeakLogs {
         return changingCommits(log, commit -> commit.toBuilder().clearReads().build());
     }
 
-    /** Optimistic commits look at the keys that they read, not at the ranges. */
+    /** Optimistic commits validate only the keys that they read, not the ranges. */
     public static ReplicatedLog withoutRanges(ReplicatedLog log) {
         return changingCommits(log, commit -> {
             CommitRequest.Builder points = commit.toBuilder().clearReads();
@@ -67,7 +67,7 @@ public final class WeakLogs {
         return changingSends(log, SendRequest.Builder::clearGroup);
     }
 
-    /** Nobody remembers the ids that senders gave their messages. */
+    /** Message ids are not remembered. */
     public static ReplicatedLog withoutMessageIds(ReplicatedLog log) {
         return changingSends(log, SendRequest.Builder::clearMessageId);
     }
@@ -140,7 +140,7 @@ public final class WeakLogs {
         };
     }
 
-    /** What may have been appended when leadership was lost is answered as not appended. */
+    /** A batch that may have been appended when leadership was lost is reported as not appended. */
     public static ReplicatedLog unknownIsNotDone(ReplicatedLog log) {
         return new Changed(log) {
             @Override
@@ -157,7 +157,7 @@ public final class WeakLogs {
         };
     }
 
-    /** The answers of puts of one entry go to each other's callers. */
+    /** The responses to the puts of one entry go to each other's callers. */
     public static ReplicatedLog swappingAnswers(ReplicatedLog log) {
         return new Changed(log) {
             @Override

@@ -8,7 +8,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.impl.RatisReadIndex;
 
-/** Read indexes that do not hold what they promise, to be put in the place of our barrier's. */
+/** Mutant sources of read indexes that violate linearizability, as replacements for the read barrier. */
 public final class WeakParts {
     private WeakParts() {}
 
@@ -21,12 +21,12 @@ public final class WeakParts {
                 member.leadership().status().isLeader() ? RatisReadIndex.of(member.division()) : barrier.readIndex();
     }
 
-    /** Reads what is applied here, whoever leads. */
+    /** Reads the locally applied state, regardless of leadership. */
     public static ReadIndexSource noBarrier() {
         return () -> CompletableFuture.completedFuture(0L);
     }
 
-    /** A leader is its own majority: it asks nobody whether it still leads. Followers ask it as they should. */
+    /** A leader does not confirm its leadership with the other members. Followers ask it as usual. */
     public static ReadIndexSource minority(RatisMember member, ReadIndexSource barrier) {
         return () -> {
             LogStatus status = member.leadership().status();
@@ -39,7 +39,7 @@ public final class WeakParts {
         return () -> barrier.readIndex().thenApply(index -> 0L);
     }
 
-    /** Whoever has a member's address answers for it. */
+    /** Any process at a member's address responds as that member. */
     public static RaftParts answeringForOthers() {
         return new RaftParts() {
             @Override

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
 
-/** Ways from the log to the state, and from a snapshot, that lose, repeat, reorder or depend on chance. */
+/** Mutants of applying and snapshot loading that lose, repeat or reorder writes, or are nondeterministic. */
 public final class WeakSteps {
     private static final int LAST_CHANGES = 50;
 
@@ -99,7 +99,7 @@ public final class WeakSteps {
         };
     }
 
-    /** A write that comes again gets the answer of its session's latest write, not its own. */
+    /** A retried write gets the response of its session's latest write instead of its own. */
     public static RaftParts laterAnswers() {
         return new RaftParts() {
             private final Map<Long, byte[]> latest = new HashMap<>();
@@ -146,7 +146,7 @@ public final class WeakSteps {
         };
     }
 
-    /** A snapshot brings the keys, and not what was answered to whom. */
+    /** A snapshot restores the keys, but not the stored responses. */
     public static RaftParts restoresWithoutSessions() {
         return restoring(store -> {
             StoreBatch batch = store.newBatch();

@@ -122,7 +122,7 @@ class ReadBarrierTest {
                 .as("one round for both, of who answered first")
                 .isEqualTo(3);
 
-        probe.fail("n3"); // a late answer to the first round
+        probe.fail("n3"); // a late response to the first round
         probe.answer("n2", 5);
         assertThat(second).isCompletedWithValue(150L);
         assertThat(third).isCompletedWithValue(150L);
@@ -176,7 +176,7 @@ class ReadBarrierTest {
         assertThat(probe.open()).containsExactly("n2", "n3");
     }
 
-    /** {@code n2} has decided the first round; {@code n3} has not answered it yet. */
+    /** {@code n2} has decided the first round; {@code n3} has not responded to it yet. */
     private CompletableFuture<Long> secondRound() {
         barrier.readIndex();
         probe.answer("n2", 5);
@@ -311,7 +311,7 @@ class ReadBarrierTest {
     }
 
     private static void assertRefused(CompletableFuture<Long> index, NotAppendedException.Reason reason) {
-        assertThat(index).isCompletedExceptionally(); // else the next line would wait for ever
+        assertThat(index).isCompletedExceptionally(); // otherwise the next line would wait forever
         assertThatThrownBy(index::join)
                 .hasCauseInstanceOf(NotAppendedException.class)
                 .satisfies(e -> assertThat(((NotAppendedException) e.getCause()).reason())

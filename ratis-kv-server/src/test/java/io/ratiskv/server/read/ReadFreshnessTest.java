@@ -11,7 +11,7 @@ import io.ratiskv.server.consensus.NotAppendedException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** How fresh an answer is, and what a read waits for until it is fresh enough. */
+/** Tests how fresh a response is, and what a read waits for until it is fresh enough. */
 class ReadFreshnessTest extends ServedReads {
     @Test
     void a_linearizable_read_waits_for_its_index_to_be_applied() {

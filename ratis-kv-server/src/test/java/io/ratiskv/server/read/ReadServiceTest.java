@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Where and how reads are answered: at once, on the pool, page by page, within the bounds. */
+/** Tests where and how reads are served: inline, on the pool, page by page, and within the limits. */
 class ReadServiceTest extends ServedReads {
     @Test
     void what_is_in_memory_is_answered_where_the_round_was_confirmed() {

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Reads of a state in memory, with rounds that the test answers and threads that run when it wants. */
+/** A fixture for reads of an in-memory state, in which the test completes the rounds and runs the threads. */
 abstract class ServedReads {
     final ManualClock clock = new ManualClock();
     final ManualTimer timer = new ManualTimer(clock);
@@ -117,7 +117,7 @@ abstract class ServedReads {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // only ranges are answered so
+        @SuppressWarnings("unchecked") // only ranges use this method
         public void answered(byte[] response) {
             try {
                 part((T) Response.parseFrom(response).getRange(), false);

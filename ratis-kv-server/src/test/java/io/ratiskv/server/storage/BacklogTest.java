@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Batches that wait in memory for others to be written with. */
+/** Tests the buffering of batches that are written together. */
 class BacklogTest {
     private static final StoreConfig SMALL = new StoreConfig(1 << 20, 1 << 20, 64, 1, Duration.ofSeconds(10));
 
@@ -277,7 +277,7 @@ class BacklogTest {
         return String.valueOf(text).getBytes(UTF_8);
     }
 
-    /** Each write takes until it may go on. */
+    /** Each write blocks until it is released. */
     private static final class SlowDatabase implements Consumer<StoreBatch> {
         private final Semaphore begun = new Semaphore(0);
         private final Semaphore goesOn = new Semaphore(0);

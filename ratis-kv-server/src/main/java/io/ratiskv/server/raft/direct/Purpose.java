@@ -21,7 +21,7 @@ public enum Purpose {
         this.word = word;
     }
 
-    /** By which a leader begins a connection; the follower returns it. */
+    /** The greeting with which a leader opens a connection. The follower echoes it. */
     byte[] greeting() {
         return ("ratis-kv " + word + " " + VERSION).getBytes(StandardCharsets.US_ASCII);
     }

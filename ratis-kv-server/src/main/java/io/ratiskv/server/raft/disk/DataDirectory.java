@@ -221,7 +221,7 @@ public final class DataDirectory implements AutoCloseable {
         return root.resolve(BACKUPS);
     }
 
-    /** A snapshot that the group begins with. Gone once Raft has it. */
+    /** The group's initial snapshot. It is removed once Raft has adopted it. */
     public Path restored() {
         return root.resolve(RESTORED);
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where a log ends that nobody has opened. */
+/** Tests finding the end of a log that has not been opened. */
 class LogEndTest {
     private static final int PREALLOCATED = 4096;
 

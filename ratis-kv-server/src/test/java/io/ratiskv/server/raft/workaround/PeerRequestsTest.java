@@ -210,7 +210,7 @@ class PeerRequestsTest {
         return append;
     }
 
-    /** Until it stands in line; without a line it is through before long. */
+    /** Waits until it is queued; without a queue it would finish shortly. */
     private void awaitWaiting(CompletableFuture<Void> other) {
         await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS).until(() -> requests.isAwaited() || other.isDone());
     }
