@@ -114,7 +114,7 @@ final class CommandApplier {
             reserve.check(command);
             return switch (command.getBodyCase()) {
                 case LEASE_GRANT ->
-                    AnswerBytes.of(
+                    ResponseBytes.of(
                             Response.LEASE_GRANT_FIELD_NUMBER,
                             leases.grant(
                                     command.getLeaseGrant(),
@@ -122,20 +122,22 @@ final class CommandApplier {
                                     events.hash(),
                                     nowMillis));
                 case LEASE_KEEP_ALIVE ->
-                    AnswerBytes.of(
+                    ResponseBytes.of(
                             Response.LEASE_KEEP_ALIVE_FIELD_NUMBER,
                             leases.keepAlive(command.getLeaseKeepAlive(), events.hash(), nowMillis));
                 case LEASE_REVOKE ->
-                    AnswerBytes.of(
+                    ResponseBytes.of(
                             Response.LEASE_REVOKE_FIELD_NUMBER, leases.revoke(command.getLeaseRevoke(), txn, events));
                 case PROTECT ->
-                    AnswerBytes.of(Response.PROTECT_FIELD_NUMBER, fences.protect(command.getProtect(), events.hash()));
-                case CONSUMER -> AnswerBytes.of(Response.CONSUMER_FIELD_NUMBER, queues.consumer(command.getConsumer()));
+                    ResponseBytes.of(
+                            Response.PROTECT_FIELD_NUMBER, fences.protect(command.getProtect(), events.hash()));
+                case CONSUMER ->
+                    ResponseBytes.of(Response.CONSUMER_FIELD_NUMBER, queues.consumer(command.getConsumer()));
                 case QUEUE ->
-                    AnswerBytes.of(
+                    ResponseBytes.of(
                             Response.QUEUE_FIELD_NUMBER,
                             queues.queue(command.getQueue(), access.owner(), events.hash()));
-                case ACCESS -> AnswerBytes.of(Response.ACCESS_FIELD_NUMBER, administer(command, events, nowMillis));
+                case ACCESS -> ResponseBytes.of(Response.ACCESS_FIELD_NUMBER, administer(command, events, nowMillis));
                 case DENIED -> throw new Rejection(command.getDenied());
                 default -> changeKeys(command, txn, events);
             };
@@ -206,6 +208,6 @@ final class CommandApplier {
     }
 
     private static byte[] error(Error error) {
-        return AnswerBytes.of(Response.ERROR_FIELD_NUMBER, error);
+        return ResponseBytes.of(Response.ERROR_FIELD_NUMBER, error);
     }
 }

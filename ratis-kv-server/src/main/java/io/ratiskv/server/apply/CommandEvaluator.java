@@ -48,12 +48,12 @@ final class CommandEvaluator {
     /** Returns the serialized response. */
     byte[] evaluate(Command command) {
         return switch (command.getBodyCase()) {
-            case PUT -> AnswerBytes.of(Response.PUT_FIELD_NUMBER, put(command.getPut()));
+            case PUT -> ResponseBytes.of(Response.PUT_FIELD_NUMBER, put(command.getPut()));
             case DELETE_RANGE ->
-                AnswerBytes.of(Response.DELETE_RANGE_FIELD_NUMBER, deleteRange(command.getDeleteRange()));
-            case TXN -> AnswerBytes.of(Response.TXN_FIELD_NUMBER, txn(command.getTxn()));
-            case COMMIT -> AnswerBytes.of(Response.COMMIT_FIELD_NUMBER, commit(command.getCommit()));
-            case COMPACT -> AnswerBytes.of(Response.COMPACT_FIELD_NUMBER, compact(command.getCompact()));
+                ResponseBytes.of(Response.DELETE_RANGE_FIELD_NUMBER, deleteRange(command.getDeleteRange()));
+            case TXN -> ResponseBytes.of(Response.TXN_FIELD_NUMBER, txn(command.getTxn()));
+            case COMMIT -> ResponseBytes.of(Response.COMMIT_FIELD_NUMBER, commit(command.getCommit()));
+            case COMPACT -> ResponseBytes.of(Response.COMPACT_FIELD_NUMBER, compact(command.getCompact()));
             case OPEN_SESSION,
                     CLOSE_SESSION,
                     LEASE_GRANT,

@@ -8,10 +8,10 @@ import io.ratiskv.protocol.QueueSpec;
 import io.ratiskv.protocol.QueueStatus;
 import io.ratiskv.protocol.TopicBinding;
 import io.ratiskv.server.queue.Backoff;
-import io.ratiskv.server.queue.ConsumerFigures;
-import io.ratiskv.server.queue.MessageFigures;
+import io.ratiskv.server.queue.ConsumerInfo;
+import io.ratiskv.server.queue.MessageInfo;
 import io.ratiskv.server.queue.QueueCounts;
-import io.ratiskv.server.queue.QueueFigures;
+import io.ratiskv.server.queue.QueueInfo;
 import io.ratiskv.server.queue.QueueSettings;
 import io.ratiskv.server.queue.QueueSettings.Expiry;
 import io.ratiskv.server.queue.QueueTable;
@@ -22,7 +22,7 @@ import java.util.List;
 final class QueueMessages {
     private QueueMessages() {}
 
-    static QueueStatus status(QueueFigures queue, long nowMillis) {
+    static QueueStatus status(QueueInfo queue, long nowMillis) {
         return QueueStatus.newBuilder()
                 .setSpec(spec(queue.settings()))
                 .setPaused(queue.paused())
@@ -96,7 +96,7 @@ final class QueueMessages {
                 .build();
     }
 
-    static ConsumerStatus consumer(ConsumerFigures consumer, long nowMillis) {
+    static ConsumerStatus consumer(ConsumerInfo consumer, long nowMillis) {
         return ConsumerStatus.newBuilder()
                 .setId(consumer.id())
                 .setName(consumer.name())
@@ -118,7 +118,7 @@ final class QueueMessages {
     }
 
     /** Without what is in the store only: the body and the failure reason. */
-    static PeekedMessage.Builder peeked(MessageFigures message, long nowMillis) {
+    static PeekedMessage.Builder peeked(MessageInfo message, long nowMillis) {
         return PeekedMessage.newBuilder()
                 .setId(message.id())
                 .setState(

@@ -36,10 +36,10 @@ public final class ReplicatedState implements AutoCloseable {
     private final MvccStore mvcc;
     private final Tables tables;
     private final CommandApplier applier;
-    private final LeaseAnswers leaseAnswers;
-    private final QueueAnswers queueAnswers;
+    private final LeaseQueries leaseAnswers;
+    private final QueueQueries queueAnswers;
     private final AccessAnswers accessAnswers;
-    private final QuotaAnswers quotaAnswers;
+    private final QuotaQueries quotaAnswers;
     private final Notifications notifications;
     private final StateSpace space;
     private final Retention retention;
@@ -67,10 +67,10 @@ public final class ReplicatedState implements AutoCloseable {
         this.retention = new Retention(mvcc, writer, this::summary);
         this.tables = Tables.load(store, applied.sessionsOpened());
         this.applier = new CommandApplier(tables, format::newest);
-        this.leaseAnswers = new LeaseAnswers(tables, writer, this::logTimeMillis);
-        this.queueAnswers = new QueueAnswers(tables, store, writer, this::logTimeMillis);
+        this.leaseAnswers = new LeaseQueries(tables, writer, this::logTimeMillis);
+        this.queueAnswers = new QueueQueries(tables, store, writer, this::logTimeMillis);
         this.accessAnswers = new AccessAnswers(tables, writer);
-        this.quotaAnswers = new QuotaAnswers(tables);
+        this.quotaAnswers = new QuotaQueries(tables);
         this.notifications = new Notifications(tables);
         this.summary = summarize();
         publishLeaseDeadline();
@@ -115,7 +115,7 @@ public final class ReplicatedState implements AutoCloseable {
             long now = Math.max(applied.logTimeMillis(), batch.getLogTimeMs());
             int done = applied.commandsBeyond();
             EntryEvents events = new EntryEvents(hash, tables.byteCounters());
-            List<byte[]> answers = LostAnswers.of(done);
+            List<byte[]> answers = LostResponses.of(done);
             HistoryLayout layout = format.layout(batch.getFormat());
             ReadBound readBound = CommandReads.bound(Math.max(format.newest(), batch.getFormat()));
             WriteTxn txn = mvcc.begin(layout, readBound);
@@ -310,12 +310,12 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /** Queries about leases and protected ranges. Each waits while an entry is being applied. */
-    public LeaseAnswers leases() {
+    public LeaseQueries leases() {
         return leaseAnswers;
     }
 
     /** Queries about queues. Each waits while an entry is being applied. */
-    public QueueAnswers queues() {
+    public QueueQueries queues() {
         return queueAnswers;
     }
 
@@ -325,7 +325,7 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /** How much of each quota is used. */
-    public QuotaAnswers quotas() {
+    public QuotaQueries quotas() {
         return quotaAnswers;
     }
 

@@ -60,8 +60,8 @@ final class Session {
     /** The deadline under which it is queued in {@link Deadlines}. */
     long queuedDeadline;
 
-    final AnswerChunks chunks = new AnswerChunks();
-    private final NavigableMap<Long, KeptAnswer> answers = new TreeMap<>();
+    final ResponseChunks chunks = new ResponseChunks();
+    private final NavigableMap<Long, StoredResponse> answers = new TreeMap<>();
     private long answerBytes;
 
     Session(long id, String identity) {
@@ -103,7 +103,7 @@ final class Session {
     }
 
     Verdict classify(long byIncarnation, long sequence) {
-        KeptAnswer kept = answers.get(sequence);
+        StoredResponse kept = answers.get(sequence);
         if (kept != null) {
             return kept.incarnation() <= byIncarnation ? Verdict.KNOWN : Verdict.FENCED;
         }
@@ -122,7 +122,7 @@ final class Session {
     long confirm(long below) {
         long before = answerBytes;
         while (!answers.isEmpty() && answers.firstKey() < below) {
-            KeptAnswer dropped = answers.pollFirstEntry().getValue();
+            StoredResponse dropped = answers.pollFirstEntry().getValue();
             answerBytes -= dropped.bytes().length;
             chunks.dropped(dropped);
         }
@@ -130,7 +130,7 @@ final class Session {
         return before - answerBytes;
     }
 
-    void keep(KeptAnswer answer) {
+    void keep(StoredResponse answer) {
         answers.put(answer.sequence(), answer);
         answerBytes += answer.bytes().length;
         highestSequence = Math.max(highestSequence, answer.sequence());
@@ -138,12 +138,12 @@ final class Session {
     }
 
     @Nullable
-    KeptAnswer answerTo(long sequence) {
+    StoredResponse answerTo(long sequence) {
         return answers.get(sequence);
     }
 
     /** Ascending. */
-    Collection<KeptAnswer> answers() {
+    Collection<StoredResponse> answers() {
         return answers.values();
     }
 

@@ -99,7 +99,7 @@ final class SessionRows {
             row.addNeverExecuted(
                     SequenceRange.newBuilder().setFrom(range.from()).setTo(range.to()));
         }
-        for (KeptAnswer answer : session.chunks.inRow()) {
+        for (StoredResponse answer : session.chunks.inRow()) {
             row.addAnswers(stored(answer));
         }
         return row.build();
@@ -123,7 +123,7 @@ final class SessionRows {
             session.neverExecuted.add(range.getFrom(), range.getTo());
         }
         for (StoredAnswer answer : row.getAnswersList()) {
-            session.keep(kept(answer, KeptAnswer.INLINE));
+            session.keep(kept(answer, StoredResponse.INLINE));
         }
         return session;
     }
@@ -136,7 +136,7 @@ final class SessionRows {
         }
     }
 
-    private static StoredAnswer stored(KeptAnswer answer) {
+    private static StoredAnswer stored(StoredResponse answer) {
         return StoredAnswer.newBuilder()
                 .setSequence(answer.sequence())
                 .setIncarnation(answer.incarnation())
@@ -144,8 +144,8 @@ final class SessionRows {
                 .build();
     }
 
-    private static KeptAnswer kept(StoredAnswer answer, long chunk) {
-        return new KeptAnswer(
+    private static StoredResponse kept(StoredAnswer answer, long chunk) {
+        return new StoredResponse(
                 answer.getSequence(),
                 answer.getIncarnation(),
                 answer.getAnswer().toByteArray(),

@@ -182,7 +182,7 @@ final class SessionTable {
         if (session == null) {
             throw new IllegalStateException("no session " + write.getSessionId());
         }
-        session.keep(new KeptAnswer(write.getSequence(), write.getIncarnation(), answer, KeptAnswer.INLINE));
+        session.keep(new StoredResponse(write.getSequence(), write.getIncarnation(), answer, StoredResponse.INLINE));
         retain(session, retained(answer.length, 1));
         touch(session);
     }
@@ -238,7 +238,7 @@ final class SessionTable {
             return Optional.empty();
         }
         ResolveResponse.Builder response = ResolveResponse.newBuilder();
-        KeptAnswer kept = session.answerTo(request.getSequence());
+        StoredResponse kept = session.answerTo(request.getSequence());
         if (kept != null) {
             response.setState(ResolveResponse.State.ANSWERED).setAnswer(UnsafeByteOperations.unsafeWrap(kept.bytes()));
         } else if (session.classify(session.incarnation, request.getSequence()) == Session.Verdict.DISCARDED) {
@@ -343,7 +343,7 @@ final class SessionTable {
     }
 
     private static byte[] knownAnswer(Session session, long sequence) {
-        KeptAnswer kept = session.answerTo(sequence);
+        StoredResponse kept = session.answerTo(sequence);
         if (kept == null) {
             throw new IllegalStateException("no answer kept for " + sequence);
         }

@@ -45,7 +45,7 @@ public final class MembershipService {
     private final AddressProbe others;
     private final TermProbe terms;
     private final IntSupplier formatInUse;
-    private final OneChange changes = new OneChange();
+    private final CurrentChange changes = new CurrentChange();
 
     /** @param formatInUse the newest log format that may be proposed; a member that cannot read it is not admitted */
     public MembershipService(Group group, AddressProbe others, TermProbe terms, IntSupplier formatInUse) {
@@ -66,14 +66,14 @@ public final class MembershipService {
                                 : NotAppendedException.Reason.NOT_LEADER,
                         "this member does not lead, or not yet");
             }
-            OneChange.Change running = changes.takeEnded(request);
+            CurrentChange.Change running = changes.takeEnded(request);
             return running != null ? progressOf(request, running) : begin(request);
         } catch (MembershipRefused | NotAppendedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
     }
 
-    private CompletableFuture<MembershipResponse> progressOf(MembershipRequest request, OneChange.Change running) {
+    private CompletableFuture<MembershipResponse> progressOf(MembershipRequest request, CurrentChange.Change running) {
         if (!running.asked().equals(request)) {
             throw new MembershipRefused(
                     Reason.IN_PROGRESS, running.what() + " is in progress; wait until it is done, then retry");

@@ -74,7 +74,7 @@ public final class RangeCursor implements AutoCloseable {
             throw new IllegalStateException("the last page was given out before");
         }
         answeredSingle = true;
-        return SingleKeyAnswer.of(query, view.get(query.interval().from()), unbounded());
+        return SingleKeyRead.of(query, view.get(query.interval().from()), unbounded());
     }
 
     private RangeScan start() {

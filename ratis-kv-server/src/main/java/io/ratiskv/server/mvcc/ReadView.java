@@ -47,7 +47,7 @@ public final class ReadView implements AutoCloseable {
         // A state that is too new shows nothing of the one before it.
         return state == null || state.modRevision() > revision
                 ? null
-                : SingleKeyAnswer.of(
+                : SingleKeyRead.of(
                         query, state.isTombstone() ? null : state, new WorkBudget(Long.MAX_VALUE, Long.MAX_VALUE));
     }
 

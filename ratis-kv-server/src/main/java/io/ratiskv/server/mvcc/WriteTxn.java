@@ -163,7 +163,7 @@ public final class WriteTxn {
             throw new CompactedException(compactRevision());
         }
         if (query.interval().isSingle() && revision <= 0) {
-            return SingleKeyAnswer.of(query, get(query.interval().from()), budget);
+            return SingleKeyRead.of(query, get(query.interval().from()), budget);
         }
         long at = revision <= 0 ? NEWEST : revision;
         try (VersionScanner scanner = scan(query.interval(), at).chargedTo(budget)) {

@@ -111,16 +111,16 @@ public final class QueueView {
         return messages.bodies();
     }
 
-    public Optional<QueueFigures> find(String name) {
+    public Optional<QueueInfo> find(String name) {
         return Optional.ofNullable(queues.find(name)).map(this::figures);
     }
 
-    private QueueFigures figures(MessageQueue queue) {
-        return QueueFigures.of(queue, queues);
+    private QueueInfo figures(MessageQueue queue) {
+        return QueueInfo.of(queue, queues);
     }
 
     /** Queues after a name, in the order of their names. */
-    public List<QueueFigures> queues(String after, int limit, Predicate<String> shown) {
+    public List<QueueInfo> queues(String after, int limit, Predicate<String> shown) {
         return queues.after(after).stream()
                 .filter(queue -> shown.test(queue.id.name()))
                 .limit(limit)
@@ -129,7 +129,7 @@ public final class QueueView {
     }
 
     /** Those with dead letters first, and then those with the most messages. */
-    public List<QueueFigures> largest(int limit) {
+    public List<QueueInfo> largest(int limit) {
         return queues.after("").stream()
                 .sorted(Comparator.<MessageQueue>comparingInt(queue -> queue.deadLetters() > 0 ? 0 : 1)
                         .thenComparingInt(queue -> -queue.messages())
@@ -140,20 +140,20 @@ public final class QueueView {
     }
 
     /** Messages of a queue after an id, ascending by id. */
-    public List<MessageFigures> messages(String queue, long afterId, int limit) {
+    public List<MessageInfo> messages(String queue, long afterId, int limit) {
         Iterator<QueuedMessage> all = queues.require(queue).all(afterId + 1);
-        List<MessageFigures> found = new ArrayList<>();
+        List<MessageInfo> found = new ArrayList<>();
         while (all.hasNext() && found.size() < limit) {
-            found.add(MessageFigures.of(all.next()));
+            found.add(MessageInfo.of(all.next()));
         }
         return found;
     }
 
     /** Of a queue, ascending by id. */
-    public List<ConsumerFigures> consumers(String queue, int limit) {
+    public List<ConsumerInfo> consumers(String queue, int limit) {
         return queues.require(queue).allConsumers().stream()
                 .limit(limit)
-                .map(ConsumerFigures::of)
+                .map(ConsumerInfo::of)
                 .toList();
     }
 
@@ -225,12 +225,12 @@ public final class QueueView {
     }
 
     /** What a consumer has, ascending by token, after one; nothing if there is none. */
-    public List<MessageFigures> heldBy(long consumerId, long afterToken) {
+    public List<MessageInfo> heldBy(long consumerId, long afterToken) {
         Consumer consumer = consumers.find(consumerId);
         return consumer == null
                 ? List.of()
                 : consumer.held.tailMap(afterToken, false).values().stream()
-                        .map(MessageFigures::of)
+                        .map(MessageInfo::of)
                         .toList();
     }
 

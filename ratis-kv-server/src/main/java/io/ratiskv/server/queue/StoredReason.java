@@ -10,7 +10,7 @@ public final class StoredReason {
      * Empty if the message has no reason or no longer exists. Reads the current row, which may be newer than
      * {@code message}.
      */
-    public static String read(RocksStore store, MessageFigures message) {
+    public static String read(RocksStore store, MessageInfo message) {
         return message.hasReason() ? QueueRows.storedReason(store, message.id()) : "";
     }
 }

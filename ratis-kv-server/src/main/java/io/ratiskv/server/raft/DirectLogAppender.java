@@ -3,8 +3,8 @@ package io.ratiskv.server.raft;
 import io.ratiskv.server.raft.direct.Dialer;
 import io.ratiskv.server.raft.direct.FollowerConnection;
 import io.ratiskv.server.raft.direct.FollowerLink;
+import io.ratiskv.server.raft.direct.InFlightRequests;
 import io.ratiskv.server.raft.direct.Purpose;
-import io.ratiskv.server.raft.direct.Unanswered;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
@@ -63,7 +63,7 @@ final class DirectLogAppender extends KvLogAppender {
     private final long heartbeatMillis;
     private final GrpcServerMetrics metrics;
     private final Timekeeper latency;
-    private final Unanswered unanswered = new Unanswered();
+    private final InFlightRequests unanswered = new InFlightRequests();
     private final ReentrantLock turn = new ReentrantLock();
     /** The connection for entries; null while they are sent over gRPC. */
     private volatile @Nullable FollowerConnection connection;
@@ -213,7 +213,7 @@ final class DirectLogAppender extends KvLogAppender {
         long first = request.getEntries(0).getIndex();
         long last = first + request.getEntriesCount() - 1;
         Timekeeper.Context timer = latency.time();
-        unanswered.add(new Unanswered.Request(
+        unanswered.add(new InFlightRequests.Request(
                 lastCall, first, last, request.getSerializedSize(), System.nanoTime(), timer::stop));
         getFollower().updateNextIndex(last + 1);
         getFollower().updateLastRpcSendTime(false);
@@ -275,7 +275,7 @@ final class DirectLogAppender extends KvLogAppender {
             return;
         }
         if (unanswered.isOverdue(System.nanoTime())) {
-            LOG.warn("{}: no response to entries for {}", this, Unanswered.AGE_MAX);
+            LOG.warn("{}: no response to entries for {}", this, InFlightRequests.AGE_MAX);
             last.close();
         } else {
             probe(newHeartbeat()); // The heartbeat thread does not probe if that might block, or if it has no

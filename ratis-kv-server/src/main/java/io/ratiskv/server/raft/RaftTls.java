@@ -41,7 +41,7 @@ final class RaftTls implements Dialer.Tls {
 
     /** Wraps a negotiator so that only members reach it. */
     ProtocolNegotiator before(ProtocolNegotiator inside) {
-        return new PeerEntrance(tls, context(false), inside);
+        return new PeerAuthenticator(tls, context(false), inside);
     }
 
     /** Decides from now on whether gRPC's connections to other members use TLS, too. */

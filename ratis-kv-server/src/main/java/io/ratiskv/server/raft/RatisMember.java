@@ -267,8 +267,8 @@ public final class RatisMember implements AutoCloseable {
     }
 
     /** The current values of Ratis' own metrics. */
-    public List<RatisFigure> figures() {
-        return RatisFigures.of(division);
+    public List<RatisMetric> figures() {
+        return RatisMetricReader.of(division);
     }
 
     /** Measures how long the current disk write has been in progress. */

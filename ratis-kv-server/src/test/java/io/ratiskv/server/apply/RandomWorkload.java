@@ -30,7 +30,7 @@ import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.LogFormat;
-import io.ratiskv.server.queue.MessageFigures;
+import io.ratiskv.server.queue.MessageInfo;
 import io.ratiskv.server.queue.QueueView;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +96,7 @@ final class RandomWorkload {
     }
 
     private Command messages(QueueView view) {
-        List<MessageFigures> out = new ArrayList<>();
+        List<MessageInfo> out = new ArrayList<>();
         view.consumers().forEach(consumer -> out.addAll(view.heldBy(consumer, 0)));
         List<Operation> operations = new ArrayList<>();
         for (int left = 1 + random.nextInt(3); left > 0; left--) {
@@ -109,7 +109,7 @@ final class RandomWorkload {
                 : commit(operations);
     }
 
-    private Operation settlement(List<MessageFigures> out, long lastToken) {
+    private Operation settlement(List<MessageInfo> out, long lastToken) {
         long current = out.remove(random.nextInt(out.size())).token();
         long token = chance(12) ? Math.max(1, lastToken - random.nextInt(6)) : current;
         SettleRequest.Kind kind = chance(2) ? SettleRequest.Kind.DEAD : SettleRequest.Kind.forNumber(random.nextInt(5));

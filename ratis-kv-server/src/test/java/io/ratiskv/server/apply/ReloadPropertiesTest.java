@@ -118,7 +118,7 @@ class ReloadPropertiesTest {
         return all;
     }
 
-    private static void observeQueues(QueueAnswers queues, List<Object> all) {
+    private static void observeQueues(QueueQueries queues, List<Object> all) {
         for (QueueStatus queue : queues.list(QueueListRequest.getDefaultInstance(), Caller.member("n1"), 0)
                 .getQueuesList()) {
             String name = queue.getSpec().getName();

@@ -35,6 +35,6 @@ class SessionTest {
     }
 
     private static void execute(Session session, long sequence) {
-        session.keep(new KeptAnswer(sequence, session.incarnation, new byte[1], KeptAnswer.INLINE));
+        session.keep(new StoredResponse(sequence, session.incarnation, new byte[1], StoredResponse.INLINE));
     }
 }

@@ -32,7 +32,7 @@ class OverdueTest {
 
     private static List<Long> ids(QueueTable queues, String queue) {
         return queues.view().messages(queue, 0, 10).stream()
-                .map(MessageFigures::id)
+                .map(MessageInfo::id)
                 .toList();
     }
 }

@@ -78,12 +78,12 @@ class QueuePropertiesTest {
                         .map(q -> q.settings().name()))
                 .as(step)
                 .containsExactlyElementsOf(plain.queues.keySet());
-        for (QueueFigures queue : view.queues("", 10, name -> true)) {
+        for (QueueInfo queue : view.queues("", 10, name -> true)) {
             String name = queue.settings().name();
             List<PlainQueues.Message> expected = plain.inQueue(name).stream()
                     .sorted(Comparator.comparingLong(m -> m.id))
                     .toList();
-            List<MessageFigures> found = view.messages(name, 0, 10_000);
+            List<MessageInfo> found = view.messages(name, 0, 10_000);
             assertThat(found.stream().map(m -> text(name, m)))
                     .as(step)
                     .containsExactlyElementsOf(
@@ -96,14 +96,14 @@ class QueuePropertiesTest {
         assertThat(view.messages()).as(step).isEqualTo(plain.messages.size());
     }
 
-    private static String text(String queue, MessageFigures m) {
+    private static String text(String queue, MessageInfo m) {
         return m.id() + " in " + queue + " " + m.state() + " until " + m.wakeMillis() + " failed " + m.failures()
                 + (m.state() == MessageState.OUT ? " at " + m.consumer() + " as " + m.token() : "");
     }
 
     private void compareBodies(String step, RocksStore store) {
         for (PlainQueues.Message message : plain.messages) {
-            MessageFigures found =
+            MessageInfo found =
                     table.view().messages(message.queue, message.id - 1, 1).get(0);
             StoredBody body = StoredBody.read(store, found.bodyId());
             assertThat(body).as(step).isNotNull();

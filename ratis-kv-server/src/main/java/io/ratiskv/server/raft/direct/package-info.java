@@ -7,7 +7,7 @@
  *
  * <p>Invariant: every request gets a response, or its connection closes. Responses pass through {@code PeerRequests}.
  *
- * <p>Not here: which entries a follower lacks ({@code DirectLogAppender}), who may connect ({@code PeerEntrance}).
+ * <p>Not here: which entries a follower lacks ({@code DirectLogAppender}), who may connect ({@code PeerAuthenticator}).
  */
 @NullMarked
 package io.ratiskv.server.raft.direct;

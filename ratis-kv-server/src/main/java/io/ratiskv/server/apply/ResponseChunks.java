@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * which is written once and deleted when its last response is confirmed. The cost of storing a response is therefore
  * proportional to its size, however many are unconfirmed.
  */
-final class AnswerChunks {
+final class ResponseChunks {
     /** The maximum bytes of responses in a session's row. */
     static final int INLINE_BYTES_MAX = 1_024;
 
@@ -23,12 +23,12 @@ final class AnswerChunks {
     private final NavigableMap<Long, Integer> answersLeft = new TreeMap<>();
     private final List<Long> empty = new ArrayList<>();
     // Mostly in the order in which they will be confirmed.
-    private final Deque<KeptAnswer> inRow = new ArrayDeque<>();
+    private final Deque<StoredResponse> inRow = new ArrayDeque<>();
     private long inlineBytes;
     long next = 1;
 
-    void kept(KeptAnswer answer) {
-        if (answer.chunk() == KeptAnswer.INLINE) {
+    void kept(StoredResponse answer) {
+        if (answer.chunk() == StoredResponse.INLINE) {
             inRow.addLast(answer);
             inlineBytes += size(answer);
         } else {
@@ -36,8 +36,8 @@ final class AnswerChunks {
         }
     }
 
-    void dropped(KeptAnswer answer) {
-        if (answer.chunk() == KeptAnswer.INLINE) {
+    void dropped(StoredResponse answer) {
+        if (answer.chunk() == StoredResponse.INLINE) {
             inRow.removeFirstOccurrence(answer);
             inlineBytes -= size(answer);
         } else if (answersLeft.merge(answer.chunk(), -1, Integer::sum) == 0) {
@@ -51,14 +51,14 @@ final class AnswerChunks {
     }
 
     /** The responses in the session's row, so that writing the row need not scan all unconfirmed ones. */
-    Iterable<KeptAnswer> inRow() {
+    Iterable<StoredResponse> inRow() {
         return inRow;
     }
 
     /** Moves those in the row out of it; returns the number of their chunk. */
     long moveOut() {
         long chunk = next++;
-        for (KeptAnswer answer : inRow) {
+        for (StoredResponse answer : inRow) {
             answer.moveTo(chunk);
         }
         answersLeft.put(chunk, inRow.size());
@@ -78,7 +78,7 @@ final class AnswerChunks {
         return next > 1;
     }
 
-    private static long size(KeptAnswer answer) {
+    private static long size(StoredResponse answer) {
         return (long) answer.bytes().length + OVERHEAD_BYTES;
     }
 }

@@ -8,5 +8,5 @@ package io.ratiskv.server.raft;
  * @param value the value of a counter or gauge, or the count of a timer
  * @param median of a timer, in nanoseconds; like the next two components, it covers the last few minutes
  */
-public record RatisFigure(
+public record RatisMetric(
         String component, String name, double value, double median, double percentile99, double max) {}

@@ -12,7 +12,7 @@ package io.ratiskv.server.queue;
  * @param bytes the size of headers and body
  * @param sentTo the queue to which it was sent
  */
-public record MessageFigures(
+public record MessageInfo(
         long id,
         long bodyId,
         MessageState state,
@@ -26,9 +26,9 @@ public record MessageFigures(
         int bytes,
         String group,
         String sentTo) {
-    static MessageFigures of(QueuedMessage message) {
+    static MessageInfo of(QueuedMessage message) {
         Consumer consumer = message.consumer;
-        return new MessageFigures(
+        return new MessageInfo(
                 message.id,
                 message.bodyId(),
                 message.state,

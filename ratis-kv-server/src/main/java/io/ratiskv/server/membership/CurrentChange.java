@@ -13,14 +13,14 @@ import org.slf4j.LoggerFactory;
  * Tracks the single membership change that may be in progress, and keeps its outcome until a request collects it.
  * Thread: any.
  */
-final class OneChange {
+final class CurrentChange {
     /**
      * How often a leader that is being removed tries to transfer leadership, each time to another member, before the
      * change fails.
      */
     static final int HAND_OVERS_MAX = 3;
 
-    private static final Logger LOG = LoggerFactory.getLogger(OneChange.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CurrentChange.class);
 
     private final Object lock = new Object();
     private @Nullable Change change;

@@ -1,7 +1,7 @@
 package io.ratiskv.server.apply;
 
 /** The original response to a write, stored until the client confirms that it has received it. */
-final class KeptAnswer {
+final class StoredResponse {
     /** Lies in the session's own row. */
     static final long INLINE = 0;
 
@@ -11,7 +11,7 @@ final class KeptAnswer {
     /** Which chunk it was moved to; changes once at most. */
     private long chunk;
 
-    KeptAnswer(long sequence, long incarnation, byte[] bytes, long chunk) {
+    StoredResponse(long sequence, long incarnation, byte[] bytes, long chunk) {
         this.sequence = sequence;
         this.incarnation = incarnation;
         this.bytes = bytes;

@@ -8,7 +8,7 @@ import io.ratiskv.protocol.PutResponse;
 import io.ratiskv.protocol.Response;
 import org.junit.jupiter.api.Test;
 
-class AnswerBytesTest {
+class ResponseBytesTest {
     @Test
     void an_answer_is_what_protobuf_makes_of_a_response_with_that_field() {
         PutResponse put = PutResponse.newBuilder()
@@ -16,7 +16,7 @@ class AnswerBytesTest {
                 .setPrevKv(KeyValue.newBuilder().setKey(ByteString.copyFrom(new byte[300])))
                 .build();
 
-        assertThat(AnswerBytes.of(Response.PUT_FIELD_NUMBER, put))
+        assertThat(ResponseBytes.of(Response.PUT_FIELD_NUMBER, put))
                 .isEqualTo(Response.newBuilder().setPut(put).build().toByteArray());
     }
 
@@ -24,7 +24,7 @@ class AnswerBytesTest {
     void an_answer_that_says_nothing_still_says_what_it_answers() {
         PutResponse nothing = PutResponse.getDefaultInstance();
 
-        assertThat(AnswerBytes.of(Response.PUT_FIELD_NUMBER, nothing))
+        assertThat(ResponseBytes.of(Response.PUT_FIELD_NUMBER, nothing))
                 .isEqualTo(Response.newBuilder().setPut(nothing).build().toByteArray());
     }
 }

@@ -13,7 +13,7 @@ package io.ratiskv.server.queue;
  * @param deadLetters the messages in this queue that were sent to another queue
  * @param deadLettersUsedThousandths the utilization of the fullest queue that its dead letters can reach
  */
-public record QueueFigures(
+public record QueueInfo(
         QueueSettings settings,
         boolean paused,
         int ready,
@@ -27,8 +27,8 @@ public record QueueFigures(
         int deadLetters,
         int deadLettersUsedThousandths,
         QueueCounts counts) {
-    static QueueFigures of(MessageQueue queue, QueueDirectory queues) {
-        return new QueueFigures(
+    static QueueInfo of(MessageQueue queue, QueueDirectory queues) {
+        return new QueueInfo(
                 queue.settings,
                 queue.paused,
                 queue.ready(),

@@ -12,7 +12,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.Channel;
  *
  * <p>Thread: any.
  */
-final class UnknownPeers {
+final class UnauthenticatedPeers {
     /** More than the number of members, which all connect together when one of them starts. */
     static final int MAX = 64;
 

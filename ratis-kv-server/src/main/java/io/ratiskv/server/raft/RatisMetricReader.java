@@ -21,11 +21,11 @@ import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
  * Reads the current values of Ratis' own metrics. Ratis keeps them in registries that all members of a process share,
  * and that appear and disappear with roles and members. This member's registries are therefore looked up on every call.
  */
-final class RatisFigures {
-    private RatisFigures() {}
+final class RatisMetricReader {
+    private RatisMetricReader() {}
 
     /** All metrics of this member that have a number. Thread: any. */
-    static List<RatisFigure> of(RaftServer.Division division) {
+    static List<RatisMetric> of(RaftServer.Division division) {
         String memberId = division.getId().toString();
         Set<RatisMetricRegistry> registries =
                 new HashSet<>(MetricRegistries.global().getMetricRegistries());
@@ -33,7 +33,7 @@ final class RatisFigures {
         if (division.getRaftServerMetrics() instanceof RatisMetrics kept) {
             registries.add(kept.getRegistry());
         }
-        List<RatisFigure> figures = new ArrayList<>();
+        List<RatisMetric> figures = new ArrayList<>();
         for (RatisMetricRegistry registry : registries) {
             MetricRegistryInfo info = registry.getMetricRegistryInfo();
             boolean ours = info.getPrefix().equals(memberId) || info.getPrefix().startsWith(memberId + "@");
@@ -55,16 +55,16 @@ final class RatisFigures {
         return name.startsWith(start + ".") ? name.substring(start.length() + 1) : name;
     }
 
-    private static void add(List<RatisFigure> figures, String component, String name, Metric metric) {
+    private static void add(List<RatisMetric> figures, String component, String name, Metric metric) {
         if (metric instanceof Timer timer) {
             Snapshot times = timer.getSnapshot();
-            figures.add(new RatisFigure(
+            figures.add(new RatisMetric(
                     component, name, timer.getCount(), times.getMedian(), times.get99thPercentile(), (double)
                             times.getMax()));
         } else if (metric instanceof Counter counter) {
-            figures.add(new RatisFigure(component, name, counter.getCount(), 0, 0, 0));
+            figures.add(new RatisMetric(component, name, counter.getCount(), 0, 0, 0));
         } else if (metric instanceof Gauge<?> gauge && valueOf(gauge) instanceof Number number) {
-            figures.add(new RatisFigure(component, name, number.doubleValue(), 0, 0, 0));
+            figures.add(new RatisMetric(component, name, number.doubleValue(), 0, 0, 0));
         }
     }
 

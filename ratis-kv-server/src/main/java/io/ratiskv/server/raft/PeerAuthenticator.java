@@ -28,18 +28,18 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: gRPC's network threads.
  */
-final class PeerEntrance implements InternalProtocolNegotiator.ProtocolNegotiator {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerEntrance.class);
+final class PeerAuthenticator implements InternalProtocolNegotiator.ProtocolNegotiator {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerAuthenticator.class);
     private static final int TLS_HANDSHAKE = 0x16;
 
     private final MemberTls tls;
-    private final UnknownPeers waiting = new UnknownPeers();
+    private final UnauthenticatedPeers waiting = new UnauthenticatedPeers();
     private final SslContext context;
     private final Optional<NativePeerTls> faster;
     private final InternalProtocolNegotiator.ProtocolNegotiator inside;
 
     /** @param inside serves accepted connections, in plaintext or on top of TLS */
-    PeerEntrance(MemberTls tls, SslContext context, InternalProtocolNegotiator.ProtocolNegotiator inside) {
+    PeerAuthenticator(MemberTls tls, SslContext context, InternalProtocolNegotiator.ProtocolNegotiator inside) {
         this.tls = tls;
         this.context = context;
         this.faster = NativePeerTls.load(tls);

@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Serves queries about leases and protected ranges. Thread: any; waits while an entry is being applied. */
-public final class LeaseAnswers {
+public final class LeaseQueries {
     /** Leases of one page. */
     static final int PAGE_MAX = 10_000;
 
@@ -32,7 +32,7 @@ public final class LeaseAnswers {
     private final Lock writer;
     private final LongSupplier logTime;
 
-    LeaseAnswers(Tables tables, Lock writer, LongSupplier logTime) {
+    LeaseQueries(Tables tables, Lock writer, LongSupplier logTime) {
         this.writer = writer;
         this.logTime = logTime;
         this.leases = tables.leases();

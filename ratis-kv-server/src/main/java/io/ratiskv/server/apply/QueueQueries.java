@@ -20,8 +20,8 @@ import io.ratiskv.protocol.TopicStatus;
 import io.ratiskv.server.access.AccessTable;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Visibility;
-import io.ratiskv.server.queue.MessageFigures;
-import io.ratiskv.server.queue.QueueFigures;
+import io.ratiskv.server.queue.MessageInfo;
+import io.ratiskv.server.queue.QueueInfo;
 import io.ratiskv.server.queue.QueueRoutes;
 import io.ratiskv.server.queue.QueueView;
 import io.ratiskv.server.queue.StoredBody;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: any. It waits while an entry is being applied, and may read message bodies from disk afterwards.
  */
-public final class QueueAnswers {
+public final class QueueQueries {
     /** Queues, topics, consumers or messages of one page. */
     private static final int PAGE_MAX = 1_000;
 
@@ -58,7 +58,7 @@ public final class QueueAnswers {
     private final Lock writer;
     private final LongSupplier logTime;
 
-    QueueAnswers(Tables tables, RocksStore store, Lock writer, LongSupplier logTime) {
+    QueueQueries(Tables tables, RocksStore store, Lock writer, LongSupplier logTime) {
         this.queues = tables.queues().view();
         this.access = tables.access();
         this.store = store;
@@ -84,17 +84,17 @@ public final class QueueAnswers {
     public TakeResponse take(TakeRequest request) {
         TakeResponse.Builder response = TakeResponse.newBuilder();
         Set<Long> gone = new TreeSet<>(request.getTokensList());
-        List<MessageFigures> held = look(() -> {
+        List<MessageInfo> held = look(() -> {
             // This member has not applied the latest ones yet: the client was sent them by one that is ahead.
             gone.removeIf(token -> token > queues.lastToken() || queues.holds(request.getConsumer(), token));
             response.setUnknown(!queues.isConsumer(request.getConsumer()));
-            List<MessageFigures> unseen = queues.heldBy(request.getConsumer(), request.getAfterToken());
+            List<MessageInfo> unseen = queues.heldBy(request.getConsumer(), request.getAfterToken());
             response.setHandlerMs(unseen.isEmpty() ? 0 : queues.handlerMillisOfConsumer(request.getConsumer()));
             return unseen;
         });
         gone.forEach(response::addGone);
         int bytes = 0;
-        for (MessageFigures message : held) {
+        for (MessageInfo message : held) {
             StoredBody body = body(message);
             if (body == null) {
                 continue; // Settled meanwhile.
@@ -115,12 +115,12 @@ public final class QueueAnswers {
         return response.build();
     }
 
-    private @Nullable StoredBody body(MessageFigures message) {
+    private @Nullable StoredBody body(MessageInfo message) {
         StoredBody recent = queues.bodies().find(message.bodyId());
         return recent != null ? recent : StoredBody.read(store, message.bodyId());
     }
 
-    private static SendRequest parsed(StoredBody body, MessageFigures message) {
+    private static SendRequest parsed(StoredBody body, MessageInfo message) {
         try {
             // A topic's copies share one body, which names none of their queues.
             return SendRequest.parseFrom(body.body()).toBuilder()
@@ -135,7 +135,7 @@ public final class QueueAnswers {
     public QueueListResponse list(QueueListRequest request, Caller caller, long nowMillis) {
         int limit = limit(request.getLimit(), PAGE_MAX);
         // Read one more than the limit, to know whether more follow.
-        List<QueueFigures> found = look(() -> queues.queues(
+        List<QueueInfo> found = look(() -> queues.queues(
                 request.getAfter(), limit + 1, access.permissions().visibility(caller)::showsQueue));
         QueueListResponse.Builder response = QueueListResponse.newBuilder().setMore(found.size() > limit);
         long now = now(nowMillis);
@@ -169,13 +169,13 @@ public final class QueueAnswers {
     /** A page of a queue's messages; empty if there is no such queue. */
     public Optional<PeekResponse> peek(PeekRequest request, long nowMillis) {
         int limit = limit(request.getLimit(), PEEKED);
-        Optional<List<MessageFigures>> found = look(() -> queues.find(request.getQueue())
+        Optional<List<MessageInfo>> found = look(() -> queues.find(request.getQueue())
                 .map(queue -> queues.messages(request.getQueue(), request.getAfterId(), limit + 1)));
         return found.map(messages -> {
             PeekResponse.Builder response = PeekResponse.newBuilder().setMore(messages.size() > limit);
             long now = now(nowMillis);
             int bytes = 0;
-            for (MessageFigures message : messages.subList(0, Math.min(limit, messages.size()))) {
+            for (MessageInfo message : messages.subList(0, Math.min(limit, messages.size()))) {
                 PeekedMessage.Builder peeked =
                         QueueMessages.peeked(message, now).setReason(StoredReason.read(store, message));
                 if (!request.getWithoutBodies()) {
@@ -225,7 +225,7 @@ public final class QueueAnswers {
 
     /** Queues with dead letters, then those with the most messages. */
     public List<QueueStatus> largest(int limit, long nowMillis) {
-        List<QueueFigures> found = look(() -> queues.largest(limit));
+        List<QueueInfo> found = look(() -> queues.largest(limit));
         long now = now(nowMillis);
         return found.stream().map(queue -> QueueMessages.status(queue, now)).toList();
     }

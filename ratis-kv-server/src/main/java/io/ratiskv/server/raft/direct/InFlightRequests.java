@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  *
  * <p>Thread: any.
  */
-public final class Unanswered {
+public final class InFlightRequests {
     private static final int REQUESTS_MAX = 8;
     private static final int BYTES_MAX = 8 * 1024 * 1024;
 

@@ -9,7 +9,7 @@ import java.util.Map;
  * @param oldestId the message that it has held the longest; 0 = none
  * @param oldestSinceMillis the log time since which it has held that message
  */
-public record ConsumerFigures(
+public record ConsumerInfo(
         long id,
         String name,
         long lease,
@@ -18,9 +18,9 @@ public record ConsumerFigures(
         int messages,
         long oldestId,
         long oldestSinceMillis) {
-    static ConsumerFigures of(Consumer consumer) {
+    static ConsumerInfo of(Consumer consumer) {
         Map.Entry<Long, QueuedMessage> first = consumer.held.firstEntry();
-        return new ConsumerFigures(
+        return new ConsumerInfo(
                 consumer.id,
                 consumer.name,
                 consumer.lease,

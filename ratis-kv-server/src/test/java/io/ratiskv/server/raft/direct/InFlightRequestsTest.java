@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class UnansweredTest {
+class InFlightRequestsTest {
     private static final int MEBIBYTE = 1024 * 1024;
 
-    private final Unanswered unanswered = new Unanswered();
+    private final InFlightRequests unanswered = new InFlightRequests();
     private final List<Long> answered = new ArrayList<>();
 
     @Test
@@ -69,13 +69,13 @@ class UnansweredTest {
 
     @Test
     void an_answer_that_does_not_come_for_half_a_minute_is_lost() {
-        assertThat(unanswered.isOverdue(Unanswered.AGE_MAX.toNanos() + 1)).isFalse();
+        assertThat(unanswered.isOverdue(InFlightRequests.AGE_MAX.toNanos() + 1)).isFalse();
         add(1, 10, 1);
-        assertThat(unanswered.isOverdue(Unanswered.AGE_MAX.toNanos())).isFalse();
-        assertThat(unanswered.isOverdue(Unanswered.AGE_MAX.toNanos() + 1)).isTrue();
+        assertThat(unanswered.isOverdue(InFlightRequests.AGE_MAX.toNanos())).isFalse();
+        assertThat(unanswered.isOverdue(InFlightRequests.AGE_MAX.toNanos() + 1)).isTrue();
     }
 
     private void add(long call, long entry, int bytes) {
-        unanswered.add(new Unanswered.Request(call, entry, entry, bytes, 0, () -> answered.add(call)));
+        unanswered.add(new InFlightRequests.Request(call, entry, entry, bytes, 0, () -> answered.add(call)));
     }
 }

@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /** Serializes a {@link Response} that has one field, without building the message object first. */
-final class AnswerBytes {
-    private AnswerBytes() {}
+final class ResponseBytes {
+    private ResponseBytes() {}
 
     /** @param field the number of the field of {@link Response} that holds the result */
     static byte[] of(int field, MessageLite answer) {

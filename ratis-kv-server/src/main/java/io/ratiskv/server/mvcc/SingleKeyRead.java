@@ -5,8 +5,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Executes a range query for a single key, the most common read, without a scan. */
-final class SingleKeyAnswer {
-    private SingleKeyAnswer() {}
+final class SingleKeyRead {
+    private SingleKeyRead() {}
 
     static RangePage of(RangeQuery query, @Nullable KeyVersion kv, WorkBudget budget) {
         boolean counts = query.countOnly() || query.wantCount();

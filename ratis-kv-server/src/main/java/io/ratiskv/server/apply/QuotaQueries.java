@@ -8,11 +8,11 @@ import io.ratiskv.server.queue.SenderTotals;
 import java.util.List;
 
 /** Reports how much of each quota is used. Thread: any; never waits for an entry. */
-public final class QuotaAnswers {
+public final class QuotaQueries {
     private final Tables tables;
     private final SenderTotals senders;
 
-    QuotaAnswers(Tables tables) {
+    QuotaQueries(Tables tables) {
         this.tables = tables;
         this.senders = tables.queues().view().senders();
     }

@@ -11,8 +11,8 @@ import java.util.List;
  * Placeholders for the responses to commands that were executed before this member restarted. No client is waiting for
  * them.
  */
-final class LostAnswers {
-    private LostAnswers() {}
+final class LostResponses {
+    private LostResponses() {}
 
     /** A list of {@code count} placeholders, to which the entry's other responses may be added. */
     static List<byte[]> of(int count) {
