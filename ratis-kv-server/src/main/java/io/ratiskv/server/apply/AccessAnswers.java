@@ -62,11 +62,11 @@ public final class AccessAnswers implements StateFacts {
     private @Nullable Error notOwned(Permissions now, long user, Request request) {
         if (request.hasLeaseTimeToLive()) {
             long lease = request.getLeaseTimeToLive().getId();
-            return now.mayUse(user, look(() -> leases.ownerOf(lease))) ? null : Rejections.leaseNotFound(lease);
+            return now.mayUse(user, underLock(() -> leases.ownerOf(lease))) ? null : Rejections.leaseNotFound(lease);
         }
         if (request.hasResolve()) {
             long session = request.getResolve().getSessionId();
-            return now.mayUse(user, look(() -> tables.sessions().ownerOf(session)))
+            return now.mayUse(user, underLock(() -> tables.sessions().ownerOf(session)))
                     ? null
                     : Error.newBuilder()
                             .setCode(ErrorCode.SESSION_NOT_FOUND)
@@ -76,7 +76,7 @@ public final class AccessAnswers implements StateFacts {
         return null;
     }
 
-    private <T> T look(Supplier<T> question) {
+    private <T> T underLock(Supplier<T> question) {
         writer.lock();
         try {
             return question.get();
@@ -87,16 +87,16 @@ public final class AccessAnswers implements StateFacts {
 
     @Override
     public @Nullable String queueOfDelivery(long token) {
-        return look(() -> queues.queueOfDelivery(token));
+        return underLock(() -> queues.queueOfDelivery(token));
     }
 
     @Override
     public @Nullable String queueOfConsumer(long consumer) {
-        return look(() -> queues.queueOfConsumer(consumer));
+        return underLock(() -> queues.queueOfConsumer(consumer));
     }
 
     @Override
     public List<byte[]> keysOfLease(long lease) {
-        return look(() -> leases.exists(lease) ? leases.keysOf(lease) : List.of());
+        return underLock(() -> leases.exists(lease) ? leases.keysOf(lease) : List.of());
     }
 }

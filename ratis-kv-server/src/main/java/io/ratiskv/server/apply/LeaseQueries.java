@@ -40,7 +40,7 @@ public final class LeaseQueries {
         this.access = tables.access();
     }
 
-    private <T> T look(Supplier<T> question) {
+    private <T> T underLock(Supplier<T> question) {
         writer.lock();
         try {
             return question.get();
@@ -55,7 +55,7 @@ public final class LeaseQueries {
      * @param nowMillis what log time is at most; what was applied counts as well
      */
     public Optional<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request, long nowMillis) {
-        return look(() -> leases.find(request.getId()).map(lease -> {
+        return underLock(() -> leases.find(request.getId()).map(lease -> {
             LeaseTimeToLiveResponse.Builder response =
                     LeaseTimeToLiveResponse.newBuilder().setLease(status(lease, now(nowMillis)));
             if (request.getKeys()) {
@@ -89,7 +89,7 @@ public final class LeaseQueries {
     /** The protected ranges that the caller may see. */
     public ProtectedRangesResponse protectedRanges(Caller caller) {
         ProtectedRangesResponse.Builder response = ProtectedRangesResponse.newBuilder();
-        var all = look(fences::list);
+        var all = underLock(fences::list);
         Visibility visible = access.permissions().visibility(caller);
         all.stream()
                 .filter(range -> visible.showsProtectedRange(KeyInterval.of(range.key(), range.rangeEnd())))

@@ -66,7 +66,7 @@ public final class QueueQueries {
         this.logTime = logTime;
     }
 
-    private <T> T look(Supplier<T> question) {
+    private <T> T underLock(Supplier<T> question) {
         writer.lock();
         try {
             return question.get();
@@ -84,7 +84,7 @@ public final class QueueQueries {
     public TakeResponse take(TakeRequest request) {
         TakeResponse.Builder response = TakeResponse.newBuilder();
         Set<Long> gone = new TreeSet<>(request.getTokensList());
-        List<MessageInfo> held = look(() -> {
+        List<MessageInfo> held = underLock(() -> {
             // This member has not applied the latest ones yet: the client was sent them by one that is ahead.
             gone.removeIf(token -> token > queues.lastToken() || queues.holds(request.getConsumer(), token));
             response.setUnknown(!queues.isConsumer(request.getConsumer()));
@@ -135,7 +135,7 @@ public final class QueueQueries {
     public QueueListResponse list(QueueListRequest request, Caller caller, long nowMillis) {
         int limit = limit(request.getLimit(), PAGE_MAX);
         // Read one more than the limit, to know whether more follow.
-        List<QueueInfo> found = look(() -> queues.queues(
+        List<QueueInfo> found = underLock(() -> queues.queues(
                 request.getAfter(), limit + 1, access.permissions().visibility(caller)::showsQueue));
         QueueListResponse.Builder response = QueueListResponse.newBuilder().setMore(found.size() > limit);
         long now = now(nowMillis);
@@ -146,7 +146,7 @@ public final class QueueQueries {
     /** One queue with its consumers; empty if there is none. */
     public Optional<QueueStatusResponse> status(QueueStatusRequest request, long nowMillis) {
         String name = request.getQueue();
-        return look(() -> queues.find(name).map(queue -> {
+        return underLock(() -> queues.find(name).map(queue -> {
             long now = now(nowMillis);
             QueueStatusResponse.Builder response =
                     QueueStatusResponse.newBuilder().setStatus(QueueMessages.status(queue, now));
@@ -169,7 +169,7 @@ public final class QueueQueries {
     /** A page of a queue's messages; empty if there is no such queue. */
     public Optional<PeekResponse> peek(PeekRequest request, long nowMillis) {
         int limit = limit(request.getLimit(), PEEKED);
-        Optional<List<MessageInfo>> found = look(() -> queues.find(request.getQueue())
+        Optional<List<MessageInfo>> found = underLock(() -> queues.find(request.getQueue())
                 .map(queue -> queues.messages(request.getQueue(), request.getAfterId(), limit + 1)));
         return found.map(messages -> {
             PeekResponse.Builder response = PeekResponse.newBuilder().setMore(messages.size() > limit);
@@ -225,7 +225,7 @@ public final class QueueQueries {
 
     /** Queues with dead letters, then those with the most messages. */
     public List<QueueStatus> largest(int limit, long nowMillis) {
-        List<QueueInfo> found = look(() -> queues.largest(limit));
+        List<QueueInfo> found = underLock(() -> queues.largest(limit));
         long now = now(nowMillis);
         return found.stream().map(queue -> QueueMessages.status(queue, now)).toList();
     }

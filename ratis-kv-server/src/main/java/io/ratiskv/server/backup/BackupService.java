@@ -49,7 +49,7 @@ public final class BackupService {
     private final SaveRate rate;
     private final LastStreamed lastStreamed;
     /** One permit for each copy that is or may soon be on disk, including abandoned ones. */
-    private final Semaphore places;
+    private final Semaphore permits;
 
     private final ReentrantLock lock = new ReentrantLock();
     /** Those that are being made, too. */
@@ -72,8 +72,8 @@ public final class BackupService {
         this.time = time;
         this.rate = new SaveRate(limits.bytesPerSecond(), time.nanos());
         this.lastStreamed = new LastStreamed(home.resolve(LAST_STREAMED));
-        this.places = new Semaphore(limits.openMax());
-        copier.execute(this::lookAtWhatIsThere);
+        this.permits = new Semaphore(limits.openMax());
+        copier.execute(this::recoverDirectory);
     }
 
     /** Handles one step of a backup. The future fails with {@link BackupRefused}, or with the source's exception. */
@@ -131,7 +131,7 @@ public final class BackupService {
             if (noSpace.isPresent()) {
                 throw BackupRefused.noSpace(noSpace.get().message());
             }
-            if (!places.tryAcquire()) {
+            if (!permits.tryAcquire()) {
                 throw BackupRefused.tooMany(limits.openMax());
             }
             copies.put(id, copy);
@@ -143,7 +143,7 @@ public final class BackupService {
         copy.whenComplete((made, failure) -> {
             if (failure != null) {
                 copies.remove(id, copy);
-                places.release();
+                permits.release();
             }
         });
         try {
@@ -167,7 +167,7 @@ public final class BackupService {
         try {
             Files.createDirectories(home);
             OpenBackup backup =
-                    OpenBackup.of(directory, source.copy(directory).setId(id), time, bytes -> goOn(id, bytes));
+                    OpenBackup.of(directory, source.copy(directory).setId(id), time, bytes -> throttle(id, bytes));
             LOG.info(
                     "Backup {} holds revision {}, log entry {}, {} files.",
                     id,
@@ -184,7 +184,7 @@ public final class BackupService {
     /**
      * A copy in progress uses as much disk space as a finished one, and also occupies the thread that deletes copies.
      */
-    private void goOn(String id, int bytes) {
+    private void throttle(String id, int bytes) {
         var noSpace = source.noSpace();
         if (noSpace.isPresent()) {
             throw BackupRefused.noSpace(noSpace.get().message());
@@ -209,10 +209,10 @@ public final class BackupService {
             return CompletableFuture.failedFuture(refused);
         }
         CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
-        CompletableFuture<BackupResponse> underWay = pieces.putIfAbsent(request, answer);
-        if (underWay != null) {
+        CompletableFuture<BackupResponse> inFlight = pieces.putIfAbsent(request, answer);
+        if (inFlight != null) {
             // A retry of a waiting request: the piece is read and counted only once.
-            return underWay;
+            return inFlight;
         }
         answer.whenComplete((piece, failure) -> pieces.remove(request, answer));
         OptionalLong wait = rate.takeWithin(wanted, time.nanos(), PIECE_WAIT_NANOS_MAX);
@@ -262,7 +262,7 @@ public final class BackupService {
                 try {
                     copier.execute(() -> {
                         delete(made.directory());
-                        places.release();
+                        permits.release();
                     });
                 } catch (RejectedExecutionException stopping) {
                     LOG.debug("Backup {} is deleted at the next start.", id, stopping);
@@ -299,7 +299,7 @@ public final class BackupService {
         }
     }
 
-    private void lookAtWhatIsThere() {
+    private void recoverDirectory() {
         if (!Files.isDirectory(home)) {
             return;
         }

@@ -52,7 +52,7 @@ public final class LogClock {
             return;
         }
         if (status.term() <= term) {
-            look();
+            sample();
             return;
         }
         // A ready leader has applied an entry of its own term, hence every stamp of every earlier term.
@@ -71,7 +71,7 @@ public final class LogClock {
         return baseMs + countedNanos / NANOS_PER_MS;
     }
 
-    private void look() {
+    private void sample() {
         long now = nanoTime.getAsLong();
         long step = now - seenNanos;
         if (step < 0 && step >= -stepMaxNanos) {

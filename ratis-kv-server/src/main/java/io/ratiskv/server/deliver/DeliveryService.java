@@ -73,7 +73,7 @@ public final class DeliveryService {
             before.answer(TakeResponse.getDefaultInstance());
         }
         alarm.by(deadlineNanos);
-        next.look();
+        next.poll();
         Refusal closed = shutDown;
         if (closed != null) {
             next.refuse(closed);
@@ -85,7 +85,7 @@ public final class DeliveryService {
         for (long consumer : consumers) {
             Waiting request = waiting.get(consumer);
             if (request != null) {
-                request.look();
+                request.poll();
             }
         }
     }
@@ -137,7 +137,7 @@ public final class DeliveryService {
             this.reply = reply;
         }
 
-        void look() {
+        void poll() {
             if (changes.getAndIncrement() > 0) {
                 return;
             }
@@ -160,7 +160,7 @@ public final class DeliveryService {
                         refuse(forbidden);
                     } else if (response.getUnknown() && !fresh) {
                         // It may have been opened a moment ago, at a member that is ahead of this one.
-                        barrier.whenFresh(deadlineNanos, this::lookAgain, this::refuse);
+                        barrier.whenFresh(deadlineNanos, this::pollAgain, this::refuse);
                     } else if (response.getMessagesCount() > 0
                             || response.getGoneCount() > 0
                             || response.getUnknown()) {
@@ -176,9 +176,9 @@ public final class DeliveryService {
             }
         }
 
-        private void lookAgain() {
+        private void pollAgain() {
             fresh = true;
-            look();
+            poll();
         }
 
         void answer(TakeResponse response) {

@@ -24,12 +24,12 @@ public interface AddressProbe {
         private final @Nullable String leaderAddress;
 
         /**
-         * @param lastWord whether the member that is responsible for the request refused it
+         * @param isFinal whether the member that is responsible for the request refused it
          * @param leaderAddress the member to ask instead, if known
          */
-        public NotAnswered(String why, boolean lastWord, @Nullable String leaderAddress) {
+        public NotAnswered(String why, boolean isFinal, @Nullable String leaderAddress) {
             super(why, null, false, false);
-            this.isFinal = lastWord;
+            this.isFinal = isFinal;
             this.leaderAddress = leaderAddress;
         }
 

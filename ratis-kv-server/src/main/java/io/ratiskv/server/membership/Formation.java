@@ -135,7 +135,7 @@ public final class Formation {
             noteOnce("To form the cluster, this member waits for " + String.join(", ", missing) + ".");
             return Optional.empty();
         }
-        List<GroupMember> all = everybody(answers);
+        List<GroupMember> all = allMembers(answers);
         boolean agreed = all.equals(proposal)
                 && answers.values().stream()
                         .allMatch(answer -> proposedBy(answer).equals(all));
@@ -165,7 +165,7 @@ public final class Formation {
         return new Decision(withUs ? group : List.of());
     }
 
-    private List<GroupMember> everybody(Map<String, IdentifyResponse> answers) {
+    private List<GroupMember> allMembers(Map<String, IdentifyResponse> answers) {
         return peers.stream()
                 .map(peer -> peer.name().equals(self.name())
                         ? peer.as(self.id())

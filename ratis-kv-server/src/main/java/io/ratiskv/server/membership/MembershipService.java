@@ -181,12 +181,12 @@ public final class MembershipService {
         // The member to remove is the leader. Another leader removes it, so that the cluster always has one.
         return answering(plan.from()).thenCompose(alive -> {
             plan.requireQuorum(alive);
-            List<GroupMember> heirs = plan.to().stream()
+            List<GroupMember> successors = plan.to().stream()
                     .filter(m -> alive.contains(m.id().raftId()))
                     .toList();
-            GroupMember heir = heirs.get(changes.failedHandOvers() % heirs.size());
-            String what = "moving leadership from " + name + ", which is to be removed, to " + heir.name();
-            changes.startHandOver(request, what, () -> group.transferLeadership(heir.id(), HAND_OVER));
+            GroupMember successor = successors.get(changes.failedHandOvers() % successors.size());
+            String what = "moving leadership from " + name + ", which is to be removed, to " + successor.name();
+            changes.startHandOver(request, what, () -> group.transferLeadership(successor.id(), HAND_OVER));
             return CompletableFuture.completedFuture(answer(false, what).build());
         });
     }

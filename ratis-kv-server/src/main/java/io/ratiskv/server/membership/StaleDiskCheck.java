@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class StaleDiskCheck {
     /** The total time to wait for the other members. */
-    static final Duration PATIENCE = Duration.ofSeconds(2);
+    static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final AddressProbe others;
     private final List<String> endpoints;
@@ -31,7 +31,7 @@ public final class StaleDiskCheck {
     }
 
     /**
-     * Polls all other members. Blocks for at most {@link #PATIENCE}.
+     * Polls all other members. Blocks for at most {@link #TIMEOUT}.
      *
      * @param logEnd the index of the last entry on the disk
      * @return a description of the conflict, if another member knows that this one committed more than the disk holds
@@ -42,7 +42,7 @@ public final class StaleDiskCheck {
         CompletableFuture<Void> all = CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new));
         // Completes with the responses received by then; a failure counts as no response.
         all.handle((ok, silent) -> true)
-                .completeOnTimeout(false, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         return asked.stream()
                 .filter(answer -> answer.isDone() && !answer.isCompletedExceptionally())

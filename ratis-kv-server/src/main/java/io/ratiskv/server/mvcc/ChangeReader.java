@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangeReader {
     /** The changes that one page scans, wanted or not, before it pauses. A revision is always scanned to its end. */
-    static final int LOOKS_MAX = 8_192;
+    static final int SCANNED_MAX = 8_192;
 
     /** Likewise, the bytes of changes that one page scans before it pauses. */
-    static final long LOOKED_BYTES_MAX = 16 * 1024 * 1024;
+    static final long SCANNED_BYTES_MAX = 16 * 1024 * 1024;
 
     private final MvccStore mvcc;
 
@@ -55,7 +55,7 @@ public final class ChangeReader {
             if (query.interval().isSingle() && isQuiet(frozen, query.interval().from(), from.revision())) {
                 return new ChangePage(List.of(), HistoryPosition.after(last), false);
             }
-            RecentSlice known = mvcc.recent().slice(query.interval(), from, last, LOOKS_MAX);
+            RecentSlice known = mvcc.recent().slice(query.interval(), from, last, SCANNED_MAX);
             try (Walk walk = new Walk(frozen, query, last, pageBytes);
                     ChangeCursor changes = new ChangeCursor(frozen, from, known)) {
                 return walk.from(from, changes);
@@ -76,8 +76,8 @@ public final class ChangeReader {
         private final int pageBytes;
         private final List<KeyEvent> events = new ArrayList<>();
         private long bytes;
-        private int looked;
-        private long lookedBytes;
+        private int scanned;
+        private long scannedBytes;
         private final History history;
 
         Walk(StoreSnapshot frozen, ChangeQuery query, long last, int pageBytes) {
@@ -94,7 +94,7 @@ public final class ChangeReader {
                 if (position.revision() > last) {
                     break;
                 }
-                boolean enough = looked++ >= LOOKS_MAX || lookedBytes >= LOOKED_BYTES_MAX;
+                boolean enough = scanned++ >= SCANNED_MAX || scannedBytes >= SCANNED_BYTES_MAX;
                 if (enough && !isReporting(position.revision())) {
                     return new ChangePage(events, position, false);
                 }
@@ -143,7 +143,7 @@ public final class ChangeReader {
 
         private @Nullable KeyEvent wanted(HistoryPosition position, ChangeCursor changes) {
             ChangeHead change = changes.head();
-            lookedBytes += change.rowBytes();
+            scannedBytes += change.rowBytes();
             if (!query.wants(change.deletes())) {
                 return null;
             }

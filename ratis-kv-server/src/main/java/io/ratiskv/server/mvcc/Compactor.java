@@ -58,7 +58,7 @@ final class Compactor {
         NavigableMap<byte[], Long> gone = new TreeMap<>(Arrays::compareUnsigned);
         byte[] from = position;
         byte[] next = from;
-        int looked = 0;
+        int scanned = 0;
         boolean more = false;
         ChangeHead change = new ChangeHead();
         try (StoreCursor changes = store.cursor(Family.CHANGES)) {
@@ -68,7 +68,7 @@ final class Compactor {
                 if (revision > compactRevision) {
                     break;
                 }
-                if (looked == changesMax || batch.sizeBytes() >= BATCH_BYTES_MAX || gone.size() == GONE_MAX) {
+                if (scanned == changesMax || batch.sizeBytes() >= BATCH_BYTES_MAX || gone.size() == GONE_MAX) {
                     more = true;
                     break;
                 }
@@ -78,14 +78,14 @@ final class Compactor {
                     gone.put(change.key(), revision);
                 }
                 next = Arrays.copyOf(at, at.length + 1); // the key that follows directly
-                looked++;
+                scanned++;
             }
         }
-        if (looked > 0) {
+        if (scanned > 0) {
             batch.deleteRange(Family.CHANGES, from, next);
             write(batch, gone, writer);
             position = next;
-            forgotten.add(looked);
+            forgotten.add(scanned);
         }
         if (!more) {
             doneUpTo = compactRevision;

@@ -25,9 +25,9 @@ final class EmptyRangeFinder {
     }
 
     /** Continues the scan. */
-    void look() {
+    void step() {
         if (!wasEverywhere) {
-            goOn();
+            continueScan();
         }
         int steps = 0;
         for (byte[] key = mvcc.empty().hint(); key != null; key = mvcc.empty().hint()) {
@@ -43,7 +43,7 @@ final class EmptyRangeFinder {
         }
     }
 
-    private void goOn() {
+    private void continueScan() {
         // Asked first: the state that is walked over is not older. Writers need not wait for one that is up to date.
         EmptyRun run = mvcc.runOverWritten();
         try (VersionScanner all = scan(mvcc.store().written(), position, run)) {

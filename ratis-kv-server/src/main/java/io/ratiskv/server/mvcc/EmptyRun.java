@@ -44,7 +44,7 @@ final class EmptyRun {
     /** Starts the scan, and returns the key at which to start. */
     byte[] begin(byte[] key) {
         startAt(key);
-        byte[] further = goesOn(key);
+        byte[] further = skipFrom(key);
         return further == null ? key : further;
     }
 
@@ -65,7 +65,7 @@ final class EmptyRun {
         if (rows % RECORDED_ROWS == 0) {
             record();
         }
-        return goesOn(key);
+        return skipFrom(key);
     }
 
     /** The walk has come to a key that exists, or to its end. */
@@ -83,7 +83,7 @@ final class EmptyRun {
         rows = 0;
     }
 
-    private byte @Nullable [] goesOn(byte[] key) {
+    private byte @Nullable [] skipFrom(byte[] key) {
         EmptyRange.End known = ranges.end(key, revision);
         if (known == null) {
             return null;

@@ -26,8 +26,8 @@ final class HistoryIndex {
     /** Whether a state needs an index row. A command that writes a key twice produces one state and skips a version. */
     static boolean isDue(@Nullable KeyVersion before, KeyVersion state) {
         long versionBefore = before == null ? 0 : before.version();
-        boolean beganAnew = state.version() <= versionBefore;
-        return state.isTombstone() || beganAnew || state.version() / EVERY > versionBefore / EVERY;
+        boolean recreated = state.version() <= versionBefore;
+        return state.isTombstone() || recreated || state.version() / EVERY > versionBefore / EVERY;
     }
 
     static void put(StoreBatch batch, KeyVersion state) {

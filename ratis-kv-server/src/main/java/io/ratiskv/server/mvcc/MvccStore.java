@@ -172,7 +172,7 @@ public final class MvccStore {
     public boolean scrub(int changesMax, Lock writer) {
         boolean more = compactor.scrub(counters.compactRevision(), changesMax, writer);
         if (!more) {
-            finder.look();
+            finder.step();
         }
         return more;
     }

@@ -41,7 +41,7 @@ final class NewestStates implements DeferredRows {
     static final int ENTRY_BYTES = 136;
 
     /** The number of keys inspected for one eviction; the last of them is evicted even if it was used. */
-    private static final int LOOKS_MAX = 16;
+    private static final int INSPECTED_MAX = 16;
 
     /** Of the memory, for keys on probation. */
     static final int PROBATION_PART = 16;
@@ -214,7 +214,7 @@ final class NewestStates implements DeferredRows {
 
     /** Whether one went; not so if all that were looked at wait to be written. */
     private boolean dropOne() {
-        for (int looks = 1; looks <= LOOKS_MAX; looks++) {
+        for (int inspected = 1; inspected <= INSPECTED_MAX; inspected++) {
             KnownKey next;
             synchronized (turn) {
                 next = turn.pollFirst();
@@ -222,7 +222,7 @@ final class NewestStates implements DeferredRows {
             if (next == null) {
                 return false;
             }
-            if ((looks == LOOKS_MAX || !next.forgetUse()) && isDropped(next)) {
+            if ((inspected == INSPECTED_MAX || !next.forgetUse()) && isDropped(next)) {
                 bytes.addAndGet(next.growthBytes());
                 return true;
             }

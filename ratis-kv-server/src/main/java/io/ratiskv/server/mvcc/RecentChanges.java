@@ -96,10 +96,10 @@ final class RecentChanges {
      * Where the interval's keys have changed, from a place in history on.
      *
      * @param upTo last revision to look at
-     * @param looksMax changes to look at; a revision is looked through whole
+     * @param scannedMax changes to look at; a revision is looked through whole
      * @return null if this does not reach back so far
      */
-    synchronized @Nullable RecentSlice slice(KeyInterval interval, HistoryPosition from, long upTo, int looksMax) {
+    synchronized @Nullable RecentSlice slice(KeyInterval interval, HistoryPosition from, long upTo, int scannedMax) {
         if (from.revision() <= since) {
             return null;
         }
@@ -109,7 +109,7 @@ final class RecentChanges {
         int event = 0;
         for (long i = first; i < next && revisions[at(i)] <= upTo; i++) {
             boolean begins = revisions[at(i)] != revision;
-            if (begins && (i - first >= looksMax || wanted.size() >= SLICE_MAX)) {
+            if (begins && (i - first >= scannedMax || wanted.size() >= SLICE_MAX)) {
                 return new RecentSlice(wanted, new HistoryPosition(revisions[at(i)], 0));
             }
             event = begins ? 0 : event;

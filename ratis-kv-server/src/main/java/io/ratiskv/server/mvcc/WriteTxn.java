@@ -176,12 +176,12 @@ public final class WriteTxn {
         return new VersionScanner(store, interval, revision, overlay, mvcc.run(revision));
     }
 
-    /** Passes the keys of the interval that exist to {@code goOn}, ascending, until it returns false. Charges no command. */
-    public void visit(KeyInterval interval, Predicate<KeyVersion> goOn) {
+    /** Passes the keys of the interval that exist to {@code visitor}, ascending, until it returns false. Charges no command. */
+    public void visit(KeyInterval interval, Predicate<KeyVersion> visitor) {
         try (VersionScanner scanner = scan(interval, NEWEST)) {
             boolean wanted = true;
             while (wanted && scanner.next()) {
-                wanted = goOn.test(scanner.get());
+                wanted = visitor.test(scanner.get());
             }
         }
     }

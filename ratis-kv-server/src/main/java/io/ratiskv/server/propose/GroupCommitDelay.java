@@ -38,15 +38,15 @@ final class GroupCommitDelay {
      * @param waiting the number of writes already waiting, which do not count as returning callers
      */
     synchronized Duration answered(int writes, int waiting, long tookNanos, long nowNanos) {
-        long patience = writes < 2 ? 0 : Math.min(maxNanos, tookNanos / part);
-        awaited = patience > 0 ? waiting + writes : 0;
-        untilNanos = nowNanos + patience;
-        learnt = patience == 0;
-        return Duration.ofNanos(patience);
+        long delay = writes < 2 ? 0 : Math.min(maxNanos, tookNanos / part);
+        awaited = delay > 0 ? waiting + writes : 0;
+        untilNanos = nowNanos + delay;
+        learnt = delay == 0;
+        return Duration.ofNanos(delay);
     }
 
     /** Whether the waiting writes, which could be proposed now, should keep waiting for others. */
-    synchronized boolean goesOn(int waiting, long nowNanos) {
+    synchronized boolean keepsWaiting(int waiting, long nowNanos) {
         boolean all = waiting >= awaited;
         if (!all && nowNanos - untilNanos < 0) {
             return true;

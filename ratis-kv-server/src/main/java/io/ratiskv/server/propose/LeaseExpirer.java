@@ -45,7 +45,7 @@ public final class LeaseExpirer {
     private final Supplier<Schedule> schedule;
     private final LongSupplier nanoTime;
     private final Alarm alarm;
-    private final AtomicBoolean underWay = new AtomicBoolean();
+    private final AtomicBoolean inFlight = new AtomicBoolean();
 
     /**
      * The times of the applied state, in milliseconds of log time; {@code Long.MAX_VALUE} means never.
@@ -94,7 +94,7 @@ public final class LeaseExpirer {
         boolean due = time >= deadline || (cleanupIsDue && next.cleanupMillis() <= next.appliedMillis());
         Duration interval = deadline != Long.MAX_VALUE || cleanupIsDue ? WRITTEN_EVERY : IDLE_WRITTEN_EVERY;
         boolean stale = time - next.appliedMillis() >= interval.toMillis();
-        if ((due || stale) && underWay.compareAndSet(false, true)) {
+        if ((due || stale) && inFlight.compareAndSet(false, true)) {
             // Start from a completed stage, so that a synchronous exception also clears the in-flight state.
             CompletableFuture.completedFuture(writes)
                     .thenCompose(WriteBatcher::passTime)
@@ -103,7 +103,7 @@ public final class LeaseExpirer {
     }
 
     private void settled(boolean due, boolean applied) {
-        underWay.set(false);
+        inFlight.set(false);
         if (due && applied) {
             writes.requestIdleCommit(); // Followers and their watches learn of the expiry immediately.
             tick();

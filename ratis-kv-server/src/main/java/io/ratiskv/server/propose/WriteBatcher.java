@@ -279,7 +279,7 @@ public final class WriteBatcher implements AutoCloseable {
             alarm.by(now + tooSoon);
             return false;
         }
-        return !groupCommitDelay.goesOn(count, now);
+        return !groupCommitDelay.keepsWaiting(count, now);
     }
 
     // Writes take precedence and also advance log time, so this uses only the capacity that they leave.
@@ -362,10 +362,10 @@ public final class WriteBatcher implements AutoCloseable {
     private void delayNextEntry(InFlightWindow.Flight flight, @Nullable Throwable failure) {
         long now = nanoTime.getAsLong();
         int answered = failure == null ? flight.writes.size() : 0;
-        Duration patience = groupCommitDelay.answered(answered, waiting.size(), flight.ageNanos(now), now);
-        if (!patience.isZero() && window.hasCapacity()) {
+        Duration delay = groupCommitDelay.answered(answered, waiting.size(), flight.ageNanos(now), now);
+        if (!delay.isZero() && window.hasCapacity()) {
             try {
-                propose.after(patience, this::wakeUp);
+                propose.after(delay, this::wakeUp);
             } catch (RejectedExecutionException e) {
                 shutDown();
             }

@@ -49,7 +49,7 @@ final class WriteIntake {
         }
         if (!isTakenInTime(write)) {
             return Optional.of(
-                    Refusal.overloaded("more writes wait on this member than can be done in time", 0, comeBackAfter()));
+                    Refusal.overloaded("more writes wait on this member than can be done in time", 0, retryDelay()));
         }
         if (!waiting.offer(write)) {
             return Optional.of(Refusal.overloaded(
@@ -87,7 +87,7 @@ final class WriteIntake {
     }
 
     // The time until the current queue has drained. An earlier retry would be refused again, which also costs time.
-    private Duration comeBackAfter() {
+    private Duration retryDelay() {
         Duration expected = Duration.ofNanos(expectedWaitNanos());
         return expected.compareTo(limits.retryAfter()) > 0 ? expected : limits.retryAfter();
     }

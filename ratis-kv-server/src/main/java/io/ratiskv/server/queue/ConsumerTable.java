@@ -35,7 +35,7 @@ final class ConsumerTable {
             add(asked);
         } else {
             known.prefetch = asked.prefetch;
-            known.queue.look(known);
+            known.queue.updateCapacity(known);
         }
         rows.changed(known == null ? asked : known);
     }
@@ -43,7 +43,7 @@ final class ConsumerTable {
     void add(Consumer consumer) {
         byId.put(consumer.id, consumer);
         byLease.computeIfAbsent(consumer.lease, any -> new TreeMap<>()).put(consumer.id, consumer);
-        consumer.queue.look(consumer);
+        consumer.queue.updateCapacity(consumer);
     }
 
     void remove(Consumer consumer) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageGroups {
     /** Groups that are looked at to find those that are stuck: others are held because a consumer has their message. */
-    private static final int LOOKED_AT_MAX = 10_000;
+    private static final int SCANNED_MAX = 10_000;
 
     private final NavigableSet<QueuedMessage> ready = new TreeSet<>(QueuedMessage.BY_GROUP);
     private final NavigableMap<String, Hold> holds = new TreeMap<>();
@@ -98,9 +98,9 @@ final class MessageGroups {
     /** The first of those that are {@link #stuck}. */
     List<StuckGroup> stuck(int limit) {
         List<StuckGroup> found = new ArrayList<>();
-        int looked = 0;
+        int scanned = 0;
         for (Map.Entry<String, Hold> held : holds.entrySet()) {
-            if (found.size() >= limit || looked++ >= LOOKED_AT_MAX) {
+            if (found.size() >= limit || scanned++ >= SCANNED_MAX) {
                 break;
             }
             if (held.getValue().isStuck()) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One queue: its messages in delivery order, and its consumers.
  *
- * <p>Invariant: each message is in exactly one of {@code line}, {@code blocked}, {@code delayed} and {@code out}.
- * {@code line} contains only immediately deliverable messages, so blocked groups add no cost for the others.
+ * <p>Invariant: each message is in exactly one of {@code deliverable}, {@code blocked}, {@code delayed} and {@code out}.
+ * {@code deliverable} contains only immediately deliverable messages, so blocked groups add no cost for the others.
  */
 final class MessageQueue {
     static final int PRIORITY_MAX = 9;
@@ -28,7 +28,7 @@ final class MessageQueue {
     final QueueCounters counters = new QueueCounters();
 
     /** The deliverable messages: those without a group, and the first of each group that is not held. */
-    private final NavigableSet<QueuedMessage> line = new TreeSet<>(QueuedMessage.BY_PRIORITY);
+    private final NavigableSet<QueuedMessage> deliverable = new TreeSet<>(QueuedMessage.BY_PRIORITY);
 
     /** Ready, but others of their group go before. */
     private final NavigableSet<QueuedMessage> blocked = new TreeSet<>(QueuedMessage.BY_ID);
@@ -77,7 +77,7 @@ final class MessageQueue {
     }
 
     int ready() {
-        return line.size() + blocked.size();
+        return deliverable.size() + blocked.size();
     }
 
     /** Of the ready ones: those that wait for others of their group. */
@@ -147,7 +147,7 @@ final class MessageQueue {
     private void leave(QueuedMessage message) {
         switch (message.state) {
             case READY -> {
-                if (!line.remove(message)) {
+                if (!deliverable.remove(message)) {
                     blocked.remove(message);
                 }
                 groups.remove(message);
@@ -160,20 +160,20 @@ final class MessageQueue {
         }
         if (message.hasGroup()) {
             groups.release(message);
-            goOn(message.group);
+            promoteFirst(message.group);
         }
     }
 
     private void becomesReady(QueuedMessage message) {
         if (!message.hasGroup()) {
-            line.add(message);
+            deliverable.add(message);
             return;
         }
         boolean held = groups.isHeld(message.group);
         QueuedMessage before = held ? null : groups.first(message.group);
         groups.add(message);
         if (!held && (before == null || message.id < before.id)) {
-            line.add(message);
+            deliverable.add(message);
             block(before);
         } else {
             blocked.add(message);
@@ -189,16 +189,16 @@ final class MessageQueue {
 
     private void block(@Nullable QueuedMessage first) {
         if (first != null) {
-            line.remove(first);
+            deliverable.remove(first);
             blocked.add(first);
         }
     }
 
     /** The group's first message may have changed. */
-    private void goOn(String group) {
+    private void promoteFirst(String group) {
         QueuedMessage first = groups.first(group);
         if (first != null && blocked.remove(first)) {
-            line.add(first);
+            deliverable.add(first);
         }
     }
 
@@ -211,13 +211,13 @@ final class MessageQueue {
     /** The dead letter was deleted or redriven. */
     void releaseFromDead(String group) {
         groups.holdForDead(group, -1);
-        goOn(group);
+        promoteFirst(group);
     }
 
     /** What is handed out next; null if there is nothing to hand out. */
     @Nullable
     QueuedMessage next() {
-        return line.isEmpty() ? null : line.first();
+        return deliverable.isEmpty() ? null : deliverable.first();
     }
 
     /**
@@ -226,8 +226,8 @@ final class MessageQueue {
      */
     long readySinceMillis() {
         long since = QueuedMessage.NEVER;
-        for (int priority = 0; priority <= PRIORITY_MAX && !line.isEmpty(); priority++) {
-            QueuedMessage first = line.ceiling(mark(priority, "", 0));
+        for (int priority = 0; priority <= PRIORITY_MAX && !deliverable.isEmpty(); priority++) {
+            QueuedMessage first = deliverable.ceiling(mark(priority, "", 0));
             since = first == null ? since : Math.min(since, first.sinceMillis);
         }
         return since;
@@ -247,8 +247,8 @@ final class MessageQueue {
 
     private MergedById waitingFrom(long firstId) {
         MergedById waiting = new MergedById();
-        for (int priority = 0; priority <= PRIORITY_MAX && !line.isEmpty(); priority++) {
-            waiting.add(line.subSet(mark(priority, "", firstId), mark(priority, "", Long.MAX_VALUE)));
+        for (int priority = 0; priority <= PRIORITY_MAX && !deliverable.isEmpty(); priority++) {
+            waiting.add(deliverable.subSet(mark(priority, "", firstId), mark(priority, "", Long.MAX_VALUE)));
         }
         waiting.add(blocked.tailSet(mark(0, "", firstId)));
         waiting.add(delayed.tailSet(mark(0, "", firstId)));
@@ -273,11 +273,11 @@ final class MessageQueue {
 
     /** Whether a message and a consumer that can take it are waiting for each other. */
     boolean canHandOut() {
-        return !paused && !line.isEmpty() && consumerFor(line.first()) != null;
+        return !paused && !deliverable.isEmpty() && consumerFor(deliverable.first()) != null;
     }
 
     /** Updates whether a consumer has capacity: it is new, or has got or lost messages. */
-    void look(Consumer consumer) {
+    void updateCapacity(Consumer consumer) {
         if (consumer.hasEnded()) {
             return;
         }

@@ -155,7 +155,7 @@ final class MessageTable {
         if (consumer != null) {
             out.put(message.token, message);
             consumer.add(message);
-            consumer.queue.look(consumer);
+            consumer.queue.updateCapacity(consumer);
         }
     }
 
@@ -221,7 +221,7 @@ final class MessageTable {
             return null;
         }
         QueuedMessage started = consumer.remove(message);
-        consumer.queue.look(consumer);
+        consumer.queue.updateCapacity(consumer);
         return started;
     }
 
@@ -524,7 +524,7 @@ final class MessageTable {
         queue.change(message, MessageState.OUT);
         message.sinceMillis = nowMillis;
         wakeAt(message, later(nowMillis, queue.settings.handlerMillis()));
-        queue.look(consumer);
+        queue.updateCapacity(consumer);
         queue.lastServed = consumer.id;
         rows.changed(queue);
         rows.changed(message);

@@ -55,7 +55,7 @@ final class DirectLogAppender extends KvLogAppender {
     private static final long PROBE_MILLIS = 1_000;
 
     /** More entries than are proposed at a time, but few enough to be in memory. */
-    private static final long AT_ONCE_ENTRIES_MAX = 16;
+    private static final long INLINE_ENTRIES_MAX = 16;
 
     private final FollowerLink entries;
     private final FollowerLink heartbeats;
@@ -63,7 +63,7 @@ final class DirectLogAppender extends KvLogAppender {
     private final long heartbeatMillis;
     private final GrpcServerMetrics metrics;
     private final Timekeeper latency;
-    private final InFlightRequests unanswered = new InFlightRequests();
+    private final InFlightRequests inFlight = new InFlightRequests();
     private final ReentrantLock turn = new ReentrantLock();
     /** The connection for entries; null while they are sent over gRPC. */
     private volatile @Nullable FollowerConnection connection;
@@ -119,7 +119,7 @@ final class DirectLogAppender extends KvLogAppender {
         if (snapshot != null) {
             turn.lock();
             try {
-                unanswered.forget();
+                inFlight.forget();
             } finally {
                 turn.unlock();
             }
@@ -142,7 +142,7 @@ final class DirectLogAppender extends KvLogAppender {
             if (heartbeat || getHeartbeatWaitTimeMs() <= 0) {
                 return super.newAppendEntriesRequest(callId, true);
             }
-            if (mayGoOn()) {
+            if (maySendEntries()) {
                 sendEntries(Long.MAX_VALUE);
             }
             return null;
@@ -153,21 +153,21 @@ final class DirectLogAppender extends KvLogAppender {
 
     @Override
     public void notifyLogAppender() {
-        if (!unanswered.isProven() || !hasAppendEntries() || !sendAtOnce()) {
+        if (!inFlight.isProven() || !hasAppendEntries() || !sendInline()) {
             super.notifyLogAppender();
         }
     }
 
     /** Returns whether there is nothing left to do for the appender's thread. */
-    private boolean sendAtOnce() {
-        if (!unanswered.hasRoom()) {
+    private boolean sendInline() {
+        if (!inFlight.hasRoom()) {
             return true; // The next response frees capacity and sends.
         }
         if (!turn.tryLock()) {
             return false;
         }
         try {
-            return mayGoAtOnce() && sendEntries(Dialer.AT_ONCE_BYTES_MAX);
+            return maySendInline() && sendEntries(Dialer.INLINE_BYTES_MAX);
         } catch (RaftLogIOException | RuntimeException e) {
             // This member is no longer the leader, or cannot read its log. That is not the appending thread's failure,
             // and the appender's thread will encounter it too.
@@ -179,12 +179,12 @@ final class DirectLogAppender extends KvLogAppender {
     }
 
     /** A follower that lags further may need entries that must be read from disk, or a snapshot if they were purged. */
-    private boolean mayGoAtOnce() {
+    private boolean maySendInline() {
         long next = getFollower().getNextIndex();
-        return unanswered.isProven()
-                && unanswered.bytes() < Dialer.AT_ONCE_BYTES_MAX
+        return inFlight.isProven()
+                && inFlight.bytes() < Dialer.INLINE_BYTES_MAX
                 && next > getRaftLog().getStartIndex()
-                && getRaftLog().getNextIndex() - next <= AT_ONCE_ENTRIES_MAX;
+                && getRaftLog().getNextIndex() - next <= INLINE_ENTRIES_MAX;
     }
 
     /**
@@ -196,11 +196,11 @@ final class DirectLogAppender extends KvLogAppender {
         if (to == null) {
             return false;
         }
-        while (hasAppendEntries() && unanswered.hasRoom()) {
+        while (hasAppendEntries() && inFlight.hasRoom()) {
             AppendEntriesRequestProto request = super.newAppendEntriesRequest(++lastCall, false);
             if (request == null
                     || request.getEntriesCount() == 0
-                    || unanswered.bytes() + request.getSerializedSize() > unansweredBytesMax) {
+                    || inFlight.bytes() + request.getSerializedSize() > unansweredBytesMax) {
                 return false;
             }
             onSent(request);
@@ -213,7 +213,7 @@ final class DirectLogAppender extends KvLogAppender {
         long first = request.getEntries(0).getIndex();
         long last = first + request.getEntriesCount() - 1;
         Timekeeper.Context timer = latency.time();
-        unanswered.add(new InFlightRequests.Request(
+        inFlight.add(new InFlightRequests.Request(
                 lastCall, first, last, request.getSerializedSize(), System.nanoTime(), timer::stop));
         getFollower().updateNextIndex(last + 1);
         getFollower().updateLastRpcSendTime(false);
@@ -243,7 +243,7 @@ final class DirectLogAppender extends KvLogAppender {
             turn.lock();
             try {
                 connection = null;
-                unanswered.forget().ifPresent(oldest -> {
+                inFlight.forget().ifPresent(oldest -> {
                     metrics.onRequestRetry();
                     getFollower().computeNextIndex(next -> Math.min(next, oldest));
                 });
@@ -259,7 +259,7 @@ final class DirectLogAppender extends KvLogAppender {
             AppendEntriesRequestProto heartbeat = newHeartbeat();
             getFollower().updateLastRpcSendTime(true);
             made.write(heartbeat);
-            if (unanswered.bytes() <= Dialer.AT_ONCE_BYTES_MAX) {
+            if (inFlight.bytes() <= Dialer.INLINE_BYTES_MAX) {
                 probe(heartbeat);
             }
             onAnswer(made.read());
@@ -268,13 +268,13 @@ final class DirectLogAppender extends KvLogAppender {
     }
 
     @Override
-    void look() {
-        super.look();
+    void checkProgress() {
+        super.checkProgress();
         FollowerConnection last = connection;
         if (last == null) {
             return;
         }
-        if (unanswered.isOverdue(System.nanoTime())) {
+        if (inFlight.isOverdue(System.nanoTime())) {
             LOG.warn("{}: no response to entries for {}", this, InFlightRequests.AGE_MAX);
             last.close();
         } else {
@@ -290,7 +290,7 @@ final class DirectLogAppender extends KvLogAppender {
     void sendLastAgain() {
         turn.lock();
         try {
-            if (unanswered.isEmpty()) {
+            if (inFlight.isEmpty()) {
                 super.sendLastAgain();
             }
         } finally {
@@ -346,10 +346,10 @@ final class DirectLogAppender extends KvLogAppender {
 
     private void onTaken(long last) {
         FollowerInfo follower = getFollower();
-        if (!unanswered.isProven()) {
+        if (!inFlight.isProven()) {
             follower.getErrorState().updateErrorCount(false);
         }
-        unanswered.taken(last);
+        inFlight.taken(last);
         metrics.onRequestSuccess(getFollowerId().toString(), false);
         if (follower.updateMatchIndex(last)) {
             getLeaderState().onFollowerSuccessAppendEntries(follower);
@@ -366,11 +366,11 @@ final class DirectLogAppender extends KvLogAppender {
             throw new SocketTimeoutException("the follower is not reading");
         }
         try {
-            OptionalLong first = unanswered.firstOf(reply.getServerReply().getCallId());
+            OptionalLong first = inFlight.firstOf(reply.getServerReply().getCallId());
             if (first.isEmpty()) {
                 return;
             }
-            unanswered.forget();
+            inFlight.forget();
             getFollower().setNextIndex(getNextIndexForInconsistency(first.getAsLong(), reply.getNextIndex()));
         } finally {
             turn.unlock();
@@ -381,12 +381,12 @@ final class DirectLogAppender extends KvLogAppender {
 
     @Override
     public boolean hasPendingDataRequests() {
-        return super.hasPendingDataRequests() || !unanswered.isEmpty();
+        return super.hasPendingDataRequests() || !inFlight.isEmpty();
     }
 
     /** Whether entries may go over the connection now. */
-    private boolean mayGoOn() {
-        return unanswered.hasRoom() && !super.hasPendingDataRequests();
+    private boolean maySendEntries() {
+        return inFlight.hasRoom() && !super.hasPendingDataRequests();
     }
 
     /** gRPC alone would always find something to do until it has a connection. */
@@ -404,6 +404,6 @@ final class DirectLogAppender extends KvLogAppender {
         if (connection == null) {
             return wait;
         }
-        return Math.min(mayGoOn() ? wait : getHeartbeatWaitTimeMs(), PROBE_MILLIS);
+        return Math.min(maySendEntries() ? wait : getHeartbeatWaitTimeMs(), PROBE_MILLIS);
     }
 }

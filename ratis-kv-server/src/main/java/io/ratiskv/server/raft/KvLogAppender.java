@@ -58,7 +58,7 @@ import org.slf4j.LoggerFactory;
  */
 class KvLogAppender extends GrpcLogAppender {
     private static final Logger LOG = LoggerFactory.getLogger(KvLogAppender.class);
-    private static final TimeDuration LOOK_EVERY = TimeDuration.ONE_SECOND;
+    private static final TimeDuration CHECK_INTERVAL = TimeDuration.ONE_SECOND;
 
     private final TimeDuration stagingTimeout;
     private final EntriesToSend toSend;
@@ -66,7 +66,7 @@ class KvLogAppender extends GrpcLogAppender {
     private final CatchUpRetention.Claim claim;
     private final Wakeups wakeups = new Wakeups(this);
     // Only written by the appender's thread.
-    private Timestamp looked = Timestamp.currentTime();
+    private Timestamp lastCheck = Timestamp.currentTime();
     private final LostReplyDetector lostReplies = new LostReplyDetector(System::nanoTime);
     private volatile @Nullable SnapshotInfo sent;
     private volatile boolean asksFirst;
@@ -86,8 +86,9 @@ class KvLogAppender extends GrpcLogAppender {
     public void run() throws IOException {
         try {
             while (failsBeforeFollowerIsMember()) {
-                LOOK_EVERY.sleep(); // Pause, so that a permanent failure is not retried thousands of times a second.
-                look();
+                CHECK_INTERVAL
+                        .sleep(); // Pause, so that a permanent failure is not retried thousands of times a second.
+                checkProgress();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -195,15 +196,15 @@ class KvLogAppender extends GrpcLogAppender {
     /** Asked by the appender's thread after every round, at least once in a heartbeat's time. */
     @Override
     public long getWaitTimeMs() {
-        if (looked.elapsedTime().compareTo(LOOK_EVERY) >= 0) {
-            looked = Timestamp.currentTime();
-            look();
+        if (lastCheck.elapsedTime().compareTo(CHECK_INTERVAL) >= 0) {
+            lastCheck = Timestamp.currentTime();
+            checkProgress();
         }
         return super.getWaitTimeMs();
     }
 
     /** About once a second, on the appender's thread. */
-    void look() {
+    void checkProgress() {
         if (getRaftLog().getNextIndex() - known.lacksFrom() <= RatisSettings.NEWCOMER_LACKS_MAX) {
             claim.end();
         }

@@ -62,9 +62,9 @@ public final class LeadershipTransfer {
             return true;
         }
         long deadline = System.nanoTime() + atMost.toNanos();
-        for (RaftPeerId heir : heirs(division.getInfo().getRoleInfoProto(), silenceMillis)) {
+        for (RaftPeerId successor : successors(division.getInfo().getRoleInfoProto(), silenceMillis)) {
             long leftMillis = (deadline - System.nanoTime()) / 1_000_000;
-            if (leftMillis > 0 && transferTo(heir, Math.min(leftMillis, TRY_MILLIS))) {
+            if (leftMillis > 0 && transferTo(successor, Math.min(leftMillis, TRY_MILLIS))) {
                 return true;
             }
         }
@@ -72,7 +72,7 @@ public final class LeadershipTransfer {
     }
 
     /** The voters that have recently responded to this leader, most recent first. */
-    static List<RaftPeerId> heirs(RoleInfoProto role, long silenceMillis) {
+    static List<RaftPeerId> successors(RoleInfoProto role, long silenceMillis) {
         return role.getLeaderInfo().getFollowerInfoList().stream()
                 .filter(follower -> follower.getLastRpcElapsedTimeMs() <= silenceMillis)
                 .sorted(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))

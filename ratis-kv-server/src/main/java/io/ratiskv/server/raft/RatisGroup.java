@@ -90,8 +90,8 @@ final class RatisGroup implements Group, AutoCloseable {
                 .map(member -> member.id().raftId())
                 .filter(id -> from.stream().noneMatch(m -> m.id().raftId().equals(id)))
                 .toList();
-        return CompletableFuture.runAsync(() -> back.forEach(this::connectAnew), connecting)
-                .thenCompose(anew -> answered(() -> server.setConfigurationAsync(new SetConfigurationRequest(
+        return CompletableFuture.runAsync(() -> back.forEach(this::reconnect), connecting)
+                .thenCompose(reconnected -> answered(() -> server.setConfigurationAsync(new SetConfigurationRequest(
                         clientId, server.getId(), groupId(), nextCallId.getAndIncrement(), arguments))));
     }
 
@@ -99,7 +99,7 @@ final class RatisGroup implements Group, AutoCloseable {
      * Closes Raft's connections to the member, if any, so that its address is resolved and connected again. May block
      * for seconds.
      */
-    void connectAnew(String raftId) {
+    void reconnect(String raftId) {
         ((RaftServerRpcWithProxy<?, ?>) server.getServerRpc()).getProxies().resetProxy(RaftPeerId.valueOf(raftId));
         // Renew the direct connections last: gRPC is their fallback, and loses what it sends on a connection that is
         // about to close.

@@ -52,7 +52,7 @@ final class RatisLog implements ReplicatedLog, Leadership {
     private static final int HEADER_BYTES_MAX = 1024;
 
     /** The maximum delay in observing that an entry is on disk. */
-    private static final long LOOK_NANOS = AlarmClock.PACE.toNanos();
+    private static final long SAMPLE_INTERVAL_NANOS = AlarmClock.PACE.toNanos();
 
     private static final long[] NO_OTHERS = {};
 
@@ -90,7 +90,7 @@ final class RatisLog implements ReplicatedLog, Leadership {
         long callId = nextCallId.getAndIncrement();
         PendingBatch pending = new PendingBatch(batch, UnsafeByteOperations.unsafeWrap(entry), stages);
         machine.announce(callId, pending);
-        alarm.by(System.nanoTime() + LOOK_NANOS);
+        alarm.by(System.nanoTime() + SAMPLE_INTERVAL_NANOS);
         CompletableFuture<RaftClientReply> reply;
         try {
             reply = ((RaftClientAsynchronousProtocol) division).submitClientRequestAsync(request(callId, pending));
@@ -198,9 +198,9 @@ final class RatisLog implements ReplicatedLog, Leadership {
     void tick() {
         long flushed = division.getRaftLog().getFlushIndex();
         long[] others = division.getInfo().getFollowerMatchIndices();
-        disk.look(flushed, others == null ? NO_OTHERS : others);
+        disk.sample(flushed, others == null ? NO_OTHERS : others);
         if (machine.durableUpTo(flushed)) {
-            alarm.by(System.nanoTime() + LOOK_NANOS);
+            alarm.by(System.nanoTime() + SAMPLE_INTERVAL_NANOS);
         }
     }
 

@@ -258,7 +258,7 @@ public final class RatisMember implements AutoCloseable {
      * seconds.
      */
     public void reconnect(String raftId) {
-        group.connectAnew(raftId);
+        group.reconnect(raftId);
     }
 
     /** Whether Raft's connections to other members that are made from now on use TLS. Only with certificates. */

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotTaker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
-    private static final long LOOK_EVERY_MILLIS = 500;
+    private static final long CHECK_INTERVAL_MILLIS = 500;
 
     /**
      * At shutdown, one part in this many of the usual amount of log triggers a snapshot, so the next start need not
@@ -87,7 +87,7 @@ public final class SnapshotTaker implements AutoCloseable {
 
     void start() {
         thread.scheduleWithFixedDelay(
-                () -> takeIfDue(false), LOOK_EVERY_MILLIS, LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS);
+                () -> takeIfDue(false), CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Takes a snapshot now; completes with the index it holds, once it is durable and counts. */

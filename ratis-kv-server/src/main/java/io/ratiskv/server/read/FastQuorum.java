@@ -14,7 +14,7 @@ import java.util.Set;
  */
 final class FastQuorum {
     /** The delay before the other members are asked too. A pause of a chosen member adds this much to one round. */
-    static final Duration PATIENCE = Duration.ofMillis(10);
+    static final Duration HEDGE_DELAY = Duration.ofMillis(10);
 
     static final Duration TRUST = Duration.ofSeconds(1);
 

@@ -63,12 +63,12 @@ final class RangeTask implements Runnable {
         silentSinceNanos = nowNanos;
         if (!reply.isWritable()) {
             park();
-        } else if (!reads.mayAnswerHere() || !answeredAtOnce(nowNanos)) {
+        } else if (!reads.mayAnswerHere() || !servedFromMemory(nowNanos)) {
             enqueue();
         }
     }
 
-    private boolean answeredAtOnce(long nowNanos) {
+    private boolean servedFromMemory(long nowNanos) {
         if (deadlineNanos - nowNanos <= 0) {
             return false;
         }
@@ -196,7 +196,7 @@ final class RangeTask implements Runnable {
             return;
         }
         parked.set(true);
-        reads.standsStill(deadlineNanos);
+        reads.expireAt(deadlineNanos);
         reply.whenWritable(this::unpark);
     }
 

@@ -117,7 +117,7 @@ public final class ReadBarrier implements ReadIndexSource {
         while (current != null) {
             long deadline = nanoTime.getAsLong() + roundTimeoutNanos;
             if (!current.begin(deadline)) {
-                alarm.by(current.lookNanos());
+                alarm.by(current.nextCheckNanos());
                 return;
             }
             current = takeNext();

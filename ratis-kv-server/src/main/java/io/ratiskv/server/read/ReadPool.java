@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * excess tasks.
  */
 public final class ReadPool implements Executor, AutoCloseable {
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final ThreadPoolExecutor threads;
 
@@ -42,7 +42,7 @@ public final class ReadPool implements Executor, AutoCloseable {
     public void close() {
         threads.shutdown();
         try {
-            if (!threads.awaitTermination(CLOSE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!threads.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 threads.shutdownNow();
             }
         } catch (InterruptedException e) {

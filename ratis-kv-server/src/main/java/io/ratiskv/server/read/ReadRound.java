@@ -110,17 +110,17 @@ final class ReadRound {
             return;
         }
         Ballot asking = ballot;
-        if (asking != null && lookNanos() - nowNanos <= 0) {
+        if (asking != null && nextCheckNanos() - nowNanos <= 0) {
             asking.askSpared();
         }
-        due.add(lookNanos());
+        due.add(nextCheckNanos());
     }
 
     /** When {@link #expire} should next be called. */
-    long lookNanos() {
+    long nextCheckNanos() {
         Ballot asking = ballot;
-        long patient = begunNanos + FastQuorum.PATIENCE.toNanos();
-        return asking != null && asking.sparesSome() && patient - deadlineNanos < 0 ? patient : deadlineNanos;
+        long hedgeNanos = begunNanos + FastQuorum.HEDGE_DELAY.toNanos();
+        return asking != null && asking.sparesSome() && hedgeNanos - deadlineNanos < 0 ? hedgeNanos : deadlineNanos;
     }
 
     private void askVoters(LogStatus status) {

@@ -320,7 +320,7 @@ public final class ReadService {
     }
 
     /** Records that a stream is parked, at most until the deadline. */
-    void standsStill(long deadlineNanos) {
+    void expireAt(long deadlineNanos) {
         alarm.by(deadlineNanos);
     }
 

@@ -31,7 +31,7 @@ final class Backlog {
     /** The buffer that collects batches while a write is in progress. */
     private StoreBatch spare;
 
-    private @Nullable Write underWay;
+    private @Nullable Write inFlight;
     private DeferredRows deferred = DeferredRows.NONE;
     /** The number of batches ever added, and of those in the database. Changed only under the lock. */
     private final AtomicLong added = new AtomicLong();
@@ -126,7 +126,7 @@ final class Backlog {
     private Write next() {
         lock.lock();
         try {
-            return underWay == null ? handOver() : underWay;
+            return inFlight == null ? handOver() : inFlight;
         } finally {
             lock.unlock();
         }
@@ -134,14 +134,14 @@ final class Backlog {
 
     /** Makes one write of all that waits, for the caller to have it run. Nothing comes after it before it is done. */
     private Write handOver() {
-        if (underWay != null) {
-            underWay.run();
-            finish(underWay);
+        if (inFlight != null) {
+            inFlight.run();
+            finish(inFlight);
         }
         deferred.addTo(waiting);
         Write write = new Write(waiting, added.get());
         waiting = spare;
-        underWay = write;
+        inFlight = write;
         return write;
     }
 
@@ -149,11 +149,11 @@ final class Backlog {
     private void finish(Write write) {
         lock.lock();
         try {
-            if (underWay == write) {
+            if (inFlight == write) {
                 deferred.written();
                 write.rows.clear(BUFFER_BOUNDS * bytesMax);
                 spare = write.rows;
-                underWay = null;
+                inFlight = null;
                 written.set(write.upTo);
             }
         } finally {

@@ -39,13 +39,13 @@ final class CompactionGate implements AutoCloseable {
     /**
      * Makes compactions leave this many bytes free from now on. They are unrestricted before the first call.
      *
-     * @param underWayBytes the input of running compactions. RocksDB counts it as freed when a compaction ends, but
+     * @param runningBytes the input of running compactions. RocksDB counts it as freed when a compaction ends, but
      *     snapshots may still pin it, so it is treated as used until the next call
      */
-    synchronized void leave(long bytes, long underWayBytes) {
+    synchronized void leave(long bytes, long runningBytes) {
         long left;
         try {
-            left = Math.max(0, free.bytes() - bytes - underWayBytes);
+            left = Math.max(0, free.bytes() - bytes - runningBytes);
         } catch (IOException e) {
             LOG.warn("The space for compactions is unknown, so none starts: {}", e.toString());
             left = 0;

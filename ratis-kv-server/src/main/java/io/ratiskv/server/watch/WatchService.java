@@ -41,7 +41,7 @@ public final class WatchService {
     private final Inbox inbox;
     private final WatchHub hub;
     private final AtomicBoolean ticking = new AtomicBoolean();
-    private final AtomicBoolean looking = new AtomicBoolean();
+    private final AtomicBoolean measuring = new AtomicBoolean();
     private volatile WatchFigures figures = WatchFigures.NONE;
     private volatile int watches;
     private volatile long recentBytes;
@@ -196,9 +196,9 @@ public final class WatchService {
 
     /** Returns the last computed statistics and requests the next computation, so that the caller never waits. */
     public WatchFigures figures() {
-        if (looking.compareAndSet(false, true)) {
+        if (measuring.compareAndSet(false, true)) {
             inbox.call(() -> {
-                looking.set(false);
+                measuring.set(false);
                 figures = hub.figures(inbox.overflows());
             });
         }

@@ -112,7 +112,7 @@ class LogClockTest {
         LogClock tested = new LogClock(() -> 0, wrong);
         tested.observe(FakeLog.leader(1));
         Duration truth = Duration.ZERO;
-        for (int look = 0; look < 500; look++) {
+        for (int sample = 0; sample < 500; sample++) {
             Duration passed = random.nextInt(50) == 0
                     ? Duration.ofMillis(random.nextInt(5_000))
                     : LOOK.plusNanos(random.nextInt(1_000_000));

@@ -33,7 +33,7 @@ class AlarmedWritesTest extends BatchedWrites {
         log.proposal(0).commit();
         pass(Duration.ofMillis(50)); // followers are nudged
         log.proposal(1).commit();
-        pass(PATIENCE.multipliedBy(2));
+        pass(TIMEOUT.multipliedBy(2));
         int before = timer.ran();
 
         pass(Duration.ofHours(1));
@@ -58,7 +58,7 @@ class AlarmedWritesTest extends BatchedWrites {
         submit("proposed");
         propose.runAll();
         submit("waits");
-        pass(PATIENCE.minusMillis(1));
+        pass(TIMEOUT.minusMillis(1));
         assertThat(outcomes.received("proposed")).isEmpty();
 
         pass(LATE_MAX.plusMillis(1));
@@ -131,7 +131,7 @@ class AlarmedWritesTest extends BatchedWrites {
                     .as("seed %d, step %d: %d writes wait during an old entry", seed, i, waiting())
                     .isFalse();
         }
-        pass(PATIENCE.plus(LATE_MAX));
+        pass(TIMEOUT.plus(LATE_MAX));
         assertThat(outcomes.count())
                 .as("seed %d: all have an outcome by their deadlines", seed)
                 .isEqualTo(submitted);

@@ -12,7 +12,7 @@ import java.time.Duration;
 /** A batcher before a log in memory, with a clock of its own, and the outcomes of its writes. */
 abstract class BatchedWrites {
     static final Duration BESIDE_AFTER = Duration.ofMillis(20);
-    static final Duration PATIENCE = Duration.ofSeconds(2);
+    static final Duration TIMEOUT = Duration.ofSeconds(2);
     final FakeLog log = new FakeLog();
     final ManualClock clock = new ManualClock();
     final TaskQueue propose = new TaskQueue();
@@ -42,7 +42,7 @@ abstract class BatchedWrites {
 
     void submit(String... keys) {
         for (String key : keys) {
-            batcher.submit(put(key), clock.in(PATIENCE), outcomes.of(key));
+            batcher.submit(put(key), clock.in(TIMEOUT), outcomes.of(key));
         }
     }
 

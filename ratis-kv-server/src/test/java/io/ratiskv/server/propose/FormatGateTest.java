@@ -97,8 +97,8 @@ class FormatGateTest extends BatchedWrites {
         batcher = nextBatcher();
         submit("a", "b");
         propose.runAll();
-        batcher.submit(put("c"), clock.in(PATIENCE), outcomes.of("c"));
-        batcher.submit(PROTECT, clock.in(PATIENCE), outcomes.of("protect"));
+        batcher.submit(put("c"), clock.in(TIMEOUT), outcomes.of("c"));
+        batcher.submit(PROTECT, clock.in(TIMEOUT), outcomes.of("protect"));
         tickAfter(Duration.ofSeconds(1));
 
         assertThat(log.proposal(0).batch().getFormat()).isEqualTo(2);
@@ -112,7 +112,7 @@ class FormatGateTest extends BatchedWrites {
         submit("a");
         propose.runAll();
         everybodyReads(3);
-        batcher.submit(put("c"), clock.in(PATIENCE), outcomes.of("c"));
+        batcher.submit(put("c"), clock.in(TIMEOUT), outcomes.of("c"));
         tickAfter(Duration.ofSeconds(1));
 
         assertThat(log.proposal(0).batch().getFormat()).isEqualTo(2);
@@ -135,7 +135,7 @@ class FormatGateTest extends BatchedWrites {
     void a_refused_command_is_not_proposed() {
         everybodyReads(2);
         batcher = nextBatcher();
-        batcher.submit(PROTECT, clock.in(PATIENCE), outcomes.of("protect"));
+        batcher.submit(PROTECT, clock.in(TIMEOUT), outcomes.of("protect"));
         propose.runAll();
 
         assertThat(outcomes.received("protect")).singleElement().asString().contains("UNSUPPORTED_COMMAND");

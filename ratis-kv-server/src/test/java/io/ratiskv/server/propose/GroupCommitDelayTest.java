@@ -88,8 +88,8 @@ class GroupCommitDelayTest extends BatchedWrites {
         GroupCommitDelay gathering = new GroupCommitDelay(Duration.ofSeconds(1));
         for (int i = 0; i < 3; i++) {
             gathering.answered(10, 0, ENTRY.toNanos(), 0);
-            assertThat(gathering.goesOn(9, 1)).isTrue();
-            assertThat(gathering.goesOn(10, 2)).isFalse();
+            assertThat(gathering.keepsWaiting(9, 1)).isTrue();
+            assertThat(gathering.keepsWaiting(10, 2)).isFalse();
         }
         assertThat(gathering.answered(10, 0, ENTRY.toNanos(), 0)).isEqualTo(ENTRY);
     }
@@ -99,7 +99,7 @@ class GroupCommitDelayTest extends BatchedWrites {
         GroupCommitDelay gathering = new GroupCommitDelay(Duration.ofSeconds(1));
         for (int i = 0; i < 5; i++) {
             gathering.answered(10, 0, ENTRY.toNanos(), 0);
-            assertThat(gathering.goesOn(3, ENTRY.toNanos())).isFalse();
+            assertThat(gathering.keepsWaiting(3, ENTRY.toNanos())).isFalse();
         }
         assertThat(gathering.answered(10, 0, ENTRY.toNanos(), 0))
                 .isEqualTo(ENTRY.dividedBy(GroupCommitDelay.PART_LEAST));

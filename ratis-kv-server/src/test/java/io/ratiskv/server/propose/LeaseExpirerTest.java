@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class LeaseExpirerTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final FakeLog log = new FakeLog();
     private final ManualClock nanos = new ManualClock();
@@ -80,7 +80,7 @@ class LeaseExpirerTest {
     void writes_that_wait_bring_it_about_themselves() {
         deadline = 1_010;
         nanos.advance(Duration.ofMillis(10));
-        batcher.submit(put("a"), nanos.in(PATIENCE), outcomes.of("a"));
+        batcher.submit(put("a"), nanos.in(TIMEOUT), outcomes.of("a"));
         expirer.tick();
         propose.runAll();
 
@@ -91,12 +91,12 @@ class LeaseExpirerTest {
     void writes_go_first_when_there_is_no_space() {
         for (int i = 0; i < 4; i++) {
             nanos.advance(BatchLimits.defaults().pipelining().after());
-            batcher.submit(put("f" + i), nanos.in(PATIENCE), outcomes.of("f" + i));
+            batcher.submit(put("f" + i), nanos.in(TIMEOUT), outcomes.of("f" + i));
             propose.runAll();
         }
         deadline = 1_090;
         passes(20);
-        batcher.submit(put("a"), nanos.in(PATIENCE), outcomes.of("a"));
+        batcher.submit(put("a"), nanos.in(TIMEOUT), outcomes.of("a"));
         propose.runAll();
         assertThat(log.batchSizes()).containsExactly(1, 1, 1, 1);
 

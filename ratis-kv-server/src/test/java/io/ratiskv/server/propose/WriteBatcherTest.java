@@ -41,7 +41,7 @@ class WriteBatcherTest extends BatchedWrites {
         assertThat(log.batchSizes()).containsExactly(3, 1);
 
         for (String key : List.of("e", "f", "g")) {
-            batcher.submit(put(key, 600 * 1024), clock.in(PATIENCE), outcomes.of(key));
+            batcher.submit(put(key, 600 * 1024), clock.in(TIMEOUT), outcomes.of(key));
         }
         log.proposals().forEach(FakeLog.Proposal::commit);
         propose.runAll();
@@ -82,7 +82,7 @@ class WriteBatcherTest extends BatchedWrites {
     void beside_an_entry_in_flight_another_is_begun_for_large_writes() {
         batcher = batcher(limits(4_096, 3, 64 << 20, true));
         submitOneByOne("a");
-        batcher.submit(put("b", 300 << 10), clock.in(PATIENCE), outcomes.of("b"));
+        batcher.submit(put("b", 300 << 10), clock.in(TIMEOUT), outcomes.of("b"));
         propose.runAll();
         assertThat(log.batchSizes()).containsExactly(1, 1);
     }
@@ -99,7 +99,7 @@ class WriteBatcherTest extends BatchedWrites {
 
     @Test
     void a_command_larger_than_an_entry_may_be_is_refused_and_never_proposed() {
-        batcher.submit(put("a", 3 << 20), clock.in(PATIENCE), outcomes.of("a"));
+        batcher.submit(put("a", 3 << 20), clock.in(TIMEOUT), outcomes.of("a"));
         propose.runAll();
 
         assertThat(outcomes.received("a")).containsExactly("TOO_LARGE");
@@ -111,7 +111,7 @@ class WriteBatcherTest extends BatchedWrites {
     void past_the_bound_writes_are_refused_with_a_time_to_come_back() {
         batcher = batcher(limits(4_096, 100_000, true));
         for (int i = 0; i < 10; i++) {
-            batcher.submit(put("k" + i, 30_000), clock.in(PATIENCE), outcomes.of("k" + i));
+            batcher.submit(put("k" + i, 30_000), clock.in(TIMEOUT), outcomes.of("k" + i));
         }
 
         assertThat(outcomes.received("k2")).isEmpty();
@@ -129,9 +129,9 @@ class WriteBatcherTest extends BatchedWrites {
     @Test
     void what_is_in_flight_still_counts_against_the_bound() {
         batcher = batcher(limits(4_096, 100_000, true));
-        batcher.submit(put("a", 90_000), clock.in(PATIENCE), outcomes.of("a"));
+        batcher.submit(put("a", 90_000), clock.in(TIMEOUT), outcomes.of("a"));
         propose.runAll();
-        batcher.submit(put("b", 90_000), clock.in(PATIENCE), outcomes.of("b"));
+        batcher.submit(put("b", 90_000), clock.in(TIMEOUT), outcomes.of("b"));
 
         assertThat(outcomes.received("b")).containsExactly("OVERLOADED");
     }

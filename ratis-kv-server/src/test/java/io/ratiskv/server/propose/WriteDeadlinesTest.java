@@ -76,8 +76,8 @@ class WriteDeadlinesTest {
         assertThat(alarms).containsExactly(SOON);
     }
 
-    private void waits(String name, Duration patience) {
-        PendingWrite write = new PendingWrite(put(name), clock.getAsLong(), clock.in(patience), outcomes.of(name));
+    private void waits(String name, Duration timeout) {
+        PendingWrite write = new PendingWrite(put(name), clock.getAsLong(), clock.in(timeout), outcomes.of(name));
         assertThat(waiting.offer(write)).isTrue();
     }
 

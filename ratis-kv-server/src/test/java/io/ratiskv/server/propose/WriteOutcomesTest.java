@@ -19,7 +19,7 @@ class WriteOutcomesTest extends BatchedWrites {
     @Test
     void a_write_whose_deadline_passed_before_it_was_proposed_was_not_done() {
         submit("a");
-        clock.advance(PATIENCE);
+        clock.advance(TIMEOUT);
         propose.runAll();
 
         assertThat(outcomes.received("a")).containsExactly("DEADLINE_EXCEEDED");
@@ -32,7 +32,7 @@ class WriteOutcomesTest extends BatchedWrites {
         fillWindow();
         submit("late");
         propose.runAll();
-        clock.advance(PATIENCE);
+        clock.advance(TIMEOUT);
         batcher.tick();
 
         assertThat(outcomes.received("late")).containsExactly("DEADLINE_EXCEEDED");
@@ -42,7 +42,7 @@ class WriteOutcomesTest extends BatchedWrites {
     void a_write_whose_deadline_passed_after_it_was_proposed_is_unknown_and_the_late_answer_is_dropped() {
         submit("a");
         propose.runAll();
-        clock.advance(PATIENCE);
+        clock.advance(TIMEOUT);
         batcher.tick();
         assertThat(outcomes.received("a")).containsExactly("OUTCOME_UNKNOWN");
 
@@ -55,7 +55,7 @@ class WriteOutcomesTest extends BatchedWrites {
     @Test
     void deadlines_pass_even_while_a_proposal_blocks_the_propose_thread() {
         submit("a"); // and the propose executor does not get to run
-        clock.advance(PATIENCE);
+        clock.advance(TIMEOUT);
         batcher.tick();
 
         assertThat(outcomes.received("a")).containsExactly("DEADLINE_EXCEEDED");
@@ -147,7 +147,7 @@ class WriteOutcomesTest extends BatchedWrites {
 
     @Test
     void a_listener_that_fails_does_not_keep_the_others_from_their_answers() {
-        batcher.submit(put("a"), clock.in(PATIENCE), new WriteReply() {
+        batcher.submit(put("a"), clock.in(TIMEOUT), new WriteReply() {
             @Override
             public void answered(byte[] response) {
                 throw new IllegalStateException("broken on purpose");

@@ -44,7 +44,7 @@ class WriteReservationsTest extends BatchedWrites {
     @Test
     void a_reservation_outlasts_the_deadline_of_its_write_and_ends_with_its_entry() {
         submitOneByOne("a");
-        tickAfter(PATIENCE);
+        tickAfter(TIMEOUT);
         assertThat(outcomes.refusal("a").code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
         assertThat(reserved).containsExactly("a");
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a member whose log is far ahead of what it has applied, as while it catches up. */
 class CatchingUpIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ENTRIES = 40;
     private static final int ENTRY_BYTES = 8 * 1024;
 
@@ -38,21 +38,21 @@ class CatchingUpIT {
         try (OneMember member =
                 new OneMember(root, self, List.of(self), new AppliesWhatItMay(), Duration.ofMillis(150))) {
             try {
-                await().atMost(PATIENCE).until(member::leads);
+                await().atMost(TIMEOUT).until(member::leads);
                 long first = member.ratis.log().status().commitIndex() + 1;
                 for (int i = 0; i < ENTRIES; i++) {
                     member.put("key" + i, ENTRY_BYTES);
                 }
-                await().atMost(PATIENCE).until(() -> member.ratis.log().status().commitIndex() >= first + ENTRIES - 1);
+                await().atMost(TIMEOUT).until(() -> member.ratis.log().status().commitIndex() >= first + ENTRIES - 1);
                 long logBytes = logBytes();
                 applicable.release(ENTRIES / 2);
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(() -> member.ratis.log().status().appliedIndex() >= first + ENTRIES / 2 - 1);
 
-                long snapshot = member.ratis.snapshots().takeNow().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                long snapshot = member.ratis.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
                 assertThat(snapshot).isEqualTo(first + ENTRIES / 2 - 1);
-                await().atMost(PATIENCE).until(() -> logBytes() < logBytes * 2 / 3);
+                await().atMost(TIMEOUT).until(() -> logBytes() < logBytes * 2 / 3);
                 assertThat(member.ratis.log().status().appliedIndex()).isEqualTo(snapshot);
             } finally {
                 // A member stops when it has applied everything.

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * why it cannot.
  */
 class DivisionWatchdogIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path root;
@@ -190,13 +190,13 @@ class DivisionWatchdogIT {
         try (DivisionWatchdog watchdog = new DivisionWatchdog(
                 division.getRaftServer(), division, reportedLate, (sentence, cause) -> end.complete(sentence))) {
             watchdog.start();
-            assertThat(end).succeedsWithin(PATIENCE).asString().contains("was removed from its cluster");
+            assertThat(end).succeedsWithin(TIMEOUT).asString().contains("was removed from its cluster");
         }
     }
 
     /** Threads end here by uncaught exceptions, which do not fail the test. */
     private static ConditionFactory eventually() {
-        return await().dontCatchUncaughtExceptions().atMost(PATIENCE);
+        return await().dontCatchUncaughtExceptions().atMost(TIMEOUT);
     }
 
     private boolean isLed() {

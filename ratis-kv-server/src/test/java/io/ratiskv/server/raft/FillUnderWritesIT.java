@@ -37,7 +37,7 @@ class FillUnderWritesIT {
             writeAndTakeSnapshots(group, 3);
             holdTransfers();
             RatisMember late = group.start("n3");
-            assertThat(arriving.await(LocalGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(arriving.await(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             long begunWith = group.member(group.leader()).snapshots().last().index();
 
@@ -45,7 +45,7 @@ class FillUnderWritesIT {
             goesOn.countDown();
 
             RatisMember leader = group.member(group.leader());
-            await().atMost(LocalGroup.PATIENCE)
+            await().atMost(LocalGroup.TIMEOUT)
                     .until(() -> late.log().status().appliedIndex()
                             >= leader.log().status().commitIndex());
             assertThat(late.snapshots().last().index()).isEqualTo(begunWith);
@@ -61,18 +61,18 @@ class FillUnderWritesIT {
             writeAndTakeSnapshots(group, 3);
             String first = group.leader();
             String second = first.equals("n1") ? "n2" : "n1";
-            group.member(second).snapshots().takeNow().get(LocalGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            group.member(second).snapshots().takeNow().get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             holdTransfers();
             RatisMember late = group.start("n3");
-            assertThat(arriving.await(LocalGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(arriving.await(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             group.member(first)
                     .group()
-                    .transferLeadership(MemberId.parse(second), LocalGroup.PATIENCE)
-                    .get(LocalGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    .transferLeadership(MemberId.parse(second), LocalGroup.TIMEOUT)
+                    .get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             goesOn.countDown();
 
-            await().atMost(LocalGroup.PATIENCE)
+            await().atMost(LocalGroup.TIMEOUT)
                     .until(() -> late.log().status().appliedIndex()
                             >= group.member(second).log().status().commitIndex());
             assertThat(late.receivedBytes()).isZero();
@@ -106,7 +106,7 @@ class FillUnderWritesIT {
             for (int k = 0; k < 8; k++) {
                 group.put("key " + k, LocalGroup.ENTRY_BYTES_MAX * 3 / 4);
             }
-            leader.snapshots().takeNow().get(LocalGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            leader.snapshots().takeNow().get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 }

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FilledCluster {
     private static final Logger LOG = LoggerFactory.getLogger(FilledCluster.class);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(800);
     private static final int ENTRY_BYTES = 5_000;
     private static final int ACKNOWLEDGED_EACH = 8;
@@ -162,7 +162,7 @@ public final class FilledCluster {
         OneMember leader = leader();
         long end = leader.ratis.division().getRaftLog().getLastCommittedIndex();
         await(filled + " to be filled")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> member(filled).ratis.division().getInfo().getLastAppliedIndex() >= end);
         String down = running.keySet().stream()
                 .filter(name -> !name.equals(filled) && member(name) != leader)
@@ -180,13 +180,13 @@ public final class FilledCluster {
 
     private void write(int entries) throws Exception {
         for (int i = 0; i < entries; i++) {
-            leader().put("key" + written, ENTRY_BYTES).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            leader().put("key" + written, ENTRY_BYTES).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             written++;
         }
     }
 
     private OneMember leader() {
-        await("a leader").atMost(PATIENCE).until(() -> running.values().stream().anyMatch(OneMember::leads));
+        await("a leader").atMost(TIMEOUT).until(() -> running.values().stream().anyMatch(OneMember::leads));
         return running.values().stream().filter(OneMember::leads).findFirst().orElseThrow();
     }
 
@@ -195,11 +195,11 @@ public final class FilledCluster {
         List<GroupMember> from = leader.ratis.group().configuration().members();
         List<GroupMember> to = new ArrayList<>(from);
         step.accept(to);
-        leader.ratis.group().change(from, to).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        leader.ratis.group().change(from, to).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static void snapshot(OneMember of) throws Exception {
-        of.ratis.snapshots().takeNow().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        of.ratis.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void start(String name) throws IOException {

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FilledMember {
     private static final Logger LOG = LoggerFactory.getLogger(FilledMember.class);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int ENTRY_BYTES = 5_000;
 
     private final Path disk;
@@ -73,7 +73,7 @@ public final class FilledMember {
     }
 
     private void run() throws Exception {
-        await().atMost(PATIENCE).until(founder::leads);
+        await().atMost(TIMEOUT).until(founder::leads);
         write(founder, 8);
         snapshot(founder);
         write(founder, 2);
@@ -105,13 +105,13 @@ public final class FilledMember {
         OneMember filled = start(again);
         long end = founder.ratis.division().getRaftLog().getLastCommittedIndex();
         await("the member to be filled again")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> filled.ratis.division().getInfo().getLastAppliedIndex() >= end);
         helper.close();
         writeAndNote(founder, 4);
 
-        founder.ratis.group().transferLeadership(again.id(), PATIENCE).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-        await().atMost(PATIENCE).until(filled::leads);
+        founder.ratis.group().transferLeadership(again.id(), TIMEOUT).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        await().atMost(TIMEOUT).until(filled::leads);
         writeAndNote(filled, 3);
     }
 
@@ -126,7 +126,7 @@ public final class FilledMember {
         MemberId drawn = MemberFile.read(data).member();
         GroupMember self = new GroupMember(drawn, address.raftAddress(), address.clientAddress());
         try (OneMember alone = new OneMember(data, self, List.of(self), RaftParts.STANDARD)) {
-            await().atMost(PATIENCE).until(alone::leads);
+            await().atMost(TIMEOUT).until(alone::leads);
             writeAndNote(alone, 4);
         }
         wipe();
@@ -152,16 +152,16 @@ public final class FilledMember {
         List<GroupMember> from = founder.ratis.group().configuration().members();
         List<GroupMember> to = new ArrayList<>(from);
         step.accept(to);
-        founder.ratis.group().change(from, to).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        founder.ratis.group().change(from, to).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static void snapshot(OneMember of) throws Exception {
-        of.ratis.snapshots().takeNow().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        of.ratis.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static void write(OneMember leader, int entries) throws Exception {
         for (int i = 0; i < entries; i++) {
-            leader.put("key" + i, ENTRY_BYTES).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            leader.put("key" + i, ENTRY_BYTES).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 

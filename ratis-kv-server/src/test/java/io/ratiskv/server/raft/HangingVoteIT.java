@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * writers until there is a reader.
  */
 class HangingVoteIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path root;
@@ -38,7 +38,7 @@ class HangingVoteIT {
                         RaftParts.STANDARD,
                         (sentence, cause) -> {})) {
             LogWrites writes = member.logWrites(System::nanoTime);
-            await().atMost(PATIENCE).until(() -> member.log().status().leaderReady());
+            await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
             assertThat(writes.unfinished()).isZero();
 
             Path pipe = member.division()
@@ -50,7 +50,7 @@ class HangingVoteIT {
             assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
                     .isZero();
             CompletableFuture<Void> nextTerm = CompletableFuture.runAsync(() -> becomeFollowerInNextTerm(member));
-            await().atMost(PATIENCE).until(() -> writes.unfinished().toMillis() > 500);
+            await().atMost(TIMEOUT).until(() -> writes.unfinished().toMillis() > 500);
             assertThat(nextTerm).isNotDone();
 
             assertThat(new ProcessBuilder("cat", pipe.toString())
@@ -59,7 +59,7 @@ class HangingVoteIT {
                             .waitFor())
                     .isZero();
             Files.deleteIfExists(pipe);
-            await().atMost(PATIENCE).until(() -> writes.unfinished().isZero());
+            await().atMost(TIMEOUT).until(() -> writes.unfinished().isZero());
         }
     }
 

@@ -30,7 +30,7 @@ import org.apache.ratis.util.ExitUtils;
  * The members n1, n2 … of one group over real Ratis, in this process; small entries, and snapshots only when asked for.
  */
 final class LocalGroup implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** The shortest. */
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
@@ -106,7 +106,7 @@ final class LocalGroup implements AutoCloseable {
 
     /** The id of the member that leads, once one is ready. */
     String leader() {
-        return await("a leader").atMost(PATIENCE).until(this::ready, id -> !id.isEmpty());
+        return await("a leader").atMost(TIMEOUT).until(this::ready, id -> !id.isEmpty());
     }
 
     RatisMember member(String id) {
@@ -127,12 +127,12 @@ final class LocalGroup implements AutoCloseable {
     }
 
     void put(String key, int bytes) throws Exception {
-        propose(key, bytes).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        propose(key, bytes).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Until all that run have applied what is committed. */
     void awaitAllApplied() {
-        await("all to have applied all").atMost(PATIENCE).until(() -> {
+        await("all to have applied all").atMost(TIMEOUT).until(() -> {
             long last = member(leader()).log().status().commitIndex();
             return running.values().stream()
                     .allMatch(each -> each.member().log().status().appliedIndex() >= last);
@@ -145,7 +145,7 @@ final class LocalGroup implements AutoCloseable {
         CompletableFuture.allOf(List.copyOf(running.values()).stream()
                         .map(member -> CompletableFuture.runAsync(() -> close(member)))
                         .toArray(CompletableFuture[]::new))
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         running.clear();
     }
 

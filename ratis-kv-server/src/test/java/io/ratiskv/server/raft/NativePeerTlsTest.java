@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NativePeerTlsTest {
     private static final List<String> COMMON = List.of("secp256r1", "RSA", "secp384r1");
     private static final List<String> KINDS = List.of("secp256r1", "RSA", "secp384r1", "secp521r1", "Ed25519");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int JAVA = 0;
     private static final int NATIVE = 1;
 
@@ -94,7 +94,7 @@ class NativePeerTlsTest {
 
     @AfterEach
     void close() {
-        loop.shutdownGracefully(0, PATIENCE.toSeconds(), TimeUnit.SECONDS).syncUninterruptibly();
+        loop.shutdownGracefully(0, TIMEOUT.toSeconds(), TimeUnit.SECONDS).syncUninterruptibly();
     }
 
     @Test
@@ -127,7 +127,7 @@ class NativePeerTlsTest {
             assertThatThrownBy(() -> talk(stranger)).isInstanceOf(IOException.class);
         }
 
-        await().atMost(PATIENCE).until(() -> refusals.size() == strangers.size());
+        await().atMost(TIMEOUT).until(() -> refusals.size() == strangers.size());
         assertThat(refusals).containsOnly(HandshakeFailure.CERTIFICATE);
     }
 
@@ -222,7 +222,7 @@ class NativePeerTlsTest {
                 };
             }
         };
-        tcp.setSoTimeout((int) PATIENCE.toMillis());
+        tcp.setSoTimeout((int) TIMEOUT.toMillis());
         return tcp;
     }
 

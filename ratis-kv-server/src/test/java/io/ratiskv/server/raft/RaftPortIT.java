@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three members over real Ratis, and a program with Ratis' public client that reaches their Raft ports. */
 class RaftPortIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Message FOREIGN = Message.valueOf("no entry of ours");
 
     @TempDir
@@ -60,7 +60,7 @@ class RaftPortIT {
         CompletableFuture.allOf(members.stream()
                         .map(member -> CompletableFuture.runAsync(() -> close(member)))
                         .toArray(CompletableFuture[]::new))
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         members.clear();
         for (DataDirectory disk : disks) {
             disk.close();
@@ -76,7 +76,7 @@ class RaftPortIT {
         try (RaftClient client = client(leader)) {
             assertRefused(() -> client.io().send(FOREIGN));
             assertRefused(() -> client.io().sendReadOnly(FOREIGN));
-            assertRefused(() -> client.async().send(FOREIGN).get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+            assertRefused(() -> client.async().send(FOREIGN).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
             assertRefused(() -> client.admin().transferLeadership(null, 1_000));
             assertRefused(() -> client.getSnapshotManagementApi(id).create(1_000));
             assertRefused(() -> client.getGroupManagementApi(id)
@@ -117,7 +117,7 @@ class RaftPortIT {
     private void write() throws Exception {
         leader().log()
                 .propose(CommandBatch.newBuilder().setFormat(LogFormat.VERSION).build())
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static void close(RatisMember member) {
@@ -130,7 +130,7 @@ class RaftPortIT {
 
     private RatisMember leader() {
         return await("a leader")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(
                         () -> members.stream()
                                 .filter(member -> member.log().status().leaderReady())

@@ -81,7 +81,7 @@ class RaftTlsIT {
                         .map(from -> CompletableFuture.runAsync(() ->
                                 IDS.stream().filter(to -> !from.equals(to)).forEach(group.member(from)::reconnect)))
                         .toArray(CompletableFuture[]::new))
-                .get(LocalGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private Path filesOf(String id) {
@@ -158,7 +158,7 @@ class RaftTlsIT {
         }
 
         await("another leader")
-                .atMost(LocalGroup.PATIENCE)
+                .atMost(LocalGroup.TIMEOUT)
                 .until(() -> others.stream()
                         .anyMatch(id -> group.member(id).log().status().leaderReady()));
     }
@@ -197,7 +197,7 @@ class RaftTlsIT {
         int port = group.raftPort(id);
         try (Socket before = new Socket(InetAddress.getLoopbackAddress(), port)) {
             before.getOutputStream().write(HTTP_2);
-            before.setSoTimeout((int) LocalGroup.PATIENCE.toMillis());
+            before.setSoTimeout((int) LocalGroup.TIMEOUT.toMillis());
             assertThat(before.getInputStream().read()).isNotNegative();
 
             certificates.get(id).require(true);
@@ -206,7 +206,7 @@ class RaftTlsIT {
             assertThat(before.getInputStream().readAllBytes()).isNotNull();
         }
         try (Socket after = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            after.setSoTimeout((int) LocalGroup.PATIENCE.toMillis());
+            after.setSoTimeout((int) LocalGroup.TIMEOUT.toMillis());
             after.getOutputStream().write(HTTP_2);
             assertThat(isClosed(after)).isTrue();
         }
@@ -230,7 +230,7 @@ class RaftTlsIT {
         group.member(leader).reconnect(lost);
 
         await("silence")
-                .atMost(LocalGroup.PATIENCE)
+                .atMost(LocalGroup.TIMEOUT)
                 .until(() -> group.member(leader).silences().get(lost) > 3 * LocalGroup.ELECTION_TIMEOUT.toMillis());
         group.put("after", 10);
         assertThat(group.leader()).isEqualTo(leader);
@@ -278,7 +278,7 @@ class RaftTlsIT {
         group.start(strict);
         group.put("again", 10);
         await(strict + ", which accepts nothing else")
-                .atMost(LocalGroup.PATIENCE)
+                .atMost(LocalGroup.TIMEOUT)
                 .until(() -> group.member(strict).log().status().appliedIndex()
                         >= group.member(leader).log().status().commitIndex());
     }

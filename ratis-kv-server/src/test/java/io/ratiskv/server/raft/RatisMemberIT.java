@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A group of one over real Ratis: what a restart finds, and what it makes of damage. */
 class RatisMemberIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path root;
@@ -86,7 +86,7 @@ class RatisMemberIT {
     @Test
     void a_lost_live_store_is_made_anew_from_snapshot_and_log() throws Exception {
         put("a", "in the snapshot");
-        long index = member.snapshots().takeNow().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        long index = member.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         put("b", "only in the log");
         stop();
         DurableFiles.deleteTree(root.resolve("store"));
@@ -106,9 +106,9 @@ class RatisMemberIT {
             put("key" + i, "x".repeat(1_000_000));
         }
         long before = logBytes();
-        member.snapshots().takeNow().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        member.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         // Segments go while they are counted.
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptionsMatching(e -> e instanceof NoSuchFileException
                         || (e instanceof UncheckedIOException && e.getCause() instanceof NoSuchFileException))
                 .until(() -> logBytes() < before);
@@ -217,14 +217,14 @@ class RatisMemberIT {
         } finally {
             goOn.countDown();
         }
-        assertThat(snapshot.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isPositive();
+        assertThat(snapshot.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isPositive();
         assertThat(put.get()).isPositive();
     }
 
     @Test
     void a_live_store_with_a_flipped_bit_is_made_anew_never_served() throws Exception {
         put("a", "precious");
-        member.snapshots().takeNow().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        member.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         stop();
         flipEveryTable(root.resolve("store"));
         // The store shares its tables with the snapshot through hard links: both are damaged, the log starts at 0.
@@ -267,13 +267,13 @@ class RatisMemberIT {
         stop();
         start(StateLimits.defaults().reading(new LogFormats(LogFormat.OLDEST, 99, command -> 99)));
         CommandBatch alien = batch("a", "1").toBuilder().setFormat(99).build();
-        member.log().propose(alien).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        member.log().propose(alien).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         stop();
         // As an older build finds it that is sent the entry: without the store, which would be refused before.
         DurableFiles.deleteTree(root.resolve("store"));
         startNow(FreePorts.free(), StateLimits.defaults());
 
-        await().atMost(PATIENCE).until(() -> !faults.isEmpty());
+        await().atMost(TIMEOUT).until(() -> !faults.isEmpty());
         assertThat(faults.get(0)).contains("has format 99", "start this member with the version that the others run");
     }
 
@@ -281,7 +281,7 @@ class RatisMemberIT {
     void an_entry_of_a_format_that_this_build_does_not_read_never_reaches_the_log() {
         CommandBatch alien = batch("a", "1").toBuilder().setFormat(99).build();
 
-        assertThatThrownBy(() -> member.log().propose(alien).get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThatThrownBy(() -> member.log().propose(alien).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .hasCauseInstanceOf(NotAppendedException.class)
                 .hasStackTraceContaining("an entry of format 99; this member reads formats 2 to " + LogFormat.VERSION);
         assertThat(faults).isEmpty();
@@ -295,7 +295,7 @@ class RatisMemberIT {
         for (int call = 1; call <= 5_000; call++) {
             RaftClientReply reply = ((RaftClientAsynchronousProtocol) member.division())
                     .submitClientRequestAsync(foreign(call))
-                    .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(reply.getException()).hasMessageContaining("not proposed by this member");
         }
 
@@ -329,7 +329,7 @@ class RatisMemberIT {
     void a_group_that_dies_behind_a_running_server_is_noticed() throws Exception {
         member.division().close();
 
-        await().atMost(PATIENCE).until(() -> !faults.isEmpty());
+        await().atMost(TIMEOUT).until(() -> !faults.isEmpty());
         assertThat(faults.get(0)).contains("has stopped");
     }
 
@@ -338,7 +338,7 @@ class RatisMemberIT {
         member.division().close();
 
         assertThat(member.log().propose(batch("late", "value")))
-                .failsWithin(PATIENCE)
+                .failsWithin(TIMEOUT)
                 .withThrowableThat()
                 .withCauseInstanceOf(NotAppendedException.class);
     }
@@ -346,7 +346,7 @@ class RatisMemberIT {
     private long put(String key, String value) throws Exception {
         byte[] answer = member.log()
                 .propose(batch(key, value))
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .get(0);
         return Response.parseFrom(answer).getPut().getRevision();
     }
@@ -385,7 +385,7 @@ class RatisMemberIT {
 
     private void start(StateLimits limits) throws Exception {
         startNow(FreePorts.free(), limits);
-        await().atMost(PATIENCE).until(() -> member.log().status().leaderReady());
+        await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
     }
 
     private void startNow(int port, StateLimits limits) throws Exception {

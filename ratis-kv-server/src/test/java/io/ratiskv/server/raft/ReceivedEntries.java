@@ -28,7 +28,7 @@ final class ReceivedEntries implements AutoCloseable {
     /** Writes until so many followers get the entry over connections of our own, and none over gRPC. */
     void awaitDirect(LocalGroup group, int followers) {
         await("entries over connections of our own")
-                .atMost(LocalGroup.PATIENCE)
+                .atMost(LocalGroup.TIMEOUT)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> {
                     overGrpc.set(0);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A group of one over real Ratis whose first state was restored. */
 class RestoredMemberIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long FORWARD = 1_000_000;
 
     @TempDir
@@ -80,7 +80,7 @@ class RestoredMemberIT {
         assertThat(get("a")).isEqualTo("from the backup");
         assertThat(get("b")).isEqualTo("in the log");
 
-        member.snapshots().takeNow().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        member.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         stop();
         reopen();
         assertThat(get("a")).isEqualTo("from the backup");
@@ -140,7 +140,7 @@ class RestoredMemberIT {
 
     private void start() throws Exception {
         startNow();
-        await().atMost(PATIENCE).until(() -> member.log().status().leaderReady());
+        await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
     }
 
     private void startNow() throws IOException {
@@ -160,7 +160,7 @@ class RestoredMemberIT {
     }
 
     private void write(String key, String value) throws Exception {
-        member.log().propose(put(key, value)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        member.log().propose(put(key, value)).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private String get(String key) {

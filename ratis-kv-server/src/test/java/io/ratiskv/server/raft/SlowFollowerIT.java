@@ -66,7 +66,7 @@ class SlowFollowerIT {
             assertThat(heartbeats).hasValueBetween(1, (int) (elapsedMillis / HEARTBEAT_MILLIS_MIN) + 5);
             diskStandsStill.countDown();
             for (CompletableFuture<?> write : writes) {
-                write.get(LocalGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                write.get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
             assertThat(group.faults).isEmpty();
         }

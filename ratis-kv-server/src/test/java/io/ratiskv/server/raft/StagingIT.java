@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A leader that fills a new member, over real Ratis. */
 class StagingIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path root;
@@ -56,7 +56,7 @@ class StagingIT {
                         (index, revision) -> {},
                         impatient,
                         (sentence, cause) -> faults.add(sentence))) {
-            await().atMost(PATIENCE).until(() -> member.log().status().leaderReady());
+            await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
             Group group = member.group();
             List<GroupMember> from = group.configuration().members();
             List<GroupMember> to = new ArrayList<>(from);
@@ -65,10 +65,10 @@ class StagingIT {
             CompletableFuture<Void> change = group.change(from, to);
 
             await("the change to be given up")
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(10))
                     .until(() -> {
-                        member.log().propose(nothing()).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                        member.log().propose(nothing()).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                         return change.isDone();
                     });
             assertThat(change).isCompletedExceptionally();
@@ -83,12 +83,12 @@ class StagingIT {
         GroupMember first = OneMember.at("n1", FreePorts.free());
         GroupMember second = OneMember.at("n2", FreePorts.free());
         try (OneMember founder = new OneMember(root.resolve("n1"), first, List.of(first), RaftParts.STANDARD)) {
-            await().atMost(PATIENCE).until(founder::leads);
+            await().atMost(TIMEOUT).until(founder::leads);
             writeAndTakeSnapshot(founder);
             try (OneMember late = new OneMember(root.resolve("n2"), second, List.of(), RaftParts.STANDARD)) {
                 CompletableFuture<Void> change = founder.ratis.group().change(List.of(first), List.of(first, second));
 
-                await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(() -> {
+                await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> {
                     writeAndTakeSnapshot(founder);
                     return change.isDone();
                 });
@@ -116,11 +116,11 @@ class StagingIT {
         });
         try (OneMember founder = new OneMember(root.resolve("n1"), first, List.of(first), RaftParts.STANDARD);
                 OneMember late = new OneMember(root.resolve("n2"), second, List.of(), RaftParts.STANDARD)) {
-            await().atMost(PATIENCE).until(founder::leads);
+            await().atMost(TIMEOUT).until(founder::leads);
             writeAndTakeSnapshot(founder);
 
             assertThat(founder.ratis.group().change(List.of(first), List.of(first, second)))
-                    .succeedsWithin(PATIENCE);
+                    .succeedsWithin(TIMEOUT);
 
             assertThat(failed).isTrue();
             assertThat(late.ratis.group().configuration().members()).containsExactly(first, second);
@@ -131,9 +131,9 @@ class StagingIT {
 
     private static void writeAndTakeSnapshot(OneMember leader) throws Exception {
         for (int i = 0; i < 8; i++) {
-            leader.put("key" + i, 5_000).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            leader.put("key" + i, 5_000).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
-        leader.ratis.snapshots().takeNow().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        leader.ratis.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static CommandBatch nothing() {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each test holds a lock, so that the threads that want it line up in the worst order. */
 class StoppingMemberIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path root;
@@ -33,7 +33,7 @@ class StoppingMemberIT {
         ExitUtils.disableSystemExit();
         GroupMember self = OneMember.at("stopping", FreePorts.free());
         OneMember member = new OneMember(root, self, List.of(self), RaftParts.STANDARD);
-        await().atMost(PATIENCE).until(member::leads);
+        await().atMost(TIMEOUT).until(member::leads);
         for (int i = 0; i < 20; i++) {
             member.put("a segment each", 10_000).get();
         }
@@ -43,7 +43,7 @@ class StoppingMemberIT {
                         thread.getName().startsWith(member.ratis.division().getMemberId() + "-cacheEviction"))
                 .findFirst()
                 .orElseThrow();
-        await().atMost(PATIENCE).until(() -> isIn(evicting, "AwaitForSignal"));
+        await().atMost(TIMEOUT).until(() -> isIn(evicting, "AwaitForSignal"));
         FutureTask<Void> stop = new FutureTask<>(() -> {
             member.close();
             return null;
@@ -51,16 +51,16 @@ class StoppingMemberIT {
 
         try (AutoCloseableLock held = log.writeLock()) {
             new Thread(stop).start();
-            await().atMost(PATIENCE).until(StoppingMemberIT::isALogBeingClosed);
+            await().atMost(TIMEOUT).until(StoppingMemberIT::isALogBeingClosed);
             for (long index = 1; index < 10; index++) {
                 assertThat(log.get(index))
                         .as("read from the disk, which wakes it up")
                         .isNotNull();
             }
-            await().atMost(PATIENCE).until(() -> !evicting.isAlive() || isIn(evicting, "ReentrantReadWriteLock"));
+            await().atMost(TIMEOUT).until(() -> !evicting.isAlive() || isIn(evicting, "ReentrantReadWriteLock"));
         }
 
-        assertThat(stop).succeedsWithin(PATIENCE);
+        assertThat(stop).succeedsWithin(TIMEOUT);
     }
 
     /** Ratis closes a leader that has removed itself in this way, and takes the lock for each chunk of a snapshot. */
@@ -83,7 +83,7 @@ class StoppingMemberIT {
                         return true;
                     }
                 });
-                boolean waiting = needsLock.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                boolean waiting = needsLock.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
                 leader.close();
                 return waiting;
@@ -93,7 +93,7 @@ class StoppingMemberIT {
         new Thread(close).start();
 
         // After a deadlock the group cannot be closed.
-        assertThat(close).succeedsWithin(PATIENCE).isEqualTo(true);
+        assertThat(close).succeedsWithin(TIMEOUT).isEqualTo(true);
         group.close();
     }
 

@@ -133,7 +133,7 @@ class ReadBarrierTest {
         secondRound();
         assertThat(probe.open()).containsExactly("n3", "n2");
 
-        clock.advance(FastQuorum.PATIENCE);
+        clock.advance(FastQuorum.HEDGE_DELAY);
         barrier.tick();
         assertThat(probe.open()).containsExactly("n3", "n2", "n3");
         probe.fail("n3"); // the first round's

@@ -23,7 +23,7 @@ public final class Dialer {
      * This many unacknowledged bytes fit into the socket's send buffer, so writing them never blocks, even if the
      * follower reads nothing.
      */
-    public static final int AT_ONCE_BYTES_MAX = 128 * 1024;
+    public static final int INLINE_BYTES_MAX = 128 * 1024;
 
     /** By default Linux grants at most twice 208 KiB, which includes its own overhead. */
     private static final int SEND_BUFFER_BYTES = 512 * 1024;

@@ -33,17 +33,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class DivisionWatchdog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DivisionWatchdog.class);
-    private static final long LOOK_EVERY_MILLIS = 500;
-    private static final int CLOSING_LOOKS_MAX = 20;
+    private static final long CHECK_INTERVAL_MILLIS = 500;
+    private static final int CLOSING_CHECKS_MAX = 20;
 
     /** Ratis reports that a member was removed only after it has closed the division. */
-    private static final int CLOSED_LOOKS_MAX = 2;
+    private static final int CLOSED_CHECKS_MAX = 2;
 
     /** A part that is missing in this many consecutive checks is not explained by a role change. */
-    private static final int LOST_LOOKS = 2;
+    private static final int LOST_CHECKS = 2;
 
     /** A part that is missing in this many consecutive checks cannot be restored in place. */
-    private static final int LOST_LOOKS_MAX = 20;
+    private static final int LOST_CHECKS_MAX = 20;
 
     /** The same loss is logged once in that time: a disk may refuse votes for long. */
     private static final long LOG_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -68,10 +68,10 @@ public final class DivisionWatchdog implements AutoCloseable {
     }
 
     // Only used by the watchdog's thread.
-    private int closingLooks;
-    private int closedLooks;
+    private int closingChecks;
+    private int closedChecks;
     private @Nullable LostPart lost;
-    private int lostLooks;
+    private int lostChecks;
 
     // Only used by the thread that brings back.
     private final Map<LostPart, Long> loggedNanos = new EnumMap<>(LostPart.class);
@@ -97,7 +97,7 @@ public final class DivisionWatchdog implements AutoCloseable {
     }
 
     public void start() {
-        thread.scheduleWithFixedDelay(this::look, LOOK_EVERY_MILLIS, LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(this::check, CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Whether this member has stopped participating and cannot be restored in place. Thread: any. */
@@ -105,10 +105,10 @@ public final class DivisionWatchdog implements AutoCloseable {
         return takesNoPart;
     }
 
-    private void look() {
+    private void check() {
         try {
             checkLifeCycle();
-            lookAtThreads();
+            checkThreads();
         } catch (IOException | RuntimeException | Error e) {
             // The next check must run regardless.
             LOG.error("Could not check this member's Raft threads", e);
@@ -123,10 +123,10 @@ public final class DivisionWatchdog implements AutoCloseable {
                 leave();
                 return;
             }
-            if (ofDivision == LifeCycle.State.CLOSING && closingLooks++ < CLOSING_LOOKS_MAX) {
+            if (ofDivision == LifeCycle.State.CLOSING && closingChecks++ < CLOSING_CHECKS_MAX) {
                 return;
             }
-            if (ofServer.isRunning() && ofDivision == LifeCycle.State.CLOSED && closedLooks++ < CLOSED_LOOKS_MAX) {
+            if (ofServer.isRunning() && ofDivision == LifeCycle.State.CLOSED && closedChecks++ < CLOSED_CHECKS_MAX) {
                 return;
             }
             faults.halt(
@@ -136,18 +136,18 @@ public final class DivisionWatchdog implements AutoCloseable {
         }
     }
 
-    private void lookAtThreads() throws IOException {
+    private void checkThreads() throws IOException {
         LostPart now = threads.lost();
-        lostLooks = now != null && now == lost ? lostLooks + 1 : 1;
+        lostChecks = now != null && now == lost ? lostChecks + 1 : 1;
         lost = now;
-        boolean last = lostLooks >= LOST_LOOKS_MAX;
+        boolean last = lostChecks >= LOST_CHECKS_MAX;
         takesNoPart = now != null
                 && switch (now.cure()) {
                     case NEW_ROLE -> last;
                     case WRITE_TERM -> false;
-                    case RESTART -> lostLooks >= LOST_LOOKS;
+                    case RESTART -> lostChecks >= LOST_CHECKS;
                 };
-        if (now != null && lostLooks >= LOST_LOOKS && resetting.compareAndSet(false, true)) {
+        if (now != null && lostChecks >= LOST_CHECKS && resetting.compareAndSet(false, true)) {
             try {
                 resets.execute(() -> bringBack(now, last));
             } catch (RejectedExecutionException closed) {

@@ -33,7 +33,7 @@ public final class LeaderDisk {
      * @param flushed last entry on this member's disk
      * @param others last entry on that of each other member, as far as is known; empty if this one does not lead
      */
-    public void look(long flushed, long[] others) {
+    public void sample(long flushed, long[] others) {
         long othersHave = majorityWithoutLeader(others);
         if (flushed < othersHad) {
             lateWrites = Math.min(lateWrites + 1, LATE_MAX);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LostReplyDetector {
     /** Longer than a response usually takes. An unnecessary resend is harmless. */
-    static final Duration PATIENCE = Duration.ofSeconds(2);
+    static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final LongSupplier nanoTime;
     private @Nullable Progress last;
@@ -53,7 +53,7 @@ public final class LostReplyDetector {
             sinceNanos = nanoTime.getAsLong();
             return false;
         }
-        if (nanoTime.getAsLong() - sinceNanos < PATIENCE.toNanos()) {
+        if (nanoTime.getAsLong() - sinceNanos < RESPONSE_TIMEOUT.toNanos()) {
             return false;
         }
         last = null;

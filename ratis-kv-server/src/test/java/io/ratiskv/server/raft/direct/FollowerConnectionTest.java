@@ -102,7 +102,7 @@ class FollowerConnectionTest {
     void so_much_is_written_without_waiting_for_a_follower_that_reads_nothing() {
         CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> {
             try {
-                for (int bytes = 0; bytes < Dialer.AT_ONCE_BYTES_MAX; bytes += 8 * 1024) {
+                for (int bytes = 0; bytes < Dialer.INLINE_BYTES_MAX; bytes += 8 * 1024) {
                     connection.write(request(8 * 1024));
                 }
             } catch (IOException e) {

@@ -99,6 +99,6 @@ class LeaderDiskTest {
     }
 
     private void looksAt(long flushed, long... others) {
-        disk.look(flushed, others);
+        disk.sample(flushed, others);
     }
 }
