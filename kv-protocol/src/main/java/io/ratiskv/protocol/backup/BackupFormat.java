@@ -11,10 +11,10 @@ public final class BackupFormat {
     /** Version of the file format. */
     public static final int VERSION = 1;
 
-    /** Most bytes of one piece. */
+    /** The maximum size of one piece, in bytes. */
     public static final int PIECE_BYTES_MAX = 1 << 20;
 
-    /** Most bytes of a record's body: a manifest of some ten thousand files. */
+    /** The maximum size of a record's body, which allows a manifest of some tens of thousands of files. */
     static final int RECORD_BYTES_MAX = 4 << 20;
 
     static final int RECORD_HEADER_BYTES = 8;

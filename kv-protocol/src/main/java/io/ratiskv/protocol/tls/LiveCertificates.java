@@ -48,7 +48,7 @@ public final class LiveCertificates {
 
     private static final String[] PROTOCOLS = {"TLSv1.3"};
 
-    /** The fastest first; the side that is connected to has the choice. */
+    /** The fastest first. The accepting side chooses. */
     private static final String[] CIPHERS = {
         "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256"
     };

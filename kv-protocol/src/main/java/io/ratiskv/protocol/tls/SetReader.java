@@ -40,7 +40,7 @@ final class SetReader {
         this.content = content;
     }
 
-    /** For a client: whom it trusts, and its own certificate if it has one. */
+    /** Reads a client's trusted CAs, and its certificate if it has one. */
     static CertificateSet client(FilesContent content) throws BadCertificatesException {
         SetReader reader = new SetReader(content);
         List<X509Certificate> members = reader.authorities(MEMBERS_CA);

@@ -167,7 +167,7 @@ public final class Permissions {
         return areRequired() && idOf(caller) == NOBODY;
     }
 
-    /** Whether this user may do all but administer access, with no need to look closer. */
+    /** Whether this user may do everything except administer access, so that no further check is needed. */
     public boolean allowAll(long user) {
         return user == MEMBER || !areRequired();
     }

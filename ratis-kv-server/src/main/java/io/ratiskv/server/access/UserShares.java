@@ -18,7 +18,7 @@ public final class UserShares {
         this.most = all / 2;
     }
 
-    /** The user has so much more; negative: less. */
+    /** Adds the amount, which may be negative, to the user's share. */
     public void add(long user, long amount) {
         if (user > Permissions.MEMBER) {
             long now = used.getOrDefault(user, 0L) + amount;

@@ -52,7 +52,7 @@ public final class ReplicatedState implements AutoCloseable {
     private volatile long nextCleanupMillis;
     private volatile int queuedMessages;
     private volatile int knownMessageIds;
-    // After the entry that was applied last; without the store's bytes, which change by themselves.
+    // As of the last applied entry, and without the store's size, which changes independently.
     private volatile StateFigures figures;
     private volatile Applied applied;
 
@@ -183,7 +183,7 @@ public final class ReplicatedState implements AutoCloseable {
         notifications.listenWith(newListener);
     }
 
-    /** Whether the entry is already in the state: after a restart the log is replayed from an older snapshot. */
+    /** Whether the state already contains the entry. After a restart, the log is replayed from an older snapshot. */
     public boolean isApplied(long index) {
         return index <= applied().index();
     }
@@ -329,7 +329,7 @@ public final class ReplicatedState implements AutoCloseable {
         return quotaAnswers;
     }
 
-    /** Which revision may be compacted to. */
+    /** Computes the revision to compact to. */
     public Retention retention() {
         return retention;
     }
@@ -356,11 +356,11 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /**
-     * Writes a copy of the store, sharing files where the file system can. Holds up applying; short if {@link #flush}
-     * has just been called.
+     * Writes a copy of the store, sharing files where the file system allows. It blocks applying, but only briefly if
+     * {@link #flush} has just been called.
      *
      * @param target must not exist; its parent must
-     * @return what the copy holds
+     * @return a description of the copy
      */
     public StateCopy checkpoint(Path target) {
         writer.lock();
@@ -386,7 +386,7 @@ public final class ReplicatedState implements AutoCloseable {
         }
     }
 
-    /** What happened, revision by revision, as far as it is kept. */
+    /** Reads the retained history of changes, revision by revision. */
     public ChangeReader changes() {
         return mvcc.changes();
     }

@@ -24,7 +24,7 @@ import java.nio.file.Path;
  * <p>Thread: one, with exclusive access to the store.
  */
 public final class RestoredStateInit {
-    /** Where the state stands in the new cluster's log: before its first entry. */
+    /** The state's position in the new cluster's log: before its first entry. */
     public static final LogPosition POSITION = new LogPosition(0, 0);
 
     /** How far ids of sessions and leases go forward: more than any cluster gives out. */

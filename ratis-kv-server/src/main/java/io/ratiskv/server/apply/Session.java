@@ -21,7 +21,7 @@ final class Session {
     /** The bytes of stored responses at which further writes are refused. One more response may exceed it. */
     static final long ANSWER_BYTES_MAX = 4 * 1024 * 1024;
 
-    /** Past incarnations that are remembered, so that their late requests are distinguished from new clients. */
+    /** The number of past incarnations remembered, so that their late requests are distinguished from new clients. */
     static final int PAST_MAX = 8;
 
     /** What is to become of a write. */
@@ -33,7 +33,7 @@ final class Session {
         FENCED,
         /** It may have been executed; the response is no longer stored. */
         DISCARDED,
-        /** Not now; later perhaps. */
+        /** It cannot be executed now, but may be retried. */
         WINDOW_FULL
     }
 
@@ -86,7 +86,7 @@ final class Session {
         if (past.size() > PAST_MAX) {
             past.removeFirst();
         }
-        // What older incarnations did not get executed was noted when they ended.
+        // The sequences that older incarnations never had executed were recorded when they ended.
         long gap = Math.max(confirmedBelow, firstSequence);
         for (long sequence : answers.tailMap(gap).keySet()) {
             neverExecuted.add(gap, sequence);
@@ -165,7 +165,7 @@ final class Session {
         return end < lastUsedMillis ? Long.MAX_VALUE : end;
     }
 
-    /** Unknown for incarnations long past: then nothing can be ruled out. */
+    /** Unknown for very old incarnations, for which nothing can be ruled out. */
     private long endOf(long byIncarnation) {
         for (Past p : past) {
             if (p.incarnation() == byIncarnation) {

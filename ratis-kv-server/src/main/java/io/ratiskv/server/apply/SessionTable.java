@@ -38,7 +38,7 @@ final class SessionTable {
     /** The maximum bytes of stored responses over all sessions, including their overhead. */
     static final long RETAINED_BYTES_MAX = 256 * 1024 * 1024;
 
-    /** Sessions that end with one entry; the rest ends with the next ones. */
+    /** The maximum sessions that one entry expires; later entries expire the rest. */
     static final int EXPIRED_PER_ENTRY_MAX = 256;
 
     static final long RETENTION_MILLIS_DEFAULT = TimeUnit.HOURS.toMillis(24);
@@ -187,7 +187,9 @@ final class SessionTable {
         touch(session);
     }
 
-    /** Ends sessions that were not used for long enough, longest ended first. Returns their ids. */
+    /**
+     * Expires the sessions that have been idle for their retention time, earliest deadline first. Returns their ids.
+     */
     List<Long> expire(long nowMillis) {
         List<Long> ended = new ArrayList<>();
         while (ended.size() < EXPIRED_PER_ENTRY_MAX) {
@@ -206,7 +208,7 @@ final class SessionTable {
         return deadlines.next(this::session);
     }
 
-    /** Ends what users have left who are gone, but for the session whose command is running. Returns the ids. */
+    /** Ends the sessions of removed users, except the one whose command is running. Returns their ids. */
     List<Long> endOfUsers(LongPredicate areGone, long running) {
         List<Session> ended = sessions.values().stream()
                 .filter(session -> session.id != running && areGone.test(session.owner))
@@ -231,7 +233,7 @@ final class SessionTable {
         gone.clear();
     }
 
-    /** What became of a write; empty if there is no such session. */
+    /** Looks up the outcome of a write; empty if there is no such session. */
     Optional<ResolveResponse> resolve(ResolveRequest request) {
         Session session = sessions.get(request.getSessionId());
         if (session == null) {

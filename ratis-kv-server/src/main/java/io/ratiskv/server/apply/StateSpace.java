@@ -27,17 +27,20 @@ public final class StateSpace {
         return store.size();
     }
 
-    /** Bytes of the newest states of these keys, about. */
+    /** The approximate bytes of the newest states of these keys. */
     public long approximateBytes(KeyInterval interval) {
         return mvcc.approximateBytes(interval);
     }
 
-    /** How much of history {@link ReplicatedState#scrub} has freed so far: grows while there is something to give back. */
+    /**
+     * The number of changes that {@link ReplicatedState#scrub} has freed so far. It grows while there is space to
+     * reclaim.
+     */
     public long scrubbedChanges() {
         return mvcc.scrubbedChanges();
     }
 
-    /** What history takes on disk; {@link #rewriteHistory} gives back what is compacted. */
+    /** The size of history on disk. {@link #rewriteHistory} reclaims the compacted part. */
     public HistorySize history() {
         return mvcc.historySize();
     }

@@ -2,7 +2,7 @@ package io.ratiskv.server.apply;
 
 /** The original response to a write, stored until the client confirms that it has received it. */
 final class StoredResponse {
-    /** Lies in the session's own row. */
+    /** The response is stored in the session's own row. */
     static final long INLINE = 0;
 
     private final long sequence;

@@ -152,7 +152,7 @@ public final class BackupService {
                     () -> run(copier, () -> copy.complete(copied(id)), copy),
                     refusal -> copy.completeExceptionally(BackupRefused.because(refusal)));
         } catch (RuntimeException | Error e) {
-            copy.completeExceptionally(e); // Else its place would stay taken.
+            copy.completeExceptionally(e); // Otherwise its permit would never be released.
         }
         return manifest(copy);
     }

@@ -2,7 +2,7 @@ package io.ratiskv.server.backup;
 
 /** The clocks and timers that backups use. Implemented by the composition root. */
 public interface BackupTime {
-    /** Of a clock that only goes forward. */
+    /** The time of a monotonic clock. */
     long nanos();
 
     /** Seconds since 1970, for display. */

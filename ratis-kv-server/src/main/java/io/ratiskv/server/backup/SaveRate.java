@@ -19,14 +19,14 @@ final class SaveRate {
         this.freeNanos = nowNanos;
     }
 
-    /** Takes so many bytes; returns after how many nanoseconds they may be read. */
+    /** Reserves the bytes, and returns the nanoseconds to wait before reading them. */
     synchronized long take(long bytes, long nowNanos) {
         long wait = waitAt(nowNanos);
         freeNanos = nowNanos + wait + bytes * TimeUnit.SECONDS.toNanos(1) / bytesPerSecond;
         return wait;
     }
 
-    /** As {@link #take}, if that is no longer than {@code waitNanosMax}; else nothing is taken. */
+    /** Like {@link #take}, but reserves nothing if the wait would exceed {@code waitNanosMax}. */
     synchronized OptionalLong takeWithin(long bytes, long nowNanos, long waitNanosMax) {
         return waitAt(nowNanos) > waitNanosMax ? OptionalLong.empty() : OptionalLong.of(take(bytes, nowNanos));
     }

@@ -75,7 +75,7 @@ public final class LogClock {
         long now = nanoTime.getAsLong();
         long step = now - seenNanos;
         if (step < 0 && step >= -stepMaxNanos) {
-            return; // It drifts back: what it then catches up was counted before.
+            return; // The clock went backwards. The time that it later regains has already been counted.
         }
         seenNanos = now;
         if (step > 0 && step <= stepMaxNanos) {

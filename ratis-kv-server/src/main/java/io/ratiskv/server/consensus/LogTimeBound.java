@@ -43,7 +43,7 @@ public final class LogTimeBound {
         OptionalLong own = ownClockMs.get();
         own.ifPresent(ms -> noted(ms, now));
         synchronized (this) {
-            // Rounded up: both parts are.
+            // Rounded up, in both terms.
             return newest.known ? newest.logTimeMs + 1 + (now - newest.askedNanos) / NANOS_PER_MS + 1 : 0;
         }
     }

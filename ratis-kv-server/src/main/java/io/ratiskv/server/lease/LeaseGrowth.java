@@ -21,7 +21,7 @@ final class LeaseGrowth {
         lastKey = move.key();
     }
 
-    // Only what grows is refused: what is too large already may always become smaller.
+    // Only growth is refused; a lease that is already too large may always shrink.
     void check(Lease lease) {
         if (keys > 0 && lease.keys.size() + keys > LeaseTable.KEYS_PER_LEASE_MAX) {
             throw DeniedException.full(

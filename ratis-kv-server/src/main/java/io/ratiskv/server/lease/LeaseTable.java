@@ -38,18 +38,21 @@ public final class LeaseTable {
     public static final long KEY_BYTES_MAX = 64 * 1024 * 1024;
 
     /**
-     * Bytes of the keys of one lease, values included. They all go in one revision, which keeps what it deletes in memory:
-     * half of what a command may supersede.
+     * The bytes of one lease's keys, including values. They are all deleted in one revision, which keeps them in
+     * memory, so this is half of what a command may supersede.
      */
     public static final long BYTES_PER_LEASE_MAX = 32 * 1024 * 1024;
 
-    /** Leases that end with one entry; the rest ends with the next ones. Keeps writes in between from waiting long. */
+    /**
+     * The maximum leases that one entry expires; later entries expire the rest. It keeps writes in between from waiting
+     * long.
+     */
     public static final int ENDED_PER_ENTRY_MAX = 256;
 
-    /** Keys that go with one entry, unless a single lease has more. */
+    /** The maximum keys that one entry deletes by expiry, unless a single lease has more. */
     public static final int KEYS_ENDED_PER_ENTRY_MAX = 10_000;
 
-    /** Bytes that go with one entry, unless a single lease has more. */
+    /** The maximum bytes that one entry deletes by expiry, unless a single lease has more. */
     public static final long BYTES_ENDED_PER_ENTRY_MAX = BYTES_PER_LEASE_MAX;
 
     /** The first id that the cluster assigns, far above those that clients typically choose. */
@@ -58,7 +61,7 @@ public final class LeaseTable {
     /** Names no grant: whichever lease has the id is meant. Also the number of grants that were not numbered. */
     public static final long ANY_GRANT = 0;
 
-    /** That nothing ends. */
+    /** The deadline when no lease will expire. */
     public static final long NEVER = Long.MAX_VALUE;
 
     private final NavigableMap<Long, Lease> leases;
@@ -92,7 +95,7 @@ public final class LeaseTable {
         return new LeaseTable(LeaseRows.load(store), LeaseRows.loadGiven(store));
     }
 
-    /** The ids that are given out from now on are so much greater. */
+    /** Advances the ids that are assigned from now on by this amount. */
     public void goForward(long ids) {
         given += ids;
         givenTouched = true;

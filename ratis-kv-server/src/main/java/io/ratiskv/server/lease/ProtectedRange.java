@@ -68,7 +68,7 @@ public final class ProtectedRange {
         return (long) key.length + rangeEnd.length;
     }
 
-    /** Where its row lies: a letter, the length of the key, key and range end. */
+    /** The key of its row: a letter, the length of the key, the key and the range end. */
     byte[] rowKey() {
         return ByteBuffer.allocate(1 + Integer.BYTES + key.length + rangeEnd.length)
                 .put((byte) FenceTable.ROW)

@@ -30,7 +30,7 @@ final class ChangeCursor implements AutoCloseable {
         this.known = known;
     }
 
-    /** Goes to the next change. Returns whether there is one. */
+    /** Advances to the next change, and returns whether there is one. */
     boolean next() {
         boolean first = !begun;
         begun = true;
@@ -47,7 +47,7 @@ final class ChangeCursor implements AutoCloseable {
 
     private boolean goTo(HistoryPosition next, boolean first) {
         byte[] row = row(next);
-        // One step is cheaper than a search, and changes that are wanted often lie side by side.
+        // A step is cheaper than a seek, and wanted changes are often adjacent.
         boolean near = !first && next.revision() - position.revision() <= 1 && changes.next();
         if (!(near && Arrays.equals(changes.key(), row)) && !(changes.seek(row) && Arrays.equals(changes.key(), row))) {
             throw new IllegalStateException("history has no change at " + next);

@@ -19,7 +19,7 @@ final class ChangeHead {
     private byte[] key = RowCodec.NOTHING;
     private long movedRevision;
 
-    /** Reads the event that the cursor stands on. */
+    /** Reads the event at the cursor's position. */
     void read(StoreCursor changes) {
         rowBytes = changes.rowPrefix(prefix);
         int headBytes = ChangeRow.headBytes(prefix, rowBytes);
@@ -58,7 +58,10 @@ final class ChangeHead {
         return key;
     }
 
-    /** Where in {@code versions} the superseded state lies; 0 if it does not, or there was none. */
+    /**
+     * The revision under which the superseded state is stored in {@code versions}; 0 if it is not there, or there was
+     * none.
+     */
     long movedRevision() {
         return movedRevision;
     }

@@ -42,7 +42,7 @@ public final class ChangeReader {
      * @throws io.ratiskv.server.storage.StoreClosedException if the store was closed meanwhile
      */
     public ChangePage read(ChangeQuery query, HistoryPosition from, long upTo, int pageBytes) {
-        // What was published before the snapshot was taken is in it.
+        // Everything published before the snapshot was taken is in it.
         long last = Math.min(upTo, mvcc.revision());
         try (StoreSnapshot frozen = mvcc.store().snapshot()) {
             // In this order: what is not compacted after the snapshot was taken cannot be missing from it.

@@ -119,7 +119,7 @@ final class ChangeRow {
         return key;
     }
 
-    /** Whether the superseded state is {@link #before}; else it lies in {@code versions}. */
+    /** Whether the superseded state is {@link #before}; otherwise it is in {@code versions}. */
     boolean holdsBefore() {
         return holdsBefore;
     }
@@ -129,7 +129,7 @@ final class ChangeRow {
         return previousModRevision;
     }
 
-    /** The superseded state, a tombstone included; null if there was none, or it lies elsewhere. */
+    /** The superseded state, which may be a tombstone; null if there was none or it is stored elsewhere. */
     @Nullable
     KeyVersion before() {
         return before;

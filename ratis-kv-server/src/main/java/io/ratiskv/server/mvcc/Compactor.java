@@ -22,7 +22,7 @@ import java.util.concurrent.locks.Lock;
  * <p>Thread: one at a time.
  */
 final class Compactor {
-    /** Most bytes of what is deleted at one moment. */
+    /** The maximum size of one batch of deletions, in bytes. */
     private static final int BATCH_BYTES_MAX = 1 << 20;
 
     /**
@@ -131,7 +131,7 @@ final class Compactor {
         }
     }
 
-    /** If the key was written again, its tombstone lies in history and goes with the change that superseded it. */
+    /** If the key was written again, its tombstone is in history and is deleted with the change that superseded it. */
     private boolean isNewest(byte[] key, long revision) {
         KeyVersion newest = RowCodec.decodeNullable(key, store.get(Family.LATEST, key));
         return newest != null && newest.modRevision() == revision;

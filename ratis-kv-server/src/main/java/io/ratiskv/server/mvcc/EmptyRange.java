@@ -110,7 +110,7 @@ final class EmptyRange {
         return new EmptyRange(from, List.copyOf(all));
     }
 
-    /** That between two that lie closest together, for their age. */
+    /** The end whose neighbors are closest together relative to their age, and which is therefore missed the least. */
     private static int leastMissed(List<End> ends) {
         long newest = ends.get(ends.size() - 1).since();
         int least = 1;
@@ -126,7 +126,7 @@ final class EmptyRange {
         return least;
     }
 
-    /** What of it lies before a key that is in it; null if nothing does. */
+    /** The part before a key in this range; null if it is empty. */
     @Nullable
     EmptyRange before(byte[] key) {
         if (Arrays.equals(from, key)) {
@@ -143,7 +143,7 @@ final class EmptyRange {
         return new EmptyRange(from, List.copyOf(left));
     }
 
-    /** What of it lies behind a key that is in it; null if nothing does. */
+    /** The part after a key in this range; null if it is empty. */
     @Nullable
     EmptyRange after(byte[] key) {
         byte[] next = Arrays.copyOf(key, key.length + 1);

@@ -55,7 +55,7 @@ final class EmptyRangeFinder {
         }
     }
 
-    /** Goes to the next key that exists. Returns how many were looked at. */
+    /** Advances to the next existing key, and returns the number of keys scanned. */
     private int toNext(byte[] key) {
         try (VersionScanner some = scan(mvcc.store(), key, mvcc.run(VersionScanner.NEWEST))) {
             some.next();

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class EmptyRanges {
     static final int RANGES_MAX = 1_024;
 
-    /** One deleted key in so many is remembered for {@link EmptyRangeFinder}: to pass over the others takes some milliseconds. */
+    /**
+     * One in this many deleted keys is recorded for {@link EmptyRangeFinder}. Scanning the others takes a few
+     * milliseconds.
+     */
     static final int HINT_EVERY = 4_096;
 
     private static final int HINTS_MAX = 64;

@@ -60,7 +60,7 @@ final class History implements AutoCloseable {
             if (steps == HistoryIndex.EVERY) {
                 StoreCursor next = oldestAbove(key, revision);
                 if (next != null && HistoryIndex.event(next.row()) < 0) {
-                    // A state of the older layout: those before it lie there, too.
+                    // A state of the older layout, so the earlier ones are in that layout too.
                     return moved(key, revision);
                 }
                 if (next != null && KeyLayout.revisionOfVersion(next.key()) < mod) {
@@ -79,7 +79,7 @@ final class History implements AutoCloseable {
         }
     }
 
-    /** Stands on the key's oldest row in {@code versions} above {@code revision}, if there is one. */
+    /** Returns a cursor at the key's oldest row in {@code versions} above {@code revision}, if there is one. */
     private @Nullable StoreCursor oldestAbove(byte[] key, long revision) {
         StoreCursor versions = versions();
         byte[] wanted = KeyLayout.version(key, revision + 1);

@@ -20,7 +20,7 @@ public final class HistoryTimes {
     /** Samples are at least this far apart. */
     static final long SPACING_MILLIS = 1_000;
 
-    /** Most samples; when there are more, every second of the older half goes. */
+    /** The maximum number of samples. Beyond it, every second sample of the older half is dropped. */
     static final int SAMPLES_MAX = 4_096;
 
     private static final char ROW = 't';

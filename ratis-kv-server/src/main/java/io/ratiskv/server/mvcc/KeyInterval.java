@@ -24,7 +24,7 @@ public final class KeyInterval {
         return new KeyInterval(key, open ? null : rangeEnd, false);
     }
 
-    /** What of it lies at or after a key that is in it. */
+    /** The part at or after a key in this interval. */
     public KeyInterval startingAt(byte[] key) {
         return new KeyInterval(key, to, single);
     }

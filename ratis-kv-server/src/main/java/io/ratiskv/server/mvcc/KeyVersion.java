@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * its value is copied between the store and the response. Do not modify {@link #valueArray}.
  */
 public final class KeyVersion {
-    /** What a key and the numbers with a value add to a page, about. */
+    /** The approximate overhead of one key and its metadata in a page. */
     private static final int OVERHEAD_BYTES = 32;
 
     private final byte[] key;
@@ -111,7 +111,7 @@ public final class KeyVersion {
         return version == 0;
     }
 
-    /** As it lies in the store, a tombstone included: the same bytes on every member. Do not change it. */
+    /** The row as stored, also for a tombstone. It is identical on every member. Do not modify it. */
     public byte[] row() {
         return row;
     }

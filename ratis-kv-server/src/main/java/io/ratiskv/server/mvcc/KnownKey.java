@@ -18,7 +18,7 @@ final class KnownKey extends OverwrittenRow implements Comparable<KnownKey> {
     private volatile boolean used;
     private boolean onProbation;
 
-    // These are decided under the object's lock: what waits is never dropped, what was dropped never waits.
+    // Changed under the object's lock: a waiting entry is never dropped, and a dropped one never waits.
     /** Number of the write that it waits for, {@link #WRITTEN} if for none. */
     private volatile long waitsFor = WRITTEN;
 
@@ -36,8 +36,8 @@ final class KnownKey extends OverwrittenRow implements Comparable<KnownKey> {
     }
 
     /**
-     * The newest state. A tombstone only as long as it waits to be written: from then on the store may forget it behind
-     * our back, and null means that it has to be asked.
+     * The newest state. A tombstone is returned only while it waits to be written, because the store may remove it
+     * afterwards. Null means that the store must be read.
      */
     @Nullable
     KeyVersion state() {
@@ -86,9 +86,9 @@ final class KnownKey extends OverwrittenRow implements Comparable<KnownKey> {
     }
 
     /**
-     * Takes over what is to be written.
+     * Sets the state that is to be written.
      *
-     * @param write number of the write that it goes with, from 1 on
+     * @param write the number of the write that will include it, from 1
      */
     synchronized Renewal renew(KeyVersion next, long write) {
         if (dropped) {
@@ -113,23 +113,20 @@ final class KnownKey extends OverwrittenRow implements Comparable<KnownKey> {
         return dropped;
     }
 
-    /** Whether it is to be added to those that go in turn: true once. */
+    /** Whether it must be added to the eviction queue. Returns true only once. */
     synchronized boolean takesTurn() {
         boolean first = !hasTurn;
         hasTurn = true;
         return first;
     }
 
-    /** Memory that it takes, about. */
+    /** Its approximate size in memory. */
     long sizeBytes() {
         byte[] row = own();
         return (long) NewestStates.ENTRY_BYTES + key.length + (row == null ? 0 : row.length);
     }
 
-    /**
-     * By how much its memory has grown since this was asked last; all of it the first time, and less than nothing once
-     * it is dropped.
-     */
+    /** The growth of its memory since the last call: its whole size the first time, and negative once it is dropped. */
     synchronized long growthBytes() {
         long now = dropped ? 0 : sizeBytes();
         long growth = now - countedBytes;

@@ -212,7 +212,7 @@ public final class MvccStore {
         };
     }
 
-    /** Bytes of the newest states of these keys as they are stored, about; looks into the tables' indexes. */
+    /** The approximate stored size of the newest states of these keys, estimated from the tables' indexes. */
     public long approximateBytes(KeyInterval interval) {
         byte[] to = interval.to();
         return store.space().approximateBytes(Family.LATEST, interval.from(), to == null ? AFTER_EVERY_KEY : to);

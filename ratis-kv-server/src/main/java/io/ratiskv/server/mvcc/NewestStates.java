@@ -49,7 +49,7 @@ final class NewestStates implements DeferredRows {
     private final long bytesMax;
     private final ConcurrentHashMap<KnownKey, KnownKey> known = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
-    // Every known key that is not on probation once, longest ago looked at first. Guarded by itself.
+    // Every cached key that is not on probation, once, least recently inspected first. Guarded by itself.
     private final Deque<KnownKey> turn = new ArrayDeque<>();
     /** Oldest first, with their sizes; these do not change, since writing a key again ends its probation. */
     private final Map<KnownKey, Long> probation = new LinkedHashMap<>();
@@ -59,7 +59,7 @@ final class NewestStates implements DeferredRows {
     private long waitingBytes;
     /** What is being written. */
     private final List<KnownKey> added = new ArrayList<>();
-    /** Number of the write that what waits goes with. */
+    /** The number of the write that will include the waiting states. */
     private long write = 1;
 
     /** @param bytesMax memory for keys and rows; 0 keeps nothing but what waits */
@@ -110,7 +110,7 @@ final class NewestStates implements DeferredRows {
         KnownKey.Renewal renewal = key == null ? KnownKey.Renewal.DROPPED : key.renew(state, write);
         boolean isFirst = false;
         if (key == null || renewal == KnownKey.Renewal.DROPPED) {
-            // Only within the table's lock of the key is it sure that what is there is not being dropped.
+            // Only the table's lock for the key guarantees that the existing entry is not being dropped.
             Renewed renewed = new Renewed(state, write);
             key = known.compute(new KnownKey(state.key()), renewed);
             renewal = renewed.renewal;
@@ -147,7 +147,7 @@ final class NewestStates implements DeferredRows {
         probationBytes -= Objects.requireNonNull(probation.remove(key), "it is on probation");
     }
 
-    /** Lets go of what is more than there is memory for. */
+    /** Evicts whatever exceeds the memory bound. */
     void evictOldest() {
         while (bytes.get() > bytesMax) {
             if (!dropOne()) {
@@ -212,7 +212,7 @@ final class NewestStates implements DeferredRows {
         }
     }
 
-    /** Whether one went; not so if all that were looked at wait to be written. */
+    /** Returns whether a key was evicted; false if all inspected keys are waiting to be written. */
     private boolean dropOne() {
         for (int inspected = 1; inspected <= INSPECTED_MAX; inspected++) {
             KnownKey next;

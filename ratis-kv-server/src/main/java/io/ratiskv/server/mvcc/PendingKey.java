@@ -66,7 +66,7 @@ final class PendingKey {
         if (now == null || now.modRevision() <= revision) {
             return now;
         }
-        // What the running command replaced joins the superseded ones only when the command stands.
+        // The state that the running command replaced counts as superseded only when the command commits.
         KeyVersion replaced = touchedBy == NOT_TOUCHED ? null : before;
         if (replaced != null && replaced.modRevision() <= revision) {
             return replaced;
@@ -109,7 +109,7 @@ final class PendingKey {
         return before;
     }
 
-    /** Whether the running command has changed it in the end; put and deleted again is nothing. */
+    /** Whether the running command has a net effect on it. A put followed by a delete has none. */
     boolean isChanged() {
         KeyVersion old = before;
         boolean existed = old != null && !old.isTombstone();

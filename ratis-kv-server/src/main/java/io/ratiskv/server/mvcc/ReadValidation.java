@@ -94,7 +94,7 @@ final class ReadValidation {
         return keys != null && keys.isSorted();
     }
 
-    /** Most visits that any way could spend on the reads. */
+    /** The most visits that any method could spend on the reads. */
     private long mostVisits(List<KeyInterval> reads, boolean young, Counters now) {
         long ofRange = young ? Math.min(FEW_KEYS + 1, now.keys()) : now.keys();
         long ranges = 0;

@@ -93,11 +93,11 @@ final class RecentChanges {
     }
 
     /**
-     * Where the interval's keys have changed, from a place in history on.
+     * Finds the changes of the interval's keys from a position in history on.
      *
-     * @param upTo last revision to look at
-     * @param scannedMax changes to look at; a revision is looked through whole
-     * @return null if this does not reach back so far
+     * @param upTo the last revision to scan
+     * @param scannedMax the number of changes to scan; a revision is always scanned to its end
+     * @return null if the recent changes do not reach back that far
      */
     synchronized @Nullable RecentSlice slice(KeyInterval interval, HistoryPosition from, long upTo, int scannedMax) {
         if (from.revision() <= since) {

@@ -40,7 +40,7 @@ final class VersionScanner implements AutoCloseable {
     private boolean storeTaken;
     private boolean pendingTaken;
 
-    /** What the scanner stands on: a decoded state, or (null) the row under {@link #latest}. */
+    /** The current state if it is decoded; null if it is the row at {@link #latest}. */
     private @Nullable KeyVersion decoded;
 
     private byte[] key = RowCodec.NOTHING;
@@ -79,8 +79,8 @@ final class VersionScanner implements AutoCloseable {
     }
 
     /**
-     * Newest states, also of keys that were deleted and not yet forgotten; but for those that {@code run} goes around, since they
-     * were deleted before its revision.
+     * Scans the newest states including tombstones, except those that {@code run} skips because they predate its
+     * revision.
      */
     static VersionScanner withTombstones(StoreReader reader, KeyInterval interval, Overlay overlay, EmptyRun run) {
         return new VersionScanner(reader, interval, NEWEST, overlay, run, true);
@@ -107,12 +107,12 @@ final class VersionScanner implements AutoCloseable {
         return steps >= stepsMax || readBytes >= readBytesMax;
     }
 
-    /** Keys looked at so far. */
+    /** The number of keys scanned so far. */
     long steps() {
         return steps;
     }
 
-    /** Goes to the next key that exists. Returns whether there is one, see {@link #isPaused}. */
+    /** Advances to the next existing key, and returns whether there is one; see {@link #isPaused}. */
     boolean next() {
         while (!isPaused() && advance()) {
             steps++;

@@ -29,7 +29,7 @@ final class WorkBudget {
         readBytes = 0;
     }
 
-    /** A key that exists was looked at. */
+    /** Charges the visit of an existing key. */
     void visit() {
         if (++visits > visitsMax) {
             throw new RangeTooLargeException("keys looked at", visitsMax);

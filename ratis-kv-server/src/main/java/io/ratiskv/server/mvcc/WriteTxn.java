@@ -26,15 +26,15 @@ public final class WriteTxn {
     /** The maximum size of one command's response, in bytes. */
     public static final long ANSWER_BYTES_MAX = 8 * 1024 * 1024;
 
-    /** Most keys that one command may delete or put. */
+    /** The maximum number of keys that one command may delete or put. */
     public static final int EVENTS_MAX = 100_000;
 
-    /** Most bytes of superseded states that one command may move into history. */
+    /** The maximum bytes of superseded states that one command may move into history. */
     public static final long MOVED_BYTES_MAX = 64 * 1024 * 1024;
 
     /**
-     * Most bytes of keys and values that one command may read or pass over, where its {@link ReadBound} says so. What it
-     * deletes or overwrites counts against {@link #MOVED_BYTES_MAX} instead. Another value needs a new log format.
+     * The maximum bytes of keys and values that one command may read or scan, where its {@link ReadBound} applies. What
+     * it deletes or overwrites counts against {@link #MOVED_BYTES_MAX} instead. Another value needs a new log format.
      */
     public static final long READ_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -309,7 +309,10 @@ public final class WriteTxn {
         return batch;
     }
 
-    /** Size of the batch as it will be, about; or of the states that were read and are held, if that is more. */
+    /**
+     * The approximate final size of the batch, or the size of the states that were read and are retained, if that is
+     * larger.
+     */
     public long sizeBytes() {
         return Math.max(batch.sizeBytes() + rowBytes, overlay.loadedBytes());
     }

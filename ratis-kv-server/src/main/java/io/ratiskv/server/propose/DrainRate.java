@@ -63,14 +63,17 @@ final class DrainRate {
         }
     }
 
-    /** How long it takes to settle so much; 0 if that is not known. */
+    /** The estimated time to settle this weight; 0 if unknown. */
     synchronized long nanosFor(long waitingWeight) {
         long wait = seen < MEMORY ? 0 : (long) (waitingWeight / weight * nanos);
         longestWaitNanos = Math.max(longestWaitNanos, wait);
         return wait;
     }
 
-    /** The longest that {@link #nanosFor} has returned since an entry carried all there was, within a minute. */
+    /**
+     * The longest wait that {@link #nanosFor} has returned within the last minute, since an entry last emptied the
+     * queue.
+     */
     synchronized long longestWaitNanos() {
         return longestWaitNanos;
     }

@@ -15,7 +15,7 @@ final class IdleCommitProposer {
     private final boolean wanted;
     private final long afterNanos;
     private final Alarm alarm;
-    // Since when followers may not know the last commit; null = they do.
+    // Since when followers may not know the last commit; null if they know it.
     private volatile @Nullable Long owedSinceNanos;
 
     IdleCommitProposer(BatchLimits limits, Alarm alarm) {
@@ -24,12 +24,12 @@ final class IdleCommitProposer {
         this.alarm = alarm;
     }
 
-    /** An entry with writes has settled; what was owed before it went out with it. */
+    /** Records that an entry with writes has settled. It carried the previous commit to the followers. */
     void settled(boolean applied, long nowNanos) {
         owedSinceNanos = applied && wanted ? Long.valueOf(nowNanos) : null;
     }
 
-    /** A follower lags: an empty entry is owed, also if the setting is off. */
+    /** Requests an empty entry for a lagging follower, even if the setting is off. */
     void ask(long nowNanos) {
         if (owedSinceNanos == null) {
             owedSinceNanos = nowNanos;
@@ -37,7 +37,7 @@ final class IdleCommitProposer {
         setAlarm();
     }
 
-    /** Has the alarm ring when the leader has been idle for long enough. */
+    /** Sets the alarm for when the leader will have been idle long enough. */
     void setAlarm() {
         Long owedSince = owedSinceNanos;
         if (owedSince != null) {
@@ -50,7 +50,7 @@ final class IdleCommitProposer {
         return owedSince != null && nowNanos - owedSince >= afterNanos;
     }
 
-    /** Adds the moment when it will be due; one that is due already is the batcher's to give. */
+    /** Adds the time at which the empty entry becomes due. One that is already due is left to the batcher. */
     void addTo(Earliest due, long nowNanos) {
         Long owedSince = owedSinceNanos;
         if (owedSince != null && nowNanos - owedSince < afterNanos) {
@@ -58,7 +58,7 @@ final class IdleCommitProposer {
         }
     }
 
-    /** The followers know the last commit, or this member leads them no more. */
+    /** Records that the followers know the last commit, or that this member is no longer their leader. */
     void given() {
         owedSinceNanos = null;
     }

@@ -15,7 +15,7 @@ final class PendingWrite {
     private static final int COMMAND_OVERHEAD_BYTES = 8;
 
     final Command command;
-    /** What it takes inside a batch. */
+    /** Its size inside a batch. */
     final int bytes;
 
     final long submittedNanos;

@@ -36,7 +36,10 @@ final class WaitingWrites {
         return true;
     }
 
-    /** The next batch, in order of submission: as many as fit, at least one if any waits. They stay counted. */
+    /**
+     * Returns the next batch in submission order: as many writes as fit, and at least one if any is waiting. They
+     * remain pending.
+     */
     synchronized List<PendingWrite> poll(int batchBytesMax, int batchCommandsMax) {
         List<PendingWrite> batch = new ArrayList<>(Math.min(queue.size(), batchCommandsMax));
         long bytes = 0;
@@ -52,7 +55,7 @@ final class WaitingWrites {
         return batch;
     }
 
-    /** Takes out and uncounts those whose deadline has passed. */
+    /** Removes the writes whose deadline has expired, and releases them from the pending limits. */
     synchronized List<PendingWrite> removeExpired(long nowNanos) {
         if (queue.isEmpty()) {
             return List.of();
@@ -69,7 +72,7 @@ final class WaitingWrites {
         queue.forEach(w -> due.add(w.deadlineNanos));
     }
 
-    /** Takes out and uncounts everything that waits. */
+    /** Removes all waiting writes, and releases them from the pending limits. */
     synchronized List<PendingWrite> removeAll() {
         List<PendingWrite> all = new ArrayList<>(queue);
         queue.clear();
@@ -78,7 +81,7 @@ final class WaitingWrites {
         return all;
     }
 
-    /** Uncounts writes that were polled before. */
+    /** Releases previously polled writes from the pending limits. */
     synchronized void release(List<PendingWrite> writes) {
         pendingCommands -= writes.size();
         for (PendingWrite w : writes) {
@@ -86,7 +89,7 @@ final class WaitingWrites {
         }
     }
 
-    /** Whether so much waits to be proposed. */
+    /** Whether at least this much is waiting to be proposed. */
     synchronized boolean holds(int commands, long bytes) {
         return queue.size() >= commands || waitingBytes >= bytes;
     }

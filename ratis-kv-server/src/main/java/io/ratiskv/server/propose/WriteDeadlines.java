@@ -21,7 +21,7 @@ final class WriteDeadlines {
         this.window = window;
     }
 
-    /** Completes all whose deadline has passed. */
+    /** Completes all writes whose deadline has expired. */
     void pass(long nowNanos) {
         waiting.removeExpired(nowNanos).forEach(WriteDeadlines::notProposed);
         for (PendingWrite w : window.expired(nowNanos)) {
@@ -30,7 +30,7 @@ final class WriteDeadlines {
         }
     }
 
-    /** What is left of writes that were polled to be proposed now; the others are completed and no longer pending. */
+    /** Returns the polled writes that are still to be proposed. The others are completed and no longer pending. */
     List<PendingWrite> shed(List<PendingWrite> polled, long nowNanos) {
         List<PendingWrite> expired =
                 polled.stream().filter(w -> w.expired(nowNanos)).toList();

@@ -35,8 +35,8 @@ final class WriteIntake {
     }
 
     /**
-     * Has a write that was submitted just now wait with the others, or returns why it cannot:
-     * {@code UNSUPPORTED_COMMAND}, {@code TOO_LARGE}, {@code OVERLOADED}. A refused write is not completed here.
+     * Queues a newly submitted write, or returns why it cannot: {@code UNSUPPORTED_COMMAND}, {@code TOO_LARGE} or
+     * {@code OVERLOADED}. A refused write is not completed here.
      */
     Optional<Refusal> admit(PendingWrite write) {
         Optional<Refusal> tooNew = gate.refusal(write.command);
@@ -73,7 +73,7 @@ final class WriteIntake {
     // A write that would complete after its caller has stopped waiting only makes other writes miss their deadlines.
     private boolean isTakenInTime(PendingWrite write) {
         if (!waiting.holds(limits.batch().commandsMax(), limits.batch().bytesMax())) {
-            return true; // It goes with the next entry.
+            return true; // It will be in the next entry.
         }
         long timeNanos = write.deadlineNanos - write.submittedNanos;
         long waitNanos = expectedWaitNanos();

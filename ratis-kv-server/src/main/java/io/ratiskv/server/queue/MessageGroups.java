@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * letter for which the group must wait.
  */
 final class MessageGroups {
-    /** Groups that are looked at to find those that are stuck: others are held because a consumer has their message. */
+    /** The groups scanned to find the stuck ones. Other groups are held only because a consumer holds their message. */
     private static final int SCANNED_MAX = 10_000;
 
     private final NavigableSet<QueuedMessage> ready = new TreeSet<>(QueuedMessage.BY_GROUP);
@@ -57,7 +57,7 @@ final class MessageGroups {
         ready.remove(message);
     }
 
-    /** Nothing else of its group goes before this message is gone or ready. */
+    /** No other message of its group is delivered until this one is removed or ready again. */
     void hold(QueuedMessage message) {
         Hold hold = holds.computeIfAbsent(message.group, any -> new Hold());
         hold.message = message;

@@ -49,7 +49,7 @@ final class MessageQueue {
         this.settings = settings;
     }
 
-    /** For finding where others stand: before the first message with this id. */
+    /** A search key that sorts before the first message with this id. */
     static QueuedMessage mark(int priority, String group, long id) {
         return new QueuedMessage(NOWHERE, NOWHERE.id, id, 0, 0, priority, group);
     }

@@ -45,7 +45,7 @@ final class QueueRows {
     /** Precedes the digest of a message id in the key of its row; never occurs in UTF-8. */
     static final byte DIGEST_MARK = (byte) 0xFF;
 
-    /** What an unsaved row takes, about: its key and encoder in the map, and then its bytes in the batch. */
+    /** The approximate size of an unsaved row: its key and encoder in the map, and later its bytes in the batch. */
     private static final long UNSAVED_ROW_BYTES = 256;
 
     /** Of a topic or a message id, in the key of its row. */

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  * <p>Thread: the writer, or a holder of its lock.
  */
 public final class QueueTable {
-    /** That nothing happens by itself. */
+    /** The time when no timer will fire. */
     public static final long NEVER = QueuedMessage.NEVER;
 
     final LastNumbers last = new LastNumbers();

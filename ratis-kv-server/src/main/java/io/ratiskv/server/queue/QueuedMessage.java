@@ -80,7 +80,7 @@ final class QueuedMessage {
         this.group = group;
     }
 
-    /** Under which its body lies. */
+    /** The id under which its body is stored. */
     long bodyId() {
         return copy == 0 ? id : id - copy + 1;
     }

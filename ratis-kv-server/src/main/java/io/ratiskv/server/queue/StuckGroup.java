@@ -7,6 +7,6 @@ package io.ratiskv.server.queue;
  * @param waiting messages that wait for it, counted up to {@link #COUNTED_MAX}
  */
 public record StuckGroup(String group, long failedId, int waiting) {
-    /** Counting goes from message to message. */
+    /** Counting takes one step for each message. */
     public static final int COUNTED_MAX = 1_000;
 }

@@ -32,7 +32,7 @@ final class EntryData extends ByteOutput {
         return batch;
     }
 
-    /** All there is, or one of several pieces. */
+    /** The whole entry, or one of several pieces. */
     @Override
     public void writeLazy(byte[] value, int from, int count) {
         if (length == 0) {

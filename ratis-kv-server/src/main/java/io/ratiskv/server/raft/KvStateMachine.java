@@ -216,14 +216,16 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         return start != null ? start : archive.getLatestSnapshot();
     }
 
-    // ---- the way in: leader only ------------------------------------------------------------------------------
+    // ---- proposing: leader only -------------------------------------------------------------------------------
 
     /** Announces a batch about to be submitted under this call id. */
     void announce(long callId, PendingBatch batch) {
         pendingByCallId.put(callId, batch);
     }
 
-    /** This member's log is on disk up to this entry. Returns whether one that was proposed here is not. */
+    /**
+     * Records that this member's log is on disk up to this entry. Returns whether an entry proposed here is still not.
+     */
     boolean durableUpTo(long index) {
         boolean all = true;
         long now = System.nanoTime();
@@ -272,7 +274,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         return transaction;
     }
 
-    // ---- the way through: every member, in log order, one thread ----------------------------------------------
+    // ---- applying: every member, in log order, one thread -----------------------------------------------------
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
@@ -411,7 +413,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         return removed;
     }
 
-    // ---- who leads --------------------------------------------------------------------------------------------
+    // ---- leadership -------------------------------------------------------------------------------------------
 
     @Override
     public ElectionFence electionFence() {

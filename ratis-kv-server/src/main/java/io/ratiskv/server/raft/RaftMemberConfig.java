@@ -47,9 +47,9 @@ public record RaftMemberConfig(
     /**
      * When snapshots are taken and deleted.
      *
-     * @param entries most Raft entries applied between two snapshots
-     * @param logBytes most bytes of log applied between two snapshots
-     * @param kept newest snapshots kept; at least two, since Ratis may be sending the older one
+     * @param entries the maximum number of Raft entries applied between two snapshots
+     * @param logBytes the maximum bytes of log applied between two snapshots
+     * @param kept the number of newest snapshots kept; at least two, because Ratis may be sending the older one
      */
     public record Snapshots(long entries, long logBytes, int kept) {}
 

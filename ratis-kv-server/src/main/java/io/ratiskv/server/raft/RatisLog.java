@@ -82,7 +82,7 @@ final class RatisLog implements ReplicatedLog, Leadership {
     public CompletableFuture<List<byte[]>> propose(CommandBatch batch, EntryStages stages) {
         byte[] entry = batch.toByteArray();
         if (entry.length + HEADER_BYTES_MAX > entryBytesMax) {
-            // Ratis would notice only while appending: it then steps down and never gives the permit back.
+            // Ratis would detect this only while appending; it then steps down and never releases the permit.
             return CompletableFuture.failedFuture(new NotAppendedException(
                     NotAppendedException.Reason.UNAVAILABLE,
                     "a batch of " + entry.length + " bytes does not fit an entry of " + entryBytesMax));

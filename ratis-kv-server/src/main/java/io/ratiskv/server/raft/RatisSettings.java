@@ -21,7 +21,7 @@ final class RatisSettings {
     /** Space for what Ratis wraps around an entry when it sends and buffers it. */
     private static final int ENTRY_OVERHEAD_BYTES = 64 * 1024;
 
-    /** More than ever happen: behind the last pause that is configured, Ratis would not pause at all. */
+    /** More errors than can ever occur, because Ratis would not pause at all after the last configured pause. */
     private static final int ERRORS_MAX = 2_000_000_000;
 
     /**
@@ -69,7 +69,7 @@ final class RatisSettings {
         // A new member is abandoned after this long without a response. With Ratis' 0.6 s, any brief stall would cause
         // that.
         RaftServerConfigKeys.setStagingTimeout(p, TimeDuration.valueOf(30, TimeUnit.SECONDS));
-        // Ratis' 1,000 let a member count that had nothing, as long as the log was no longer than that.
+        // With Ratis' 1,000, an empty member would count as caught up while the log is no longer than that.
         RaftServerConfigKeys.setStagingCatchupGap(p, NEWCOMER_LACKS_MAX);
         RaftServerConfigKeys.setCloseThreshold(
                 p, millis(config.timeouts().pauseMax().toMillis()));

@@ -76,7 +76,7 @@ final class AppliedIndexWaiters {
         served.forEach(w -> w.reached.complete(null));
     }
 
-    /** Fails those whose deadline has passed, and adds the others' deadlines. */
+    /** Fails the waits whose deadline has expired, and adds the other deadlines to {@code due}. */
     void tick(long nowNanos, Earliest due) {
         List<Waiter> expired = new ArrayList<>();
         synchronized (waiters) {

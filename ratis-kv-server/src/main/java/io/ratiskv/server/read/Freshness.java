@@ -27,7 +27,7 @@ final class Freshness {
 
     /** A read index asked for at {@code askedNanos} has been applied. */
     void proved(long askedNanos) {
-        // Reads of one round come one after the other, newest last: few raise it.
+        // The reads of one round report one after the other, and few of them raise the value.
         if (provedAt.get() < askedNanos - startNanos) {
             provedAt.accumulateAndGet(askedNanos - startNanos, Math::max);
         }

@@ -66,7 +66,7 @@ final class IndexWaits {
         }
     }
 
-    /** Fails those whose deadline has passed, and adds the others' deadlines. */
+    /** Fails the reads whose deadline has expired, and adds the other deadlines to {@code due}. */
     void tick(long nowNanos, Earliest due) {
         open.forEach(round -> round.expire(nowNanos, due));
     }

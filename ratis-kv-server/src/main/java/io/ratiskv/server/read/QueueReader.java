@@ -18,7 +18,7 @@ import io.ratiskv.server.access.Caller;
  * <p>Thread: any, but it may access the disk, so call it on the {@code read-*} pool.
  */
 public interface QueueReader {
-    /** What a consumer has. */
+    /** Returns the messages that a consumer holds. */
     TakeResponse take(TakeRequest request);
 
     /** A page of the queues that the caller may see. */

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RangeTask implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(RangeTask.class);
-    // Then others waiting for the thread have their turn.
+    // After this many pages the task yields the thread to other reads.
     private static final int PAGES_PER_TURN = 4;
 
     // Well below the default attempt timeout of clients that do not ask for an interval.
@@ -140,7 +140,7 @@ final class RangeTask implements Runnable {
         if (view != null) {
             return true;
         }
-        // Asked before the view is taken: the view can only be younger.
+        // Computed before the view is taken, so the view can only be newer.
         ageMs = reads.ageMs(request);
         if (request.getConsistency() == Consistency.BOUNDED && ageMs > request.getMaxAgeMs()) {
             refuse(reads.stale(request, ageMs));
@@ -175,7 +175,7 @@ final class RangeTask implements Runnable {
                 reply.part(page, true);
             }
             if (empty) {
-                break; // It has passed over many keys and is not done.
+                break; // The scan has passed many keys and is not finished.
             }
             if (!reply.isWritable()) {
                 park();

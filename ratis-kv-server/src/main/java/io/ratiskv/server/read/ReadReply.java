@@ -37,7 +37,7 @@ public interface ReadReply<T> {
 
     void refused(Refusal refusal);
 
-    /** Whether the reader takes more now: while false, parts are neither read nor sent. */
+    /** Whether the client can accept more now. While it cannot, parts are neither read nor sent. */
     boolean isWritable();
 
     /**

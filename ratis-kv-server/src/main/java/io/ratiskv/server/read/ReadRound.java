@@ -76,7 +76,9 @@ final class ReadRound {
         return leaderOnly ? leaderOnlyReads : reads;
     }
 
-    /** Asks; true if the round was decided meanwhile, so that the caller must drive the next one. */
+    /**
+     * Sends the requests. Returns true if the round was decided meanwhile, so that the caller must drive the next one.
+     */
     boolean begin(long deadlineNanos) {
         this.deadlineNanos = deadlineNanos;
         begunNanos = nanoTime.getAsLong();
@@ -197,7 +199,7 @@ final class ReadRound {
             return;
         }
         try {
-            // The next round's questions go out before this round's reads are served.
+            // The next round's requests are sent before this round's reads are served.
             if (before == State.WAITING) {
                 drive.accept(takeNext.get());
             }
@@ -221,7 +223,7 @@ final class ReadRound {
         // The voters that have confirmed or still may. The round fails as soon as they are no majority, without waiting
         // for the slowest.
         private final Set<String> possible = new HashSet<>();
-        // Asked only if those who were asked do not confirm, or not soon.
+        // These voters are asked only if the first ones do not confirm, or not in time.
         private volatile List<Peer> spared;
         private boolean won;
 

@@ -266,10 +266,10 @@ public final class ReadService {
     /** The continuation of a wait. It is not a future, because reads are frequent and almost none has to wait. */
     @FunctionalInterface
     private interface Awaiting {
-        /** @param failure null: it is as was waited for */
+        /** @param failure null if the awaited condition holds */
         void ended(@Nullable Throwable failure);
 
-        /** This, but only once {@code number} has been reached, too. */
+        /** Returns a continuation that also waits until {@code number} has been reached. */
         default Awaiting afterwards(AppliedIndexWaiters numbers, long number, long deadlineNanos) {
             return failure -> {
                 if (failure != null || numbers.reached() >= number) {
@@ -290,7 +290,7 @@ public final class ReadService {
         return state.viewAt(request.getRevision());
     }
 
-    /** Greatest age of what {@code request} reads now, in milliseconds; 0 where age is no question. */
+    /** The greatest possible age of what {@code request} reads now, in milliseconds; 0 where age does not apply. */
     long ageMs(RangeRequest request) {
         boolean exact = request.getConsistency() == Consistency.LINEARIZABLE || request.getRevision() > 0;
         return exact ? 0 : freshness.ageMs();

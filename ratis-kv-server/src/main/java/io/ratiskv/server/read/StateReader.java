@@ -39,13 +39,13 @@ public interface StateReader {
     @SuppressWarnings("unused") // only a real store has reads to bound
     default void probeReads(Command command) {}
 
-    /** What became of a write, in the newest state. */
+    /** Looks up the outcome of a write in the newest state. */
     ResolveResponse resolve(long sessionId, long sequence);
 
     /**
-     * How long a lease exists at least from now on, in the newest state.
+     * Returns a lower bound on a lease's remaining time to live, in the newest state.
      *
-     * @throws ReadRefusedException {@code LEASE_NOT_FOUND}, or {@code RESULT_TOO_LARGE}
+     * @throws ReadRefusedException {@code LEASE_NOT_FOUND} or {@code RESULT_TOO_LARGE}
      */
     LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request);
 
@@ -55,7 +55,7 @@ public interface StateReader {
     /** The protected ranges that the caller may see, in the newest state. */
     ProtectedRangesResponse protectedRanges(Caller caller);
 
-    /** What can be asked about queues. */
+    /** The queries about queues. */
     QueueReader queues();
 
     /** A stable view; holds resources of the store until closed. */
@@ -88,8 +88,9 @@ public interface StateReader {
     /** The pages of one range, in order. Closing the view ends it and frees what it holds, also in the middle. */
     interface Pages {
         /**
-         * The next page. It carries {@code revision}; the last one also what the contract has only there. One that
-         * holds nothing and is not the last has taken its time: others should have their turn.
+         * Returns the next page. Every page carries {@code revision}; the last one also carries the fields that the
+         * protocol defines only for it. An empty page that is not the last has used up its time slice, so the caller
+         * should yield to other reads.
          */
         RangeResponse next();
 

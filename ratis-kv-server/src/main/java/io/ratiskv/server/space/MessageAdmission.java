@@ -97,7 +97,7 @@ public final class MessageAdmission {
         return ownMax;
     }
 
-    /** Most messages of all queues together. */
+    /** The maximum number of messages in all queues together. */
     public int max() {
         return max;
     }

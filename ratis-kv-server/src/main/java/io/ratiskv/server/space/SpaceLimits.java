@@ -8,7 +8,7 @@ package io.ratiskv.server.space;
  * @param criticalFreeBytes the free space below which the disk is critical; at most half of {@code minFreeBytes}
  */
 public record SpaceLimits(long quotaBytes, long minFreeBytes, long criticalFreeBytes) {
-    /** The share of a bound at which space is given back beforehand, and by which a level must be left to end. */
+    /** The fraction of a limit at which space is reclaimed preemptively, and the hysteresis for leaving a level. */
     private static final int PRESSED_SHARE = 8;
 
     private static final int SLACK_SHARE = 16;

@@ -33,7 +33,7 @@ public final class SpacePolicy {
         return plain.or(known.and(strict));
     }
 
-    /** Deletes leave the space in which compactions give back what they have moved, except for one step at a time. */
+    /** Deletes must leave the space that compactions need to reclaim what they moved, except for one step at a time. */
     private long movable(SpaceFigures now) {
         if (!diskLevel.isAtLeast(SpaceLevel.PRESSED)) {
             return SpaceReport.ANY;

@@ -29,7 +29,10 @@ public final class WriteAdmission {
     private final AtomicLong left = new AtomicLong(SpaceReport.ANY);
     private volatile long share = SpaceReport.ANY;
 
-    /** @param sizeOf bytes of the newest states of these keys, about; asked only while a disk is nearly full */
+    /**
+     * @param sizeOf returns the approximate bytes of the newest states of these keys; called only while a disk is
+     *     nearly full
+     */
     public WriteAdmission(GroupSpace group, ToLongFunction<KeyInterval> sizeOf) {
         this.group = group;
         this.sizeOf = sizeOf;

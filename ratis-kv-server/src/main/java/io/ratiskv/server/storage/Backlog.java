@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any, one at a time, except during the database write.
  */
 final class Backlog {
-    /** A buffer that one large batch made larger than that many times the bound is given back. */
+    /** A buffer that a large batch has grown beyond this multiple of the bound is released. */
     private static final int BUFFER_BOUNDS = 2;
 
     private final long bytesMax;
@@ -61,11 +61,11 @@ final class Backlog {
     }
 
     /**
-     * @param bytesMax rows that wait, late ones included, after which they are written; one batch more may come on
-     *     top, and as much again is being written meanwhile
-     * @param batches makes empty ones
-     * @param database writes a batch, all of it at one moment
-     * @param writer on which most is written, one after the other
+     * @param bytesMax the buffered bytes, including deferred rows, at which they are written; one more batch may exceed
+     *     it, and as much again may be in the write in progress
+     * @param batches creates empty batches
+     * @param database writes a batch atomically
+     * @param writer performs most of the writes, one at a time
      */
     Backlog(long bytesMax, Supplier<StoreBatch> batches, Consumer<StoreBatch> database, Executor writer) {
         this.bytesMax = bytesMax;

@@ -31,6 +31,6 @@ public interface DeferredRows {
     /** All that was ever added is in the store. They may have changed since. */
     void written();
 
-    /** What they would add, about. */
+    /** The approximate number of bytes that they would add. */
     long sizeBytes();
 }

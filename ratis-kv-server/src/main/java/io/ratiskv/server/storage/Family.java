@@ -18,12 +18,12 @@ public enum Family {
         this.diskName = diskName;
     }
 
-    /** Whether a row, once there, is never written over: who finds one need not ask whether a newer one waits. */
+    /** Whether a row is never overwritten, so that a reader that finds one need not check for a newer buffered one. */
     boolean isWrittenOnce() {
         return this == CHANGES;
     }
 
-    /** Where it stands among the families. */
+    /** Its index among the column families. */
     int position() {
         return position;
     }

@@ -22,7 +22,7 @@ public final class KeyLayout {
 
     private KeyLayout() {}
 
-    /** Where the state of {@code key} that began at {@code modRevision} lies. */
+    /** The row key of the state of {@code key} that was written at {@code modRevision}. */
     public static byte[] version(byte[] key, long modRevision) {
         int zeros = 0;
         for (byte b : key) {

@@ -76,7 +76,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         this.backlog = new Backlog(config.backlogBytes(), this::newBatch, this::writeNow, rowWriter());
     }
 
-    /** One thread, which goes by itself when it has nothing to do: so it is there for a store that is being closed, too. */
+    /** One thread that terminates by itself when idle, so it is also available to a store that is closing. */
     private static Executor rowWriter() {
         ThreadPoolExecutor writer =
                 new ThreadPoolExecutor(1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
@@ -143,8 +143,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     }
 
     /**
-     * Makes the batch visible, all of it at one moment. It is on disk after the next {@link #flush}. The batch must not
-     * be used again.
+     * Makes the batch visible atomically. It is on disk after the next {@link #flush}. The batch must not be reused.
      */
     public void write(StoreBatch batch) {
         backlog.write(batch);
@@ -182,7 +181,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     @Override
     public byte @Nullable [] get(Family family, byte[] key) {
         if (family.isWrittenOnce()) {
-            // In this order: what waited before, and was written meanwhile, may have been missed.
+            // In this order, because a batch that was buffered before and written meanwhile may have been missed.
             boolean nothingWaited = backlog.isEmpty();
             byte[] row = getWritten(family, key);
             if (row != null || nothingWaited) {
@@ -193,7 +192,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         return getWritten(family, key);
     }
 
-    /** The row as the database has it: for those who know that no other waits to be written. */
+    /** Reads the row from the database only. For callers that know that no newer row is buffered. */
     public byte @Nullable [] getWritten(Family family, byte[] key) {
         return get(family, readOptions, key);
     }
@@ -233,7 +232,7 @@ public final class RocksStore implements StoreReader, AutoCloseable {
         }
     }
 
-    /** Has everything in the database that counts as written. */
+    /** Writes all buffered batches to the database. */
     void settle() {
         backlog.settle();
     }

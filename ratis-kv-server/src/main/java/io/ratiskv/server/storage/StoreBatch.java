@@ -27,10 +27,10 @@ public final class StoreBatch {
     private static final byte RANGE_DELETION = 0xF;
     private static final byte NO_ROW = 0x3;
 
-    /** Of the record that fills a buffer up: its tag and its length. */
+    /** The minimum size of a padding record: its tag and its length. */
     private static final int FILL_BYTES_MIN = 1 + LENGTH_BYTES_MAX;
 
-    /** At most such a part of what is there is filled up. */
+    /** The padding is at most one part in this many of the content. */
     private static final int FILLED_PART = 4;
 
     private static final int LARGE_BYTES = 1024 * 1024;
@@ -117,8 +117,8 @@ public final class StoreBatch {
     }
 
     /**
-     * The whole batch as RocksDB reads it. A large one is not copied, but filled up with a record that RocksDB skips: then this
-     * is the buffer itself, and holds until the batch is changed.
+     * The whole batch in RocksDB's format. A large one is not copied, but padded with a record that RocksDB skips. The
+     * result is then the buffer itself, and is valid until the batch changes.
      */
     byte[] encoded() {
         INT.set(bytes, COUNT_OFFSET, count);
@@ -180,7 +180,7 @@ public final class StoreBatch {
     private void ensure(int more) {
         int needed = Math.addExact(size, more);
         if (needed > bytes.length) {
-            // By little once it is large, so that what is written again and again nearly fills it: see encoded().
+            // A large buffer grows only a little, so that recurring batches nearly fill it; see encoded().
             long grown = bytes.length + (long) bytes.length / (bytes.length < LARGE_BYTES ? 1 : FILLED_PART);
             bytes = Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(grown, Integer.MAX_VALUE - 64)));
         }

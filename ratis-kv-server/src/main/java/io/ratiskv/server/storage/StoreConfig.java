@@ -39,7 +39,7 @@ public record StoreConfig(
         return writeBufferBytes / BACKLOG_PART;
     }
 
-    /** What one compaction may take of the disk before it gives anything back, about. */
+    /** The approximate disk space that one compaction may need before it frees any. */
     public long compactionBytes() {
         return compactionBytes(writeBufferBytes);
     }

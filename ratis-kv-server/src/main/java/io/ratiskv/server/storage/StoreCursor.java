@@ -18,7 +18,7 @@ public final class StoreCursor implements AutoCloseable {
         this.iterator = iterator;
     }
 
-    /** Goes to the first row at or after {@code key}. Returns whether there is one. */
+    /** Moves to the first row at or after {@code key}, and returns whether there is one. */
     public boolean seek(byte[] key) {
         store.enter();
         try {
@@ -29,7 +29,7 @@ public final class StoreCursor implements AutoCloseable {
         }
     }
 
-    /** Goes to the last row at or before {@code key}. Returns whether there is one. */
+    /** Moves to the last row at or before {@code key}, and returns whether there is one. */
     public boolean seekBack(byte[] key) {
         store.enter();
         try {
@@ -40,7 +40,7 @@ public final class StoreCursor implements AutoCloseable {
         }
     }
 
-    /** Goes to the first row. Returns whether there is one. */
+    /** Moves to the first row, and returns whether there is one. */
     public boolean seekToFirst() {
         store.enter();
         try {
@@ -51,7 +51,7 @@ public final class StoreCursor implements AutoCloseable {
         }
     }
 
-    /** Goes one row on. Returns whether there is one. */
+    /** Moves to the next row, and returns whether there is one. */
     public boolean next() {
         store.enter();
         try {

@@ -32,7 +32,7 @@ public final class StoreFormat {
         return number(store.get(Family.META, BEGAN_ROW));
     }
 
-    /** The state counts as one that began with a build which knows this format. */
+    /** Records that the state was created by a build that knows this format. */
     public static void begin(StoreBatch batch, int newest) {
         batch.put(Family.META, BEGAN_ROW, bytes(newest));
     }

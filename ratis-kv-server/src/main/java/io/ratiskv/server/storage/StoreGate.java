@@ -26,7 +26,7 @@ final class StoreGate {
         }
     }
 
-    /** Every use of native memory stands between this and {@link #exit}. */
+    /** Every use of native memory must be between this and {@link #exit}. */
     void enter() {
         lock.readLock().lock();
         if (closed) {
@@ -39,7 +39,7 @@ final class StoreGate {
         lock.readLock().unlock();
     }
 
-    /** Held by operations, for those who may also come after the store was closed. */
+    /** The lock that operations hold, for callers that may also run after the store is closed. */
     Lock shared() {
         return lock.readLock();
     }

@@ -48,7 +48,7 @@ final class StoreOptions implements AutoCloseable {
      */
     private static final long TABLES_PER_BUFFER = 4;
 
-    /** So many deletions among so many neighbouring rows, or such a share of a whole table. */
+    /** The thresholds: a number of deletions within a window of adjacent rows, or a ratio of a whole table. */
     private static final long DELETIONS_WINDOW = 1_024;
 
     private static final long DELETIONS_TRIGGER = 768;
@@ -72,7 +72,7 @@ final class StoreOptions implements AutoCloseable {
         return keep(new DBOptions())
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
-                // Without it families come back from a crash each at another batch.
+                // Without it, each column family would recover from a crash at a different batch.
                 .setAtomicFlush(true)
                 .setParanoidChecks(true)
                 .setDbWriteBufferSize(config.writeBufferBytes())

@@ -68,7 +68,7 @@ public final class StoreSpace {
         }
     }
 
-    /** What the rows in [from, to) take, about, whether in tables or in none yet. Looks into the tables' indexes. */
+    /** The approximate size of the rows in [from, to), flushed or not, estimated from the tables' indexes. */
     public long approximateBytes(Family family, byte[] from, byte[] to) {
         store.settle();
         store.enter();

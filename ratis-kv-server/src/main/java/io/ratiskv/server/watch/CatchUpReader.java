@@ -99,7 +99,7 @@ final class CatchUpReader {
         }
     }
 
-    /** Its outcome is being dealt with. */
+    /** The outcome of the read is being handled. */
     void ended(CatchUp catchUp) {
         running--;
         open.remove(catchUp.page);

@@ -11,7 +11,7 @@ import java.util.List;
  * @param compactRevision the oldest readable revision at that time; 0 if nothing was compacted
  */
 public record EventBatch(long after, long revision, long compactRevision, List<KeyEvent> events) {
-    /** Memory that the events keep, about. */
+    /** The approximate memory that the events retain. */
     public long sizeBytes() {
         long bytes = 0;
         for (KeyEvent event : events) {

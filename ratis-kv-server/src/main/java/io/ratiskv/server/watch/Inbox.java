@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any; {@link #take} on the hub's.
  */
 final class Inbox {
-    /** One thing to deal with: exactly one of the three that can be null is set. */
+    /** One item. Exactly one of the three nullable components is set. */
     record Item(
             @Nullable EventBatch events,
             long bytes,
@@ -77,7 +77,7 @@ final class Inbox {
         }
     }
 
-    /** The next thing; null if there is none, and then the next one that comes starts a round. */
+    /** Returns the next item. If there is none it returns null, and the next item to arrive starts a round. */
     @Nullable
     Item take() {
         synchronized (items) {
@@ -94,7 +94,7 @@ final class Inbox {
         }
     }
 
-    /** Another round: the last one has left something. */
+    /** Schedules another round, because the last one left items behind. */
     void again() {
         try {
             thread.execute(round);
@@ -102,13 +102,13 @@ final class Inbox {
             LOG.debug("No watch gets events any more: the member is stopping");
         } catch (RuntimeException | Error e) {
             synchronized (items) {
-                scheduled = false; // The next thing that comes tries again.
+                scheduled = false; // The next item to arrive retries.
             }
             throw e;
         }
     }
 
-    /** Batches of events that were dropped because they did not fit. */
+    /** The number of event batches that were dropped because they did not fit. */
     long overflows() {
         synchronized (items) {
             return overflows;

@@ -11,7 +11,7 @@ final class WatchConnection {
     /** Something was sent that is not flushed yet. */
     boolean touched;
 
-    /** It reports when its client takes more again. */
+    /** It will report when its client can accept more. */
     boolean waiting;
 
     WatchConnection(WatchLink link) {

@@ -38,7 +38,7 @@ final class WatchDelivery {
         this.progress = progress;
     }
 
-    // ---- beginning --------------------------------------------------------------------------------------------
+    // ---- starting ---------------------------------------------------------------------------------------------
 
     /** Sends the first response and as much more as possible, or a refusal if the start revision is in the future. */
     void begin(Watcher watcher) {
@@ -100,7 +100,7 @@ final class WatchDelivery {
         again.forEach(this::advance);
     }
 
-    /** What follows is not in the recent frames of its interest. */
+    /** The watch's next events are not in the recent frames of its group. */
     void fallBehind(Watcher watcher) {
         if (watcher.isCurrent()) {
             watcher.next = HistoryPosition.after(groups.sealed());
@@ -193,7 +193,7 @@ final class WatchDelivery {
         watcher.next = events.next();
         join(watcher);
         if (stuck && watcher.state == State.BEHIND) {
-            retry.add(watcher); // The store is not where the hub is: never ask in a loop.
+            retry.add(watcher); // The store is not at the hub's revision; do not retry in a loop.
         } else {
             advance(watcher);
         }

@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
  * <p>Thread: {@code watch}.
  */
 final class WatchGroup {
-    /** What a frame takes in addition to its bytes, about. */
+    /** The approximate memory overhead of a frame. */
     private static final int FRAME_OVERHEAD_BYTES = 128;
 
     private final Selection selection;
@@ -141,7 +141,7 @@ final class WatchGroup {
         return bytesOf(dropped);
     }
 
-    /** Events up to {@code revision} were not seen: what is there leads nowhere. Returns the memory that was freed. */
+    /** Events up to {@code revision} were missed, so the retained frames are useless. Returns the memory freed. */
     long breakAt(long revision) {
         long freed = dropAll();
         unsealed.clear();

@@ -140,7 +140,10 @@ final class WatchGroups {
         }
     }
 
-    /** Events up to {@code revision} were not seen: no frame from before leads on. All that was taken is sealed. */
+    /**
+     * Events up to {@code revision} were missed, so no earlier frame can be continued from. All events taken so far are
+     * sealed.
+     */
     void breakAt(long revision) {
         for (WatchGroup group : all.values()) {
             recentBytes -= group.breakAt(revision);

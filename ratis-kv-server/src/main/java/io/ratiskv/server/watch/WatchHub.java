@@ -106,7 +106,7 @@ final class WatchHub {
         compacted(compacted);
     }
 
-    /** Watches that were sent changes as they are applied read what was dropped up to {@code revision}. */
+    /** Makes the synced watches read the events that were dropped up to {@code revision} from history. */
     private void fallBehind(long revision) {
         List<Watcher> lagging = new ArrayList<>();
         for (Watcher watcher : watches.all()) {
@@ -132,7 +132,7 @@ final class WatchHub {
         }
     }
 
-    /** Sends watches their progress before what they were sent last becomes unreadable. */
+    /** Sends watches their progress before their last reported revision becomes unreadable. */
     private void compacted(long revision) {
         if (revision <= compactRevision) {
             return;
@@ -185,7 +185,7 @@ final class WatchHub {
 
     // ---- opening and ending -----------------------------------------------------------------------------------
 
-    /** Takes a watch in; null and a refusal if there are too many. It is {@link #opened} later. */
+    /** Registers a watch, or refuses it and returns null if there are too many. It is {@link #opened} later. */
     @Nullable
     Watcher register(WatchRequest request, WatchLink link, long id, WatchReply reply) {
         Permissions now = permissions;
@@ -256,7 +256,7 @@ final class WatchHub {
         watcher.reply.ended(FrameEncoder.canceled(sentRevision).answer());
     }
 
-    /** The connection takes more again. */
+    /** The connection is writable again. */
     private void writable(WatchConnection connected) {
         seal();
         List.copyOf(connected.watchers.values()).forEach(delivery::advance);

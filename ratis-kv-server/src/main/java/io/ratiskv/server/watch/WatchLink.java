@@ -10,7 +10,7 @@ public interface WatchLink {
     /** Sends what its watches were given since the last time. */
     void flush();
 
-    /** Whether the client takes what it is sent. */
+    /** Whether the client can accept more data. */
     boolean isWritable();
 
     /**

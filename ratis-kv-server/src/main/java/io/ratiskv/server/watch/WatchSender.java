@@ -47,12 +47,15 @@ final class WatchSender {
 
     // ---- whether ----------------------------------------------------------------------------------------------
 
-    /** Whether it takes a frame now. If not because of its connection, that comes back by itself. */
+    /**
+     * Whether the watch can accept a frame now. If its connection is the obstacle, that reports when it is writable
+     * again.
+     */
     boolean takes(Watcher watcher) {
         return watcher.hasWindow() && isWritable(watcher.connected);
     }
 
-    /** Whether the connection takes something now. If not, it comes back by itself. */
+    /** Whether the connection is writable now. If not, it reports when it is again. */
     boolean isWritable(WatchConnection connected) {
         if (connected.link.isWritable()) {
             return true;

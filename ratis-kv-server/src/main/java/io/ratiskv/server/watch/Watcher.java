@@ -40,7 +40,7 @@ final class Watcher {
     @Nullable
     WatchGroup group;
 
-    /** What it is sent next; of a SYNCED watch that was sent all frames: at the latest that. */
+    /** The position that it is sent next. For a SYNCED watch that has been sent all frames, this is a lower bound. */
     HistoryPosition next = HistoryPosition.after(0);
 
     /** It was sent a part of the revision of {@link #next}. */

@@ -39,9 +39,9 @@ final class Watches {
         this.history = history;
     }
 
-    // ---- taking in --------------------------------------------------------------------------------------------
+    // ---- registering ------------------------------------------------------------------------------------------
 
-    /** Takes a watch in; null and a refusal if there are too many. */
+    /** Registers a watch, or refuses it and returns null if there are too many. */
     @Nullable
     Watcher register(
             WatchRequest request, WatchLink link, long id, WatchReply reply, long user, boolean isSubjectToReserve) {

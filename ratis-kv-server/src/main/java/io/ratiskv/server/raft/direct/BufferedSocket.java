@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: one reader, and one writer of messages at a time. TLS may write on either thread.
  */
 final class BufferedSocket extends Socket {
-    /** More than most messages have. A larger one goes in parts. */
+    /** Larger than most messages. A larger one is written in parts. */
     private static final int BUFFER_BYTES = 128 * 1024;
 
     // Guarded by this.

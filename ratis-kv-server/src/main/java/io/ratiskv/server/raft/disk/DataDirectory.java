@@ -144,7 +144,7 @@ public final class DataDirectory implements AutoCloseable {
         return file.stage() == MemberFile.Stage.BEGUN;
     }
 
-    /** Whether this member was removed from its cluster, and has not been taken in again since. */
+    /** Whether this member was removed from its cluster and has not been readmitted since. */
     public boolean removed() {
         return file.stage() == MemberFile.Stage.REMOVED;
     }

@@ -25,8 +25,8 @@ public final class DurableFiles {
     }
 
     /**
-     * Also on a thread that is interrupted, as Ratis interrupts those of a leader that steps down: that closes the channel, and
-     * would look like a disk that fails.
+     * Works on an interrupted thread too. Ratis interrupts the threads of a leader that steps down, which closes the
+     * channel and would look like a disk failure.
      */
     private static void sync(Path path, StandardOpenOption how) throws IOException {
         boolean interrupted = Thread.interrupted();
@@ -46,7 +46,7 @@ public final class DurableFiles {
         }
     }
 
-    /** Makes durable what a directory, and so many above it, name. */
+    /** Syncs the entries of a directory and of this many of its ancestors. */
     static void syncNamesUp(Path directory, int levels) throws IOException {
         Path at = directory.toAbsolutePath();
         for (int i = 0; i <= levels && at != null; i++) {

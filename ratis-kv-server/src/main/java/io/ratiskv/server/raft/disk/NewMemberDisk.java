@@ -131,10 +131,10 @@ public final class NewMemberDisk {
     }
 
     /**
-     * Makes it.
+     * Creates the directory.
      *
-     * @param state a copy of a store that stands at {@code position}
-     * @param mayShare whether the tables of the copy may be shared with it, because the copy goes away
+     * @param state a copy of a store at the given term and index
+     * @param mayShare whether the copy's tables may be shared, because the copy will be deleted
      */
     public void make(Path state, long term, long index, String origin, boolean mayShare) throws IOException {
         Files.createDirectories(root);

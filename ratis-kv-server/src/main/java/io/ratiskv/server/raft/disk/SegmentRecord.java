@@ -43,7 +43,7 @@ final class SegmentRecord {
         return new SegmentRecord(bytes, start, at, (long) bytes.length + 1);
     }
 
-    /** Byte behind the checksum; may lie beyond the file. */
+    /** The offset after the checksum, which may be beyond the end of the file. */
     long end() {
         return end;
     }

@@ -30,7 +30,7 @@ public enum LostPart {
         this.cure = cure;
     }
 
-    /** What the member does and does not; its name goes in front. */
+    /** Describes the member's fault, as a predicate that follows its name. */
     String sentence() {
         return sentence;
     }

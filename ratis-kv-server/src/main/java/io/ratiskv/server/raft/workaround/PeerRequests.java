@@ -50,7 +50,7 @@ public final class PeerRequests {
     private final Handler handler;
     private final Disk disk;
     private final ReentrantLock turn = new ReentrantLock(true);
-    /** Done once all entries that were appended are on disk, or were refused. Guarded by {@link #turn}. */
+    /** Completes when all appended entries are on disk or were refused. Guarded by {@link #turn}. */
     private CompletableFuture<?> earlier = CompletableFuture.completedFuture(null);
 
     /** What of this member's log and its surroundings is durable. */
@@ -62,7 +62,7 @@ public final class PeerRequests {
         long syncedEnd() throws IOException;
 
         /**
-         * Makes this term durable, if it or a later one is not, and the names of the files of the log, of term and
+         * Makes this term durable unless it or a later one already is, and syncs the directory of the log, term and
          * vote.
          */
         void sync(long term) throws IOException;
