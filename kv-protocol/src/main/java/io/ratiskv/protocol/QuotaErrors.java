@@ -1,8 +1,8 @@
 package io.ratiskv.protocol;
 
 /**
- * The values of {@link Error#getField} that mark a refusal by a quota. Such refusals use the codes {@code OUT_OF_SPACE} and
- * {@code OVERLOADED}, which clients that do not know quotas treat as not applied.
+ * The values of {@link Error#getField} that mark a refusal by a quota. Such refusals use the codes {@code OUT_OF_SPACE}
+ * and {@code OVERLOADED}, which clients that do not know quotas treat as not applied.
  */
 public final class QuotaErrors {
     public static final String BYTES = "quota.bytes";

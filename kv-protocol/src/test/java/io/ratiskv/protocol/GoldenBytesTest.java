@@ -46,7 +46,9 @@ class GoldenBytesTest {
         }
     }
 
-    /** The generated classes are what the product runs, so they must agree with the descriptors that made the samples. */
+    /**
+     * The generated classes are what the product runs, so they must agree with the descriptors that made the samples.
+     */
     @ParameterizedTest
     @MethodSource("files")
     void generated_classes_keep_every_byte(FileDescriptor file) throws ReflectiveOperationException {

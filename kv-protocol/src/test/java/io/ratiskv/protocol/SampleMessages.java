@@ -35,8 +35,8 @@ final class SampleMessages {
             AccessRequest.getDescriptor().getFile());
 
     /**
-     * Fields that were added to a message after a release. Each has a sample of its own and is left out of all others, so that
-     * the bytes of that release stay recorded.
+     * Fields that were added to a message after a release. Each has a sample of its own and is left out of all others,
+     * so that the bytes of that release stay recorded.
      */
     private static final Set<String> ADDED_FIELDS = Set.of(
             "LoginRequest.client_address",

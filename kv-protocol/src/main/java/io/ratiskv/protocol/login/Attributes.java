@@ -16,7 +16,9 @@ final class Attributes {
         this.attributes = message.split(",", -1);
     }
 
-    /** The value of the next attribute, which must have this name: so an extension that must be understood is refused. */
+    /**
+     * The value of the next attribute, which must have this name: so an extension that must be understood is refused.
+     */
     String next(char name) throws ScramException {
         String attribute = next < attributes.length ? attributes[next] : "";
         if (attribute.length() < 2 || attribute.charAt(0) != name || attribute.charAt(1) != '=') {

@@ -37,7 +37,10 @@ public record ChannelBinding(String header, String proof) {
         return new ChannelBinding(header, Base64.getEncoder().encodeToString(all));
     }
 
-    /** That of the signature, but none weaker than SHA-256 (RFC 5929, section 4.1), which is also for signatures without one. */
+    /**
+     * That of the signature, but none weaker than SHA-256 (RFC 5929, section 4.1), which is also for signatures without
+     * one.
+     */
     static String hashOf(String signature) {
         String name = signature.toUpperCase(Locale.ROOT);
         if (name.startsWith("SHA384WITH")) {

@@ -196,8 +196,8 @@ public final class CertificateSet {
     }
 
     /**
-     * When each file with certificates stops being usable. For {@code tls.crt} that is the first expiry in its chain, the
-     * trust anchor included; for a file of authorities it is the expiry of the last one.
+     * When each file with certificates stops being usable. For {@code tls.crt} that is the first expiry in its chain,
+     * the trust anchor included; for a file of authorities it is the expiry of the last one.
      */
     public Map<CertificateFile, Instant> ends() {
         Map<CertificateFile, Instant> ends = new EnumMap<>(CertificateFile.class);

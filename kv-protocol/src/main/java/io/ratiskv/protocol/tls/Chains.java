@@ -34,8 +34,8 @@ public final class Chains {
     }
 
     /**
-     * The first presented certificate, followed by its issuers as far as they are known. A trusted issuer is preferred to a
-     * presented one, and of several the one that expires last. Above a trusted issuer only trusted ones count.
+     * The first presented certificate, followed by its issuers as far as they are known. A trusted issuer is preferred
+     * to a presented one, and of several the one that expires last. Above a trusted issuer only trusted ones count.
      */
     public static List<X509Certificate> path(List<X509Certificate> presented, Collection<X509Certificate> trusted) {
         List<X509Certificate> path = new ArrayList<>(List.of(presented.get(0)));

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The authorities of one file, and the check whether they issued a peer's certificate. Thread: any.
  *
- * <p>Java validates the chain, but looks neither at the validity period of a trust anchor nor at revocation lists. It is
- * therefore given only the anchors that are valid now and only the certificates that are not revoked: any path that it
- * finds among those is free of both faults.
+ * <p>Java validates the chain, but looks neither at the validity period of a trust anchor nor at revocation lists. It
+ * is therefore given only the anchors that are valid now and only the certificates that are not revoked: any path that
+ * it finds among those is free of both faults.
  */
 final class Issuers {
     /** Java wants to know what the key is used for; with TLS 1.3 it is always to sign the handshake. */

@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of a client's key stores, copied into the form of certificate files so that they pass the same checks. */
+/**
+ * The entries of a client's key stores, copied into the form of certificate files so that they pass the same checks.
+ */
 public final class KeyStoreContent {
     private static final Map<CertificateFile, String> NAMES = Map.of(
             CERTIFICATE,

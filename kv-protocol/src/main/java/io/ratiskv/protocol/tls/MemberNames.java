@@ -5,15 +5,18 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Decides which of the certificates that are valid under {@code ca.crt} belong to members of this cluster. Called during
- * handshakes, on any thread; must not block.
+ * Decides which of the certificates that are valid under {@code ca.crt} belong to members of this cluster. Called
+ * during handshakes, on any thread; must not block.
  */
 public interface MemberNames {
-    /** Whether a member may have this certificate at all. Applies to the own one and to both directions of a connection. */
+    /**
+     * Whether a member may have this certificate at all. Applies to the own one and to both directions of a connection.
+     */
     boolean permits(X509Certificate certificate);
 
     /**
-     * Whether a caller's certificate names a member. A peer that this member connects to is identified by the host instead.
+     * Whether a caller's certificate names a member. A peer that this member connects to is identified by the host
+     * instead.
      *
      * @param fromMemberIssuer whether its direct issuer is listed in {@code ca.crt} or issued this member's certificate
      */

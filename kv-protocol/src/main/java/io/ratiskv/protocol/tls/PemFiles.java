@@ -16,8 +16,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Reads certificates, private keys and revocation lists from a file in PEM or DER format. Members, clients and {@code kvctl
- * cert} all read through this class. A file in another format is refused with a message that names the format.
+ * Reads certificates, private keys and revocation lists from a file in PEM or DER format. Members, clients and
+ * {@code kvctl cert} all read through this class. A file in another format is refused with a message that names the
+ * format.
  */
 public final class PemFiles {
     private static final Set<String> CERTIFICATE_LABELS = Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7");

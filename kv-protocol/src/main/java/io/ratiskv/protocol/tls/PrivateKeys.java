@@ -7,7 +7,10 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Decodes private keys in PKCS#8 (RFC 5208), PKCS#1 (RFC 8017) and SEC 1 (RFC 5915). The structure decides, not the label. */
+/**
+ * Decodes private keys in PKCS#8 (RFC 5208), PKCS#1 (RFC 8017) and SEC 1 (RFC 5915). The structure decides, not the
+ * label.
+ */
 final class PrivateKeys {
     private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA");
     private static final int PKCS1_FIELDS = 9;

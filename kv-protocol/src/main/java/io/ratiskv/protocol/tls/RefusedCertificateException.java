@@ -3,7 +3,9 @@ package io.ratiskv.protocol.tls;
 import java.security.cert.CertificateException;
 import org.jspecify.annotations.Nullable;
 
-/** A certificate that is not accepted. The message names the certificate of the chain that is at fault, and the cause. */
+/**
+ * A certificate that is not accepted. The message names the certificate of the chain that is at fault, and the cause.
+ */
 public final class RefusedCertificateException extends CertificateException {
     private static final long serialVersionUID = 1L;
 

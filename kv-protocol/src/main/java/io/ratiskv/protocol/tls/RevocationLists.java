@@ -30,8 +30,8 @@ public final class RevocationLists {
     }
 
     /**
-     * Checks the signatures. The issuer of a list need not be among the authorities: it may be an intermediate authority
-     * that only peers present, or one that was retired.
+     * Checks the signatures. The issuer of a list need not be among the authorities: it may be an intermediate
+     * authority that only peers present, or one that was retired.
      *
      * @throws BadCertificatesException if an authority has the name of a list's issuer, and none has signed that list
      */

@@ -169,8 +169,8 @@ final class SetReader {
     }
 
     /**
-     * A client does not know the users' authorities, so only faults that every member would find are refused here. An expired
-     * issuer is none of them: members may trust a renewed certificate for the same key.
+     * A client does not know the users' authorities, so only faults that every member would find are refused here. An
+     * expired issuer is none of them: members may trust a renewed certificate for the same key.
      */
     private void requireUsableByClient(
             List<X509Certificate> chain, List<X509Certificate> members, RevocationLists revocations)

@@ -234,7 +234,8 @@ public final class TestCertificates {
     }
 
     /**
-     * Shows this certificate, whatever is wrong with it, as programs do that know nothing of ours: they resume sessions if they may.
+     * Shows this certificate, whatever is wrong with it, as programs do that know nothing of ours: they resume sessions
+     * if they may.
      *
      * @param authority whose certificates it trusts
      */

@@ -177,13 +177,19 @@ public final class Permissions {
         return caller.isMember() || !areRequired();
     }
 
-    /** Whether a role of the caller grants {@link RequestNeeds#read}: for the most frequent request, without a list of needs. */
+    /**
+     * Whether a role of the caller grants {@link RequestNeeds#read}: for the most frequent request, without a list of
+     * needs.
+     */
     public boolean grantRead(Caller caller, ByteString key, ByteString rangeEnd) {
         User user = enabledUser(caller);
         return user != null && user.may(Verb.READ, key, rangeEnd);
     }
 
-    /** Whether this is a put for which a role of its user grants {@link CommandNeeds}: as {@link #grantRead}, for writes. */
+    /**
+     * Whether this is a put for which a role of its user grants {@link CommandNeeds}: as {@link #grantRead}, for
+     * writes.
+     */
     public boolean grantPut(long id, Command command) {
         User user = byId.get(id);
         PutRequest put = command.getPut();

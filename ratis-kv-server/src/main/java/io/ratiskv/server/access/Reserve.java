@@ -1,8 +1,8 @@
 package io.ratiskv.server.access;
 
 /**
- * The rule that keeps one user from exhausting a shared limit: the last tenth is reserved for users who hold at most half.
- * Replicated code uses it too, so other fractions need a new log format.
+ * The rule that keeps one user from exhausting a shared limit: the last tenth is reserved for users who hold at most
+ * half. Replicated code uses it too, so other fractions need a new log format.
  */
 public final class Reserve {
     private static final int RESERVED_PART = 10;

@@ -64,8 +64,8 @@ final class AccessCommands implements StateFacts {
     }
 
     /**
-     * The owner to record for a binding or protection that the running command makes: {@link Permissions#MEMBER} for every
-     * administrator, and {@link Permissions#NOBODY} if the user is unknown or the log format has no owners.
+     * The owner to record for a binding or protection that the running command makes: {@link Permissions#MEMBER} for
+     * every administrator, and {@link Permissions#NOBODY} if the user is unknown or the log format has no owners.
      */
     long owner() {
         if (!recordsOwners()) {

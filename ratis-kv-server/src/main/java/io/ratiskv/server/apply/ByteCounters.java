@@ -66,7 +66,10 @@ final class ByteCounters {
         return counters.get(quota.id());
     }
 
-    /** Follows a change of the permissions. A quota that is new, or that covers other keys now, is counted from the start. */
+    /**
+     * Follows a change of the permissions. A quota that is new, or that covers other keys now, is counted from the
+     * start.
+     */
     void accessChanged(Quotas quotas) {
         Map<String, ByteCounter> before = counters;
         Map<String, ByteCounter> after = new LinkedHashMap<>();

@@ -57,8 +57,8 @@ public final class CommandReads {
     }
 
     /**
-     * Whether the command may read an older revision. Such a command starts a new step of its entry: members divide an entry
-     * into steps differently, and would otherwise be charged for different parts of history.
+     * Whether the command may read an older revision. Such a command starts a new step of its entry: members divide an
+     * entry into steps differently, and would otherwise be charged for different parts of history.
      */
     static boolean includeHistory(Command command) {
         return command.hasTxn() && includeHistory(command.getTxn());

@@ -24,7 +24,9 @@ final class Notifications {
         listener = newListener;
     }
 
-    /** Whether permissions have changed that the listener does not know: it must, before it gets what comes after that. */
+    /**
+     * Whether permissions have changed that the listener does not know: it must, before it gets what comes after that.
+     */
     boolean isDue() {
         return tables.access().permissions() != known;
     }

@@ -54,7 +54,10 @@ final class QueueDefinitions {
                 spec.hasTimeToLiveMs() ? spec.getTimeToLiveMs() : keptTimeToLive);
     }
 
-    /** A queue that has a dead-letter queue keeps it, and one that asks for dead letters gets one: else they would be deleted. */
+    /**
+     * A queue that has a dead-letter queue keeps it, and one that asks for dead letters gets one: else they would be
+     * deleted.
+     */
     private static boolean definesDeadLetterQueue(QueueSpec spec, @Nullable QueueSettings known) {
         return spec.getName().endsWith(DEAD_SUFFIX)
                 && (known == null || known.holdsDeadLetters())

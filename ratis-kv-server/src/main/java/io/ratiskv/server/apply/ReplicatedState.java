@@ -80,7 +80,8 @@ public final class ReplicatedState implements AutoCloseable {
     /**
      * Opens the live store as it is, or makes an empty one.
      *
-     * @throws io.ratiskv.server.storage.StoreException if it cannot be read, is flagged corrupt, or has an unknown format
+     * @throws io.ratiskv.server.storage.StoreException if it cannot be read, is flagged corrupt, or has an unknown
+     *     format
      */
     public static ReplicatedState open(Path directory, StateLimits limits) {
         RocksStore store =
@@ -230,8 +231,8 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /**
-     * Log time at which the next session or remembered message id expires; {@link LeaseTable#NEVER} if there is none. The first
-     * entry at or after that time removes it. Never waits.
+     * Log time at which the next session or remembered message id expires; {@link LeaseTable#NEVER} if there is none.
+     * The first entry at or after that time removes it. Never waits.
      */
     public long nextCleanupMillis() {
         return nextCleanupMillis;
@@ -242,7 +243,9 @@ public final class ReplicatedState implements AutoCloseable {
         return summary.compactRevision();
     }
 
-    /** Rolling hash over the effects of every command so far: equal on every member that has applied the same entries. */
+    /**
+     * Rolling hash over the effects of every command so far: equal on every member that has applied the same entries.
+     */
     public long stateHash() {
         return summary.stateHash();
     }

@@ -27,9 +27,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Applies the {@link Reserve} to the fixed limits of the replicated state, from log format 5 on. A user holds the queues that
- * it may manage with their topics and patterns, the protected ranges that it may write, and the consumers of its leases. These
- * are counted only when a command reaches into the reserve.
+ * Applies the {@link Reserve} to the fixed limits of the replicated state, from log format 5 on. A user holds the
+ * queues that it may manage with their topics and patterns, the protected ranges that it may write, and the consumers
+ * of its leases. These are counted only when a command reaches into the reserve.
  */
 final class ReserveCheck {
     private final Tables tables;

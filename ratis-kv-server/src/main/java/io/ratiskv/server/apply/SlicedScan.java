@@ -8,8 +8,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Reads one page of a filtered list. A caller who may see few entries makes the scan pass the whole table, so the lock is
- * released between slices to let log entries be applied. The page is therefore not a snapshot.
+ * Reads one page of a filtered list. A caller who may see few entries makes the scan pass the whole table, so the lock
+ * is released between slices to let log entries be applied. The page is therefore not a snapshot.
  */
 final class SlicedScan {
     static final int SLICE = 256;

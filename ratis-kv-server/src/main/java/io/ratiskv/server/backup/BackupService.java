@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackupService {
     private static final Logger LOG = LoggerFactory.getLogger(BackupService.class);
-    /** Where the member remembers when a backup was fetched whole; next to the copies. */
+    /** Where the member remembers when a backup was fetched completely; next to the copies. */
     private static final String LAST_STREAMED = "last-streamed";
     /** A piece that would have to wait longer must be requested again. */
     private static final long PIECE_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
@@ -93,7 +93,7 @@ public final class BackupService {
         return copies.size();
     }
 
-    /** When a backup was last fetched whole from here, in seconds since 1970; 0: never. */
+    /** When a backup was last fetched completely from here, in seconds since 1970; 0: never. */
     public long lastStreamedSeconds() {
         return lastStreamed.seconds();
     }
@@ -239,7 +239,7 @@ public final class BackupService {
     }
 
     private void remember(String id, long seconds) {
-        LOG.info("Backup {} was fetched whole.", id);
+        LOG.info("Backup {} was fetched completely.", id);
         try {
             lastStreamed.happened(seconds);
         } catch (IOException e) {

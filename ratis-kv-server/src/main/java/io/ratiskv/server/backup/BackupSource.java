@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 /** Provides the state that backups copy. Implemented by the composition root. */
 public interface BackupSource {
     /**
-     * Runs {@code ready} once the state here holds everything that was acknowledged before this call, or {@code refused}.
-     * Either runs on any thread and must not block.
+     * Runs {@code ready} once the state here holds everything that was acknowledged before this call, or
+     * {@code refused}. Either runs on any thread and must not block.
      */
     void whenFresh(long deadlineNanos, Runnable ready, Consumer<Refusal> refused);
 

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param keyBytesMax the longest key, in bytes
  */
 record KeyRules(int keyBytesMax) {
-    /** What is wrong with a key ({@code rangeEnd} empty) or a range of keys; fields are {@code key} and {@code range_end}. */
+    /**
+     * What is wrong with a key ({@code rangeEnd} empty) or a range of keys; fields are {@code key} and
+     * {@code range_end}.
+     */
     @Nullable
     Error interval(ByteString key, ByteString rangeEnd) {
         Error problem = key(key);

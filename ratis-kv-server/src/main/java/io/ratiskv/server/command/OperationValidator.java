@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class OperationValidator {
     /**
-     * Transactions inside transactions. Far below the 100 messages at which protobuf refuses to parse: an entry that got
-     * into the log must be readable.
+     * Transactions inside transactions. Far below the 100 messages at which protobuf refuses to parse: an entry that
+     * got into the log must be readable.
      */
     private static final int TXN_DEPTH_MAX = 16;
 

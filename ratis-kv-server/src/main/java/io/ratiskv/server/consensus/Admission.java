@@ -29,7 +29,9 @@ public sealed interface Admission {
         return second;
     }
 
-    /** @param release frees what was reserved; run exactly once, when the command's entry has been applied or has failed */
+    /**
+     * @param release frees what was reserved; run exactly once, when the command's entry has been applied or has failed
+     */
     record Granted(Runnable release) implements Admission {
         /** For a command that reserves nothing. */
         public static final Granted FREE = new Granted(() -> {});

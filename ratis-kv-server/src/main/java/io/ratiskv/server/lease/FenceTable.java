@@ -48,7 +48,8 @@ public final class FenceTable {
     /**
      * From now on writes to the range need a fence. Returns whether they did not before.
      *
-     * @param owner see {@link ProtectedRange#owner}. With {@link ProtectedRange#NO_OWNER}, an existing range loses its owner
+     * @param owner see {@link ProtectedRange#owner}. With {@link ProtectedRange#NO_OWNER}, an existing range loses its
+     *     owner
      * @throws DeniedException {@code TOO_MANY_PROTECTED}
      */
     public boolean protect(byte[] key, byte[] rangeEnd, long owner) {

@@ -15,7 +15,10 @@ final class LeaseRows {
     /** The last id that was given out. Sorts first. */
     static final byte[] GIVEN = {'G'};
 
-    /** A lease: time to live, deadline, session, and the number of its grant if that has one. Sorts before keys, so that on loading each key finds its lease. */
+    /**
+     * A lease: time to live, deadline, session, and the number of its grant if that has one. Sorts before keys, so that
+     * on loading each key finds its lease.
+     */
     private static final char LEASE = 'L';
 
     /** A lease and an attached key; the row holds the key's size. */

@@ -145,7 +145,8 @@ public final class LeaseTable {
     }
 
     /**
-     * What has to end by now, in the order of deadlines, no more than one entry may end. At least one lease if any is due.
+     * What has to end by now, in the order of deadlines, no more than one entry may end. At least one lease if any is
+     * due.
      */
     public List<Long> due(long nowMillis) {
         List<Long> due = new ArrayList<>();

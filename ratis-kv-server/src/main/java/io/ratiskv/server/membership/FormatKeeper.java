@@ -55,7 +55,7 @@ public final class FormatKeeper implements Group {
                     Reason.TOO_OLD,
                     "the process at " + newcomer.clientAddress() + " reads log formats up to " + reads
                             + ", and this cluster uses format " + used
-                            + ". Start it with the version that the others run, then ask again");
+                            + ". Start it with the version that the others run, then retry");
         }
     }
 

@@ -143,8 +143,7 @@ public final class Formation {
         answers.forEach((name, answer) -> {
             if (answer.getMembersCount() > 0 && !places(proposedBy(answer)).equals(places(all))) {
                 noteOnce("To form the cluster, all members must be given the same ones at the same addresses, but "
-                        + name
-                        + " was given " + places(proposedBy(answer)) + ", this member " + places(all)
+                        + name + " was given " + places(proposedBy(answer)) + ", this member " + places(all)
                         + ": make cluster.peers the same everywhere.");
             }
         });

@@ -97,7 +97,7 @@ public final class MembershipService {
     private CompletableFuture<MembershipResponse> begin(MembershipRequest request) {
         Configuration now = group.configuration();
         if (now.changing()) {
-            throw new MembershipRefused(Reason.IN_PROGRESS, "another change is being committed; ask again");
+            throw new MembershipRefused(Reason.IN_PROGRESS, "another change is being committed; retry");
         }
         return switch (request.getChangeCase()) {
             case ADD -> add(request, now, wellFormed(request.getAdd()));
@@ -137,10 +137,8 @@ public final class MembershipService {
                 throw new MembershipRefused(
                         Reason.STILL_ALIVE,
                         "the process at " + found.clientAddress() + " has the disk of " + known.name()
-                                + " as the cluster"
-                                + " knows it at " + known.raftAddress() + "/" + known.clientAddress()
-                                + ". Start it on an empty data directory, then ask again: it is filled from the"
-                                + " others");
+                                + " as the cluster knows it at " + known.raftAddress() + "/" + known.clientAddress()
+                                + ". Start it on an empty data directory, then retry: the other members will send it the data");
             }
             Supplier<ChangePlan> plan = () -> ChangePlan.replacing(group.configuration(), found);
             return change(request, plan, "replacing member " + found.name());
@@ -233,8 +231,8 @@ public final class MembershipService {
                         why.contains("WRONG_CLUSTER") ? Reason.WRONG_CLUSTER : Reason.UNREACHABLE,
                         "no member " + wanted.name() + " of this cluster answers at " + wanted.clientAddress() + ": "
                                 + why
-                                + ". Start its process on an empty data directory with cluster.bootstrap=false and the"
-                                + " same cluster.id, then ask again");
+                                + ". Start its process on an empty data directory with cluster.bootstrap=false and the same"
+                                + " cluster.id, then retry");
             }
             if (!answer.getMember().getId().equals(wanted.name())) {
                 throw new MembershipRefused(
@@ -247,8 +245,7 @@ public final class MembershipService {
                 throw new MembershipRefused(
                         Reason.UNREACHABLE,
                         "the process at " + wanted.clientAddress()
-                                + " waits to form a cluster of its own. Start it with"
-                                + " cluster.bootstrap=false, then ask again");
+                                + " waits to form a cluster of its own. Start it with cluster.bootstrap=false, then retry");
             }
             FormatKeeper.requireReads(wanted, answer, formatInUse.getAsInt());
             return wanted.as(new MemberId(wanted.name(), answer.getMember().getIncarnation()));

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the reads of one optimistic commit for conflicts, with a bound on the bytes that the check reads.
  *
- * <p>There are two methods, and both find the same conflict: scan the keys that the commit has read, or compare them with
- * all changes since its read revision. Each method has a budget of its own, and the commit is rejected only if it exceeds
- * both. Both costs are functions of the replicated state; in particular, a change in {@link RecentChanges} is charged as
- * if it were read from history. Members may therefore try the methods in any order and still agree on the outcome.
+ * <p>There are two methods, and both find the same conflict: scan the keys that the commit has read, or compare them
+ * with all changes since its read revision. Each method has a budget of its own, and the commit is rejected only if it
+ * exceeds both. Both costs are functions of the replicated state; in particular, a change in {@link RecentChanges} is
+ * charged as if it were read from history. Members may therefore try the methods in any order and still agree on the
+ * outcome.
  *
  * <p>Thread: the writer.
  */

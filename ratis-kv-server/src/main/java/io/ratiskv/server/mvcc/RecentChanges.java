@@ -68,7 +68,10 @@ final class RecentChanges {
         return next - firstOf(revision + 1);
     }
 
-    /** Adds the keys that changed after {@code revision}, which this reaches back to. Returns the sum of their {@link ChangeHead#readBytes}. */
+    /**
+     * Adds the keys that changed after {@code revision}, which this reaches back to. Returns the sum of their
+     * {@link ChangeHead#readBytes}.
+     */
     synchronized long addSince(long revision, KeySet target) {
         long bytes = 0;
         for (long i = next - 1; i >= oldest && revisions[at(i)] > revision; i--) {

@@ -19,8 +19,8 @@ final class VersionScanner implements AutoCloseable {
     private static final int PREFIX_BYTES = 512;
 
     /**
-     * What a tombstone counts towards a pause, though never towards a budget: the store may still hold the deleted value, and
-     * reads past it unseen.
+     * What a tombstone counts towards a pause, though never towards a budget: the store may still hold the deleted
+     * value, and reads past it unseen.
      */
     private static final int TOMBSTONE_PAUSE_BYTES = 4 * 1024;
 

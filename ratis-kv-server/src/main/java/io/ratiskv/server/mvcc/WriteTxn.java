@@ -176,7 +176,10 @@ public final class WriteTxn {
         return new VersionScanner(store, interval, revision, overlay, mvcc.run(revision));
     }
 
-    /** Passes the keys of the interval that exist to {@code visitor}, ascending, until it returns false. Charges no command. */
+    /**
+     * Passes the keys of the interval that exist to {@code visitor}, ascending, until it returns false. Charges no
+     * command.
+     */
     public void visit(KeyInterval interval, Predicate<KeyVersion> visitor) {
         try (VersionScanner scanner = scan(interval, NEWEST)) {
             boolean wanted = true;

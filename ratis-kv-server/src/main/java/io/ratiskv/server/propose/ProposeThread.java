@@ -7,7 +7,10 @@ import java.util.concurrent.TimeUnit;
 
 /** The executor on which batches are built. It runs one task at a time, immediately or after a delay. */
 public interface ProposeThread extends Executor {
-    /** Runs the task not before the delay is over. Throws RejectedExecutionException after shutdown, as {@link #execute}. */
+    /**
+     * Runs the task not before the delay is over. Throws RejectedExecutionException after shutdown, as
+     * {@link #execute}.
+     */
     void after(Duration delay, Runnable task);
 
     /** @param executor of a single thread; its owner shuts it down */

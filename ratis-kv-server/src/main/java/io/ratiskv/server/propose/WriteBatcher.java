@@ -102,8 +102,8 @@ public final class WriteBatcher implements AutoCloseable {
     }
 
     /**
-     * Sets the last check of each write. It runs on the {@code propose} thread of a ready leader, in log order: every earlier
-     * command is then either applied here or still holds its reservation. It must not block.
+     * Sets the last check of each write. It runs on the {@code propose} thread of a ready leader, in log order: every
+     * earlier command is then either applied here or still holds its reservation. It must not block.
      */
     public void admitWith(Function<Command, Admission> check) {
         admission = check;
@@ -222,8 +222,8 @@ public final class WriteBatcher implements AutoCloseable {
             }
             if (!status.leaderReady()) {
                 alarm.by(
-                        nanoTime.getAsLong()); // It will be ready soon. The next tick checks again, and deadlines bound
-                // the wait.
+                        // It will be ready soon. The next tick checks again, and deadlines bound the wait.
+                        nanoTime.getAsLong());
                 return;
             }
             List<PendingWrite> batch = admitted(deadlines.shed(

@@ -48,8 +48,8 @@ final class WriteIntake {
                     "command", "the command is larger than a log entry may be", limits.entryBytesMax(), write.bytes));
         }
         if (!isTakenInTime(write)) {
-            return Optional.of(
-                    Refusal.overloaded("more writes wait on this member than can be done in time", 0, retryDelay()));
+            return Optional.of(Refusal.overloaded(
+                    "more writes are waiting on this member than can complete in time", 0, retryDelay()));
         }
         if (!waiting.offer(write)) {
             return Optional.of(Refusal.overloaded(

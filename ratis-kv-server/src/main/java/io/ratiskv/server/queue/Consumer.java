@@ -28,7 +28,8 @@ final class Consumer {
     Ending ending;
 
     /**
-     * @param lastToken the greatest token that it held when it ended. Identifies it, since its id may be registered again
+     * @param lastToken the greatest token that it held when it ended. Identifies it, since its id may be registered
+     *     again
      * @param failed how many of its oldest messages it was handling when it died
      */
     record Ending(long lastToken, int failed) {}

@@ -6,8 +6,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes how many dead letters a queue may accumulate. A message that dies is always taken in by its dead-letter queue, so the
- * bound is enforced where messages enter: sends to a queue are refused while a queue that its dead letters reach is full.
+ * Computes how many dead letters a queue may accumulate. A message that dies is always taken in by its dead-letter
+ * queue, so the bound is enforced where messages enter: sends to a queue are refused while a queue that its dead
+ * letters reach is full.
  */
 final class DeadLetterBound {
     /** Queues that are checked along a chain of dead-letter queues, which may also end in a cycle. */
@@ -61,7 +62,8 @@ final class DeadLetterBound {
     }
 
     /**
-     * The fullest of the queues that the source's dead letters reach, other than those that delete messages to make room.
+     * The fullest of the queues that the source's dead letters reach, other than those that delete messages to make
+     * room.
      *
      * @param queues by name; null if there is no such queue
      * @param counts whether the queue with this name is considered

@@ -3,8 +3,8 @@ package io.ratiskv.server.queue;
 /**
  * Selects the rules for the entry being applied, and counts the messages that it has handed out and taken back.
  *
- * <p>The counts are stored with the other rows: a large entry is written in steps, and a member that restarts between two steps
- * must continue with the same budget as the others.
+ * <p>The counts are stored with the other rows: a large entry is written in steps, and a member that restarts between
+ * two steps must continue with the same budget as the others.
  */
 final class EntryBudget {
     // Tests lower these.

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The message ids that queues remember in order to refuse duplicates, each until its deadline.
  *
- * <p>From log format 5 on an id is kept as 128 bits of its SHA-256 digest, so that its length does not affect the heap. Ids of older
- * entries are kept as text until they expire, because the text is the key of their row.
+ * <p>From log format 5 on an id is kept as 128 bits of its SHA-256 digest, so that its length does not affect the heap.
+ * Ids of older entries are kept as text until they expire, because the text is the key of their row.
  */
 final class KnownIds {
     /** One id in one queue: its text, or an empty text and its digest. */

@@ -6,10 +6,10 @@ import java.util.Set;
 /**
  * Groups that are held although no dead letter accounts for it. Exists only to replay log format 4.
  *
- * <p>In that format a dead letter that returns to its queue through a cycle of dead-letter queues and dies there again holds its
- * group a second time, and only one of the holds is ever released. Builds that end at format 4 have the second hold in memory only.
- * This build stores it, in rows that those builds do not read, so that it computes what they compute and also survives a restart.
- * The first entry of format 5 releases all such holds.
+ * <p>In that format a dead letter that returns to its queue through a cycle of dead-letter queues and dies there again
+ * holds its group a second time, and only one of the holds is ever released. Builds that end at format 4 have the
+ * second hold in memory only. This build stores it, in rows that those builds do not read, so that it computes what
+ * they compute and also survives a restart. The first entry of format 5 releases all such holds.
  */
 final class LeakedHolds {
     /** @param queue its number */
@@ -46,8 +46,8 @@ final class LeakedHolds {
     }
 
     /**
-     * Does not mark the queues as changed, which would add to the state hash: a member that was restarted on an older build has
-     * lost its holds, and is equal to the others again after this call.
+     * Does not mark the queues as changed, which would add to the state hash: a member that was restarted on an older
+     * build has lost its holds, and is equal to the others again after this call.
      */
     void releaseAll() {
         for (LeakedHold hold : holds) {

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One queue: its messages in delivery order, and its consumers.
  *
- * <p>Invariant: each message is in exactly one of {@code deliverable}, {@code blocked}, {@code delayed} and {@code out}.
- * {@code deliverable} contains only immediately deliverable messages, so blocked groups add no cost for the others.
+ * <p>Invariant: each message is in exactly one of {@code deliverable}, {@code blocked}, {@code delayed} and
+ * {@code out}. {@code deliverable} contains only immediately deliverable messages, so blocked groups add no cost for
+ * the others.
  */
 final class MessageQueue {
     static final int PRIORITY_MAX = 9;
@@ -255,7 +256,10 @@ final class MessageQueue {
         return waiting;
     }
 
-    /** The consumer that gets this message, in turn; null if none can take it. An isolated message needs an idle consumer. */
+    /**
+     * The consumer that gets this message, in turn; null if none can take it. An isolated message needs an idle
+     * consumer.
+     */
     @Nullable
     Consumer consumerFor(QueuedMessage message) {
         if (message.isIsolated()) {

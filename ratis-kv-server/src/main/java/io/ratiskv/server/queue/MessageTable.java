@@ -128,7 +128,9 @@ final class MessageTable {
         }
     }
 
-    /** When a message without a time to live of its own expires, if it is ready in this queue from the given time on. */
+    /**
+     * When a message without a time to live of its own expires, if it is ready in this queue from the given time on.
+     */
     private static long defaultEnd(MessageQueue queue, long readyMillis) {
         long millis = queue.settings.timeToLiveMillis();
         return millis == 0 ? NEVER : later(readyMillis, millis);
@@ -289,8 +291,8 @@ final class MessageTable {
     }
 
     /**
-     * Deletes the oldest messages of a full dead-letter queue, but no more than the new letter replaces: a queue that was above its
-     * limit before, as log format 4 allowed, does not lose the surplus.
+     * Deletes the oldest messages of a full dead-letter queue, but no more than the new letter replaces: a queue that
+     * was above its limit before, as log format 4 allowed, does not lose the surplus.
      */
     private void makeRoom(MessageQueue letters, QueuedMessage letter) {
         QueueSettings source = letter.queue.settings;
@@ -408,8 +410,8 @@ final class MessageTable {
     }
 
     /**
-     * Takes back what a consumer has had for too long. Only what it worked on has failed: the rest waited for that, and would
-     * become dead letters that no handler has seen.
+     * Takes back what a consumer has had for too long. Only what it worked on has failed: the rest waited for that, and
+     * would become dead letters that no handler has seen.
      *
      * @return how many messages it has
      */
@@ -446,8 +448,8 @@ final class MessageTable {
     }
 
     /**
-     * Records that a consumer died while it was handling the message. Any of its messages may have been the cause, so from log
-     * format 5 on only one that it held alone fails; then its earlier crashes count as failures too.
+     * Records that a consumer died while it was handling the message. Any of its messages may have been the cause, so
+     * from log format 5 on only one that it held alone fails; then its earlier crashes count as failures too.
      */
     private Settlement crashed(QueuedMessage message, boolean alone) {
         if (budget.isBounded()) {

@@ -18,7 +18,10 @@ public final class QueueBounds {
     /** Messages that one consumer has at a time. */
     public static final int PREFETCH_MAX = 1_000;
 
-    /** Message ids that are remembered over all queues; members with little memory take fewer. Each costs about 220 bytes. */
+    /**
+     * Message ids that are remembered over all queues; members with little memory take fewer. Each costs about 220
+     * bytes.
+     */
     public static final int KNOWN_IDS_MAX = 1_000_000;
 
     /** Messages whose time has come that one entry deals with; the rest comes with the next entries. */
@@ -28,8 +31,8 @@ public final class QueueBounds {
     public static final int HANDED_OUT_PER_ENTRY_MAX = 10_000;
 
     /**
-     * Messages after which one entry stops taking back those of ended consumers, from log format 5 on. A consumer's messages are
-     * taken back together, so an entry may exceed this by less than {@link #PREFETCH_MAX}.
+     * Messages after which one entry stops taking back those of ended consumers, from log format 5 on. A consumer's
+     * messages are taken back together, so an entry may exceed this by less than {@link #PREFETCH_MAX}.
      */
     public static final int TAKEN_BACK_PER_ENTRY_MAX = 10_000;
 
@@ -47,7 +50,10 @@ public final class QueueBounds {
 
     private QueueBounds() {}
 
-    /** How many ids one counts as against {@code queue.max-messages} if this text is kept for it. Changes no entry's effect. */
+    /**
+     * How many ids one counts as against {@code queue.max-messages} if this text is kept for it. Changes no entry's
+     * effect.
+     */
     public static int weightOfId(String text) {
         return 1 + text.length() / ID_CHARS_PER_WEIGHT;
     }

@@ -140,7 +140,10 @@ public final class QueueChanges {
         }
     }
 
-    /** A dead-letter queue that the command takes messages from does not count, or its consumer could not send them back. */
+    /**
+     * A dead-letter queue that the command takes messages from does not count, or its consumer could not send them
+     * back.
+     */
     private void requireSpaceForDeadLetters(Growth growth) {
         DeadLetterBound.Use use = queues.deadLetterUse(growth.queue, letters -> !shrinks(letters));
         if (use.isFull()) {

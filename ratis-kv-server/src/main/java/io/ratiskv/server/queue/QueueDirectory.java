@@ -18,7 +18,9 @@ final class QueueDirectory {
     private final NavigableMap<String, MessageQueue> byName = new TreeMap<>();
     private final Map<Long, MessageQueue> byNumber = new LinkedHashMap<>();
     private final NavigableMap<String, MessageQueue> changed = new TreeMap<>();
-    /** Between commands: exactly the queues that {@linkplain MessageQueue#canHandOut can hand out} a message, by name. */
+    /**
+     * Between commands: exactly the queues that {@linkplain MessageQueue#canHandOut can hand out} a message, by name.
+     */
     private final NavigableMap<String, MessageQueue> backlog = new TreeMap<>();
 
     QueueDirectory(QueueRows rows, LastNumbers last, QueueRoutes routes) {

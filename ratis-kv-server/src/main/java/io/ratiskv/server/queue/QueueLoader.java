@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class QueueLoader {
     private static final int NAME_AT = QueueRows.NAME_AT;
 
-    /** Bytes of a message's row between its group and its reason: state, hold, three times, token, consumer, two counts. */
+    /**
+     * Bytes of a message's row between its group and its reason: state, hold, three times, token, consumer, two counts.
+     */
     private static final int AFTER_GROUP_BYTES = 2 + 5 * Long.BYTES + Integer.BYTES + Short.BYTES;
 
     private final QueueTable table;
@@ -138,7 +140,10 @@ final class QueueLoader {
         ended.computeIfAbsent(id, any -> new TreeMap<>()).put(lastToken, consumer);
     }
 
-    /** Tokens rise, so a delivery belongs to the first consumer of that id that ended after it, or to the registered one. */
+    /**
+     * Tokens rise, so a delivery belongs to the first consumer of that id that ended after it, or to the registered
+     * one.
+     */
     private @Nullable Consumer holder(long id, long token) {
         NavigableMap<Long, Consumer> ofId = ended.get(id);
         Map.Entry<Long, Consumer> next = ofId == null ? null : ofId.ceilingEntry(token);

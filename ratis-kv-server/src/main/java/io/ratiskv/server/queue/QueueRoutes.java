@@ -7,7 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queues' settings and sizes and the topics' bindings, for a leader that admits writes while entries are being applied.
+ * The queues' settings and sizes and the topics' bindings, for a leader that admits writes while entries are being
+ * applied.
  *
  * <p>Thread: any; never waits for an entry.
  */

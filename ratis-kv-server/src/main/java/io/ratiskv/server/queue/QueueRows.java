@@ -21,7 +21,8 @@ import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes queues to the store's rows; {@link QueueLoader} reads them. The rows lie before those of leases: builds that do not know queues never read them.
+ * Writes queues to the store's rows; {@link QueueLoader} reads them. The rows lie before those of leases: builds that
+ * do not know queues never read them.
  *
  * <p>Gathers what one entry changes. A message that comes and goes within one leaves no row behind.
  */

@@ -152,8 +152,8 @@ public final class QueueTable {
     /**
      * Ends a queue, its consumers and its bindings.
      *
-     * @param force with its messages, those that are out included. If there are more than one command may delete, the queue is
-     *     paused and stays until the next call
+     * @param force with its messages, those that are out included. If there are more than one command may delete, the
+     *     queue is paused and stays until the next call
      * @throws QueueRefusedException {@code QUEUE_NOT_EMPTY}
      */
     public Moved delete(String name, boolean force) {
@@ -279,7 +279,9 @@ public final class QueueTable {
         messages.expire(nowMillis);
     }
 
-    /** Log time at which a message is due; 0 if an entry has left work for the next; {@link #NEVER} if nothing is due. */
+    /**
+     * Log time at which a message is due; 0 if an entry has left work for the next; {@link #NEVER} if nothing is due.
+     */
     public long nextWakeMillis() {
         boolean unfinished = budget.isBounded() && (consumers.hasEnded() || queues.hasBacklog());
         return unfinished ? 0 : messages.nextWakeMillis();

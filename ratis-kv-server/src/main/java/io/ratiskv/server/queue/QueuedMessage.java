@@ -29,7 +29,9 @@ final class QueuedMessage {
 
     final byte priority;
 
-    /** 0: the body is its own. Else which copy of a topic's message it is, from 1 on: they share the body of the first. */
+    /**
+     * 0: the body is its own. Else which copy of a topic's message it is, from 1 on: they share the body of the first.
+     */
     final byte copy;
 
     /** Empty: of none. */

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A routing key, prepared for matching against patterns as in AMQP. Matching takes one step for each word of the pattern and
- * never backtracks: it tracks all prefixes of the key that the pattern has matched so far as a set of bits.
+ * A routing key, prepared for matching against patterns as in AMQP. Matching takes one step for each word of the
+ * pattern and never backtracks: it tracks all prefixes of the key that the pattern has matched so far as a set of bits.
  */
 final class RoutingKey {
     private final int length;

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The queued messages of each user who sent some. Rebuilt from the messages' rows. Thread: any; never waits for an entry. */
+/**
+ * The queued messages of each user who sent some. Rebuilt from the messages' rows. Thread: any; never waits for an
+ * entry.
+ */
 public final class SenderTotals {
     /** @param bytes of headers and bodies; each copy of a topic's message counts */
     public record Total(long messages, long bytes) {

@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The queues of one topic with their patterns. Immutable, so that the leader's admission can share it with the writer. */
+/**
+ * The queues of one topic with their patterns. Immutable, so that the leader's admission can share it with the writer.
+ */
 final class TopicBindings {
     /** The pattern of a binding that names none. */
     static final String ALL = "#";

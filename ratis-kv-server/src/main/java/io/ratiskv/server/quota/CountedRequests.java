@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Decides which requests count against a rate quota. Requests that free something, keep leases and consumers working, or
- * find out the outcome of a write do not: refusing them would turn a flood into lost locks and repeated deliveries.
+ * Decides which requests count against a rate quota. Requests that free something, keep leases and consumers working,
+ * or find out the outcome of a write do not: refusing them would turn a flood into lost locks and repeated deliveries.
  */
 final class CountedRequests {
     private CountedRequests() {}

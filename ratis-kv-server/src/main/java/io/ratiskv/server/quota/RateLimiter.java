@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces rate quotas on this member, with one token bucket for each quota that holds the requests of one second. A refused
- * request takes no token from any bucket.
+ * Enforces rate quotas on this member, with one token bucket for each quota that holds the requests of one second. A
+ * refused request takes no token from any bucket.
  *
  * <p>Thread: any. Users without a rate quota take no lock.
  */

@@ -17,9 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Enforces quotas of bytes and messages on the leader. An admitted command reserves the most that it can add until its entry
- * has been applied, so concurrent writes cannot exceed a quota together. The store is not read: a put counts with its full
- * size even if it replaces a value.
+ * Enforces quotas of bytes and messages on the leader. An admitted command reserves the most that it can add until its
+ * entry has been applied, so concurrent writes cannot exceed a quota together. The store is not read: a put counts with
+ * its full size even if it replaces a value.
  *
  * <p>Thread: {@link #admit} in log order; everything else from any thread.
  */
@@ -110,7 +110,9 @@ public final class StorageAdmission {
         return Math.max(growth(txn.getSuccessList(), quota), growth(txn.getFailureList(), quota));
     }
 
-    /** An acknowledged message makes room for one that is sent with it, or a service that forwards messages would stall. */
+    /**
+     * An acknowledged message makes room for one that is sent with it, or a service that forwards messages would stall.
+     */
     private long growth(List<Operation> operations, ActiveQuota quota) {
         boolean inBytes = quota.resource() == Quota.Resource.BYTES;
         long sum = 0;

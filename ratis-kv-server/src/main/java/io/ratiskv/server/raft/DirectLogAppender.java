@@ -278,8 +278,8 @@ final class DirectLogAppender extends KvLogAppender {
             LOG.warn("{}: no response to entries for {}", this, InFlightRequests.AGE_MAX);
             last.close();
         } else {
-            probe(newHeartbeat()); // The heartbeat thread does not probe if that might block, or if it has no
-            // connection itself.
+            // The heartbeat thread does not probe if that might block, or if it has no connection itself.
+            probe(newHeartbeat());
         }
     }
 

@@ -112,8 +112,8 @@ class KvLogAppender extends GrpcLogAppender {
     }
 
     /**
-     * A leader that has removed itself closes its division under the division's lock, and waits there for its appenders.
-     * One that is sending a snapshot needs that lock for each chunk, so it is left to end by itself.
+     * A leader that has removed itself closes its division under the division's lock, and waits there for its
+     * appenders. One that is sending a snapshot needs that lock for each chunk, so it is left to end by itself.
      */
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {

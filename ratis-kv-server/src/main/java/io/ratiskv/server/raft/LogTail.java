@@ -31,7 +31,8 @@ final class LogTail {
     /**
      * The newest entry that may be dropped.
      *
-     * @param appliedIndex newest entry that Ratis has handed over: after a restart the snapshot may hold one that it has yet to read
+     * @param appliedIndex newest entry that Ratis has handed over: after a restart the snapshot may hold one that it
+     *     has yet to read
      */
     long droppable(long snapshotIndex, long appliedIndex) {
         long wanted = Math.min(snapshotIndex, spaceIsShort ? appliedIndex : appliedIndex - entriesKept);

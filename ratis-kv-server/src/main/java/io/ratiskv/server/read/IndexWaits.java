@@ -49,7 +49,9 @@ final class IndexWaits {
         this.alarm = alarm;
     }
 
-    /** Completes {@code read} with an index that covers every write acknowledged before this call, or with a failure. */
+    /**
+     * Completes {@code read} with an index that covers every write acknowledged before this call, or with a failure.
+     */
     void await(long deadlineNanos, Read read) {
         CompletableFuture<Long> index = source.readIndex();
         Wait wait = new Wait(deadlineNanos, read);

@@ -82,7 +82,8 @@ public final class ReadService {
     }
 
     /**
-     * Everything up to {@code index} is applied and visible, and the store is at {@code revision}. Called after each apply.
+     * Everything up to {@code index} is applied and visible, and the store is at {@code revision}. Called after each
+     * apply.
      */
     public void applied(long index, long revision) {
         applying = Thread.currentThread();
@@ -374,7 +375,7 @@ public final class ReadService {
         if (cause instanceof NotAppendedException) {
             return Refusal.ofFailure(cause, status.get(), limits.retryAfter());
         }
-        LOG.error("a read could not be made fresh", cause);
+        LOG.error("A read failed while it waited for a fresh state", cause);
         return Refusal.of(ErrorCode.INTERNAL, "the read failed on this member: " + cause);
     }
 }

@@ -71,7 +71,8 @@ final class Restore {
     record Made(String origin, StateCopy state, boolean isSecured) {}
 
     /**
-     * Makes the directories, all of which are on this machine. Those that an earlier run has finished are left as they are.
+     * Makes the directories, all of which are on this machine. Those that an earlier run has finished are left as they
+     * are.
      *
      * @throws RestoreRefused if it may not be done; nothing was changed, but directories that were named may be there
      *     now, empty

@@ -30,8 +30,9 @@ final class BacklogGuard {
     }
 
     /**
-     * A queue that the command sends to and that holds more than so many messages together with its dead letters. Counts only
-     * queues that grow without their senders noticing: those that get copies from a topic, or have dead letters.
+     * A queue that the command sends to and that holds more than so many messages together with its dead letters.
+     * Counts only queues that grow without their senders noticing: those that get copies from a topic, or have dead
+     * letters.
      *
      * @param anyQueue whether all other queues count too
      */

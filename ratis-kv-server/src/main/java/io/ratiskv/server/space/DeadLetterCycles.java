@@ -9,8 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds definitions that log format 4 cannot apply safely: those that close a cycle of dead-letter queues in which a queue holds
- * groups. Such a cycle blocks groups permanently, and a member of an older build diverges when it restarts.
+ * Finds definitions that log format 4 cannot apply safely: those that close a cycle of dead-letter queues in which a
+ * queue holds groups. Such a cycle blocks groups permanently, and a member of an older build diverges when it restarts.
  *
  * <p>Thread: the owner's lock.
  */

@@ -6,9 +6,9 @@ import io.ratiskv.server.mvcc.HistorySize;
  * Decides how much history one member needs compacted before its retention ends.
  *
  * <p>Deleting or overwriting a key copies its value into history, while the old row keeps its place until its table is
- * rewritten. A large delete therefore makes space short for a while, and compacting then would destroy the history that can
- * undo the delete. So the decision is based on the space that the member will have once its tables are rewritten. If that
- * is still short, the oldest history goes, as far as needed.
+ * rewritten. A large delete therefore makes space short for a while, and compacting then would destroy the history that
+ * can undo the delete. So the decision is based on the space that the member will have once its tables are rewritten.
+ * If that is still short, the oldest history goes, as far as needed.
  *
  * <p>Thread: one.
  */
@@ -42,8 +42,8 @@ public final class EarlyCompaction {
     }
 
     /**
-     * The revision up to which history must be compacted; 0 if rewriting tables is enough. A revision and not an amount, so
-     * that a leader which acts on the same report twice compacts no further.
+     * The revision up to which history must be compacted; 0 if rewriting tables is enough. A revision and not an
+     * amount, so that a leader which acts on the same report twice compacts no further.
      */
     public long revisionNeeded(SpaceFigures now, HistorySize history) {
         long compacted = history.compactRevision();

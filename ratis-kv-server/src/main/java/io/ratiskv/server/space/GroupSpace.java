@@ -119,8 +119,8 @@ public final class GroupSpace {
         return refusal(
                 "storage.quota-bytes",
                 "the database takes " + ByteText.of(used) + " of the " + ByteText.of(quota)
-                        + " that storage.quota-bytes allows: delete keys, which works and gives space back by itself, or raise the"
-                        + " quota on every member",
+                        + " that storage.quota-bytes allows: delete keys, which is still allowed and reclaims space"
+                        + " automatically, or raise the quota on every member",
                 quota,
                 used);
     }
@@ -136,7 +136,8 @@ public final class GroupSpace {
                 setting,
                 "the disk of member " + MemberId.parse(memberId).name() + " has " + ByteText.of(free)
                         + " of space left, less than " + setting + " (" + ByteText.of(required)
-                        + "): delete keys, which works and gives space back by itself, or free some on its disk",
+                        + "): delete keys, which is still allowed and reclaims space automatically, or free space"
+                        + " on its disk",
                 required,
                 free);
     }

@@ -93,7 +93,8 @@ public final class MemberSpace {
             case FULL -> LOG.warn("Space is {}, was {}: {}. Writes that grow the data are refused.", now, before, what);
             case CRITICAL ->
                 LOG.warn(
-                        "Space is {}, was {}: {}. No member takes writes that grow the data; deletes go step by step.",
+                        "Space is {}, was {}: {}. The cluster refuses writes that grow the data, and throttles"
+                                + " deletes.",
                         now,
                         before,
                         what);

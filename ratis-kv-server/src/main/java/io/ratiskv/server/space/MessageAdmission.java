@@ -22,11 +22,11 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Decides whether a leader proposes a command that adds messages to queues. Every member keeps all messages in memory, so the
- * member with the lowest bound decides, even while it is down.
+ * Decides whether a leader proposes a command that adds messages to queues. Every member keeps all messages in memory,
+ * so the member with the lowest bound decides, even while it is down.
  *
- * <p>An admitted command reserves the messages and message ids that it can add, a topic's copies included, until its entry has
- * been applied. Applied and reserved messages together never exceed the bound.
+ * <p>An admitted command reserves the messages and message ids that it can add, a topic's copies included, until its
+ * entry has been applied. Applied and reserved messages together never exceed the bound.
  *
  * <p>Thread: {@link #admit} in log order; everything else from any thread.
  */
@@ -110,8 +110,8 @@ public final class MessageAdmission {
     }
 
     /**
-     * Reserves what the command can add, or refuses it. A command that adds no more messages than it settles needs no room for
-     * messages: otherwise services that forward messages from queue to queue could never free any.
+     * Reserves what the command can add, or refuses it. A command that adds no more messages than it settles needs no
+     * room for messages: otherwise services that forward messages from queue to queue could never free any.
      *
      * @param format the log format in which the command will be applied
      */
@@ -167,7 +167,8 @@ public final class MessageAdmission {
     }
 
     /**
-     * Refuses with {@code OUT_OF_SPACE}: {@code QUEUE_FULL} would tell the client that no earlier attempt of the write was applied.
+     * Refuses with {@code OUT_OF_SPACE}: {@code QUEUE_FULL} would tell the client that no earlier attempt of the write
+     * was applied.
      *
      * @param messages of all queues, if the command is applied
      */

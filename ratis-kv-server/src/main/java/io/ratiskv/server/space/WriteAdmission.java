@@ -70,8 +70,8 @@ public final class WriteAdmission {
         long moves = deletes.stream().mapToLong(sizeOf).sum();
         if (share == SpaceReport.NOTHING) {
             return Optional.of(refusal(
-                    "of a member's disk only the reserve for the log is left: free some of it, or try again when what was deleted"
-                            + " before is given back",
+                    "a member's disk has only the reserve for the log left: free space on it, or retry when"
+                            + " the space of earlier deletes has been reclaimed",
                     0,
                     moves));
         }
@@ -79,14 +79,14 @@ public final class WriteAdmission {
             return Optional.of(refusal(
                     "this deletes about " + ByteText.of(moves) + " at once, and the space left allows "
                             + ByteText.of(Math.max(share, SMALL_BYTES))
-                            + " until what was deleted before is given back: delete fewer keys at once",
+                            + " until the space of earlier deletes has been reclaimed: delete fewer keys at once",
                     Math.max(share, SMALL_BYTES),
                     moves));
         }
         return take(moves)
                 ? Optional.empty()
                 : Optional.of(refusal(
-                        "so little space is left that deletes go step by step: try again",
+                        "deletes are throttled because very little space is left: try again",
                         Math.max(0, left.get()),
                         moves));
     }

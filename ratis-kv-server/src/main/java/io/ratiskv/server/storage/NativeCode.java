@@ -52,8 +52,8 @@ public final class NativeCode {
     }
 
     /**
-     * Why this process has none, and what helps; empty: it is loaded. To be asked before any data is touched: without it every
-     * store seems to be damaged.
+     * Why this process has none, and what helps; empty: it is loaded. To be asked before any data is touched: without
+     * it every store seems to be damaged.
      */
     public static Optional<String> missing() {
         try {

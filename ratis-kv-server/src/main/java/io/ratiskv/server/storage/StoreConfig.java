@@ -16,7 +16,9 @@ public record StoreConfig(
     private static final long MIB = 1024 * 1024;
     private static final int BACKLOG_PART = 16;
 
-    /** Tables of the first level until they are merged, two; and the next one that they are merged into, four at most. */
+    /**
+     * Tables of the first level until they are merged, two; and the next one that they are merged into, four at most.
+     */
     private static final int COMPACTION_BUFFERS = 6;
 
     public StoreConfig {

@@ -31,8 +31,8 @@ final class StoreOptions implements AutoCloseable {
     private static final long LEVEL_BUFFERS = 4;
 
     /**
-     * Two families are large, and each fills one memtable while another is flushed. What they hold is applied again after a
-     * crash, by code that is not compiled yet.
+     * Two families are large, and each fills one memtable while another is flushed. What they hold is applied again
+     * after a crash, by code that is not compiled yet.
      */
     private static final long MEMTABLES_PER_BUFFER = 4;
 

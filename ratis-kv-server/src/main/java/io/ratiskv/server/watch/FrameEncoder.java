@@ -26,7 +26,8 @@ final class FrameEncoder {
     }
 
     /**
-     * Events as they were applied: several revisions to a frame, a revision in several frames only if it does not fit one.
+     * Events as they were applied: several revisions to a frame, a revision in several frames only if it does not fit
+     * one.
      *
      * @param events in order, not empty; they are all that happened after {@code after} up to {@code upTo}
      * @param made takes each frame before the next one is made

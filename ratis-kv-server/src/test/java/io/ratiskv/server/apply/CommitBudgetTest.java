@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Below log format 5, whether a commit looks at too many keys is the same on every member, whatever it has in memory. For later
- * formats see {@link ReadBoundTest}.
+ * Below log format 5, whether a commit looks at too many keys is the same on every member, whatever it has in memory.
+ * For later formats see {@link ReadBoundTest}.
  */
 class CommitBudgetTest {
     private static final int WRITES_MAX = CommandLimits.PROTOCOL.commitOperationsMax();
@@ -33,7 +33,9 @@ class CommitBudgetTest {
     /** The most changes that a member has in memory. */
     private static final int CHANGES = 1 << 16;
 
-    /** Visits of a large range that was read recently. A number and no constant of the product: old entries count on it. */
+    /**
+     * Visits of a large range that was read recently. A number and no constant of the product: old entries count on it.
+     */
     private static final int VISITS_OF_RANGE = 513;
 
     private static final StateLimits LIMITS = new StateLimits(StoreConfig.defaults(), 1 << 20, 32 << 20, 32 << 20);
@@ -64,7 +66,9 @@ class CommitBudgetTest {
         }
     }
 
-    /** What is not refused for its size gets as far as its last write, whose lease does not exist: so nothing changes. */
+    /**
+     * What is not refused for its size gets as far as its last write, whose lease does not exist: so nothing changes.
+     */
     private void assertBound(ReplicatedState state, int readsMax, int putAgain, long readRevision) {
         Response within = apply(state, commit(readsMax, putAgain, readRevision));
         assertThat(within.getError().getCode()).isEqualTo(ErrorCode.LEASE_NOT_FOUND);

@@ -38,8 +38,8 @@ import java.util.Random;
 import net.jqwik.api.RandomGenerator;
 
 /**
- * Random entries with every kind of command. Looks at a state, so that most settlements name a current delivery. The queues
- * have all settings and may be each other's dead-letter queues. Needs a jqwik session.
+ * Random entries with every kind of command. Looks at a state, so that most settlements name a current delivery. The
+ * queues have all settings and may be each other's dead-letter queues. Needs a jqwik session.
  */
 final class RandomWorkload {
     static final List<String> QUEUES = List.of("a", "b", "c");

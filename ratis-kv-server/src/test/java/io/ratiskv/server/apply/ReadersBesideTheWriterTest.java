@@ -24,7 +24,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads of the newest state go past the store when they can: what they find must be of the revision that they read at. */
+/**
+ * Reads of the newest state go past the store when they can: what they find must be of the revision that they read at.
+ */
 class ReadersBesideTheWriterTest {
     private static final int WRITES = 60_000;
     private static final int DELETES_EVERY = 3;

@@ -30,7 +30,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
-/** Everything in memory is a function of the stored rows: a state that is reloaded often stays equal to one that keeps running. */
+/**
+ * Everything in memory is a function of the stored rows: a state that is reloaded often stays equal to one that keeps
+ * running.
+ */
 class ReloadPropertiesTest {
     private static final int ENTRIES = Integer.getInteger("reload.entries", 600);
 

@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Reads the left side of a script's line. {@code ..} as range end is "everything from the key on"; {@code -} is an empty
- * value or key; operations are separated by {@code ;} and nested transactions stand in braces.
+ * Reads the left side of a script's line. {@code ..} as range end is "everything from the key on"; {@code -} is an
+ * empty value or key; operations are separated by {@code ;} and nested transactions stand in braces.
  */
 final class ScriptParser {
     private final List<String> tokens;

@@ -18,7 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Members that look for each other, step by step in one thread: any of them may be wiped, stopped and started again. */
+/**
+ * Members that look for each other, step by step in one thread: any of them may be wiped, stopped and started again.
+ */
 class FormationTest {
     private static final List<String> NAMES = List.of("n1", "n2", "n3");
     private static final List<GroupMember> PEERS = NAMES.stream()

@@ -187,7 +187,10 @@ class EmptyRangesTest {
         }
     }
 
-    /** Against a model that remembers every revision; with compaction, and with cursors that are older than what is read. */
+    /**
+     * Against a model that remembers every revision; with compaction, and with cursors that are older than what is
+     * read.
+     */
     @Test
     void whatever_was_written_and_deleted_reads_find_what_existed() {
         for (int seed = 0; seed < 2; seed++) {

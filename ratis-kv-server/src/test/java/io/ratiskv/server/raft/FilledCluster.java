@@ -253,8 +253,8 @@ public final class FilledCluster {
     }
 
     /**
-     * Starts the cluster on what a power cut has left of its disks, but for the member that led: its machine does not come back.
-     * Returns what was acknowledged and is gone.
+     * Starts the cluster on what a power cut has left of its disks, but for the member that led: its machine does not
+     * come back. Returns what was acknowledged and is gone.
      */
     public static Optional<String> lostAfter(Path disks) throws Exception {
         if (!Files.exists(disks.resolve("acknowledged"))) {

@@ -196,7 +196,10 @@ public final class FilledMember {
         }
     }
 
-    /** Starts the member, at this port, on what a power cut has left of its disk. Returns what it has promised and does not know. */
+    /**
+     * Starts the member, at this port, on what a power cut has left of its disk. Returns what it has promised and does
+     * not know.
+     */
     public static Optional<String> brokenPromise(Path disk, int port) throws Exception {
         Promise promise = Promise.read(disk);
         try (OneMember member =

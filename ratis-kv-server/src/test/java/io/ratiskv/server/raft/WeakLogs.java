@@ -72,7 +72,9 @@ public final class WeakLogs {
         return changingSends(log, SendRequest.Builder::clearMessageId);
     }
 
-    /** Compares are evaluated when they are proposed; what they decided is then done whatever has happened meanwhile. */
+    /**
+     * Compares are evaluated when they are proposed; what they decided is then done whatever has happened meanwhile.
+     */
     public static ReplicatedLog comparesAtProposer(RatisMember member) {
         return changing(member.log(), command -> {
             if (!command.hasTxn() || !comparesSingleKeys(command.getTxn())) {

@@ -13,8 +13,8 @@ public final class WeakParts {
     private WeakParts() {}
 
     /**
-     * Ratis' own read index: skips the question whenever nothing was committed since the last confirmed read. Followers ask
-     * the leader's barrier as they should.
+     * Ratis' own read index: skips the question whenever nothing was committed since the last confirmed read. Followers
+     * ask the leader's barrier as they should.
      */
     public static ReadIndexSource ratisReadIndex(RatisMember member, ReadIndexSource barrier) {
         return () ->

@@ -120,7 +120,7 @@ class WriteAdmissionTest {
         assertThat(admission.refusal(delete())).hasValueSatisfying(refusal -> {
             assertThat(refusal.code()).isEqualTo(ErrorCode.OUT_OF_SPACE);
             assertThat(refusal.retryAfterMs()).isPositive();
-            assertThat(refusal.message()).contains("step by step");
+            assertThat(refusal.message()).contains("deletes are throttled");
         });
         look(100 * MIB);
         assertThat(admission.refusal(delete())).isEmpty();

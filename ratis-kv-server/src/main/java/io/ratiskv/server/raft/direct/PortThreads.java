@@ -41,7 +41,8 @@ final class PortThreads implements AutoCloseable {
     }
 
     /**
-     * Moves a connection to the thread for this purpose, or closes it if the port is closed. Called on its present thread.
+     * Moves a connection to the thread for this purpose, or closes it if the port is closed. Called on its present
+     * thread.
      *
      * @param onArrival runs on the new thread, before anything is read there
      */

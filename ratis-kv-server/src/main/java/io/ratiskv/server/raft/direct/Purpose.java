@@ -12,7 +12,9 @@ public enum Purpose {
     ENTRIES("entries"),
     HEARTBEATS("heartbeats");
 
-    /** Of what follows the greeting. A member that does not know it ends the connection, and gets everything over gRPC. */
+    /**
+     * Of what follows the greeting. A member that does not know it ends the connection, and gets everything over gRPC.
+     */
     private static final int VERSION = 1;
 
     private final String word;

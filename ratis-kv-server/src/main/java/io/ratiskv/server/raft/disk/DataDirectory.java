@@ -245,7 +245,9 @@ public final class DataDirectory implements AutoCloseable {
         lockChannel.close();
     }
 
-    /** As {@link #makeDurably}; a directory that is made is this process's user's alone, where the disk knows owners. */
+    /**
+     * As {@link #makeDurably}; a directory that is made is this process's user's alone, where the disk knows owners.
+     */
     static void makeForOwner(Path directory) throws IOException {
         if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             makeDurably(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

@@ -34,12 +34,12 @@ public final class LogStart {
     private record Segment(Path file, long first, long last, boolean open) {}
 
     /**
-     * Finishes changes of the log's files that a crash or a power cut has interrupted, and that Ratis 3.3.0 refuses: a segment
-     * that another one followed already and that is still named as the open one; and segments that a snapshot replaced, of which
-     * some are left.
+     * Finishes changes of the log's files that a crash or a power cut has interrupted, and that Ratis 3.3.0 refuses: a
+     * segment that another one followed already and that is still named as the open one; and segments that a snapshot
+     * replaced, of which some are left.
      *
-     * <p>A segment that Ratis cut, which it does not sync, may have its former length again. That needs nothing here: Ratis reads
-     * a closed segment up to the entry in its name, and cuts off the rest.
+     * <p>A segment that Ratis cut, which it does not sync, may have its former length again. That needs nothing here:
+     * Ratis reads a closed segment up to the entry in its name, and cuts off the rest.
      *
      * @param replayFrom first index that is not in the snapshot; 0: there is none
      * @return index of the log's last entry; -1 if it has none
@@ -69,8 +69,8 @@ public final class LogStart {
     }
 
     /**
-     * Deletes a log that conflicts with the last entry of a snapshot (Raft paper, figure 13, step 7). A crash leaves such
-     * a log if the snapshot reached the disk before the truncation did.
+     * Deletes a log that conflicts with the last entry of a snapshot (Raft paper, figure 13, step 7). A crash leaves
+     * such a log if the snapshot reached the disk before the truncation did.
      *
      * <p>Earlier releases appended the leader's entries after the conflicting ones. These entries start a segment of
      * their own and may have been acknowledged, so they are kept.

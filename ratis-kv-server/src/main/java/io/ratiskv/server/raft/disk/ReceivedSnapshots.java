@@ -100,7 +100,10 @@ public final class ReceivedSnapshots {
         }
     }
 
-    /** Up to which entry {@link #recoverAll} would bring the snapshots that are not in place; -1 if there is none. Only reads. */
+    /**
+     * Up to which entry {@link #recoverAll} would bring the snapshots that are not in place; -1 if there is none. Only
+     * reads.
+     */
     static long recoverableEnd(Path raft, String clusterId) throws IOException {
         long end = -1;
         for (Path group : list(raft)) {
@@ -111,8 +114,8 @@ public final class ReceivedSnapshots {
     }
 
     /**
-     * Finishes what a crash or a power cut has interrupted: takes over the newest whole snapshot that was received, or set aside
-     * for one, if there is none as new; deletes the rest.
+     * Finishes what a crash or a power cut has interrupted: takes over the newest whole snapshot that was received, or
+     * set aside for one, if there is none as new; deletes the rest.
      */
     void recover(String clusterId) throws IOException {
         Optional<Path> snapshot = recoverable(clusterId);

@@ -202,7 +202,8 @@ public final class SnapshotArchive implements StateMachineStorage {
      * Finds the newest snapshot whose files match its manifest, and makes it the latest. Damaged ones are renamed aside
      * and logged, never served or sent.
      *
-     * @throws DataDirectoryException if the newest whole one is of a format that this build does not know; it stays as it is
+     * @throws DataDirectoryException if the newest whole one is of a format that this build does not know; it stays as
+     *     it is
      */
     @Nullable
     public Stored loadLatest() throws IOException {
@@ -240,7 +241,10 @@ public final class SnapshotArchive implements StateMachineStorage {
         deleteOlder();
     }
 
-    /** Deletes what the latest snapshot replaces. Those that are being sent stay, and count among the ones that are kept. */
+    /**
+     * Deletes what the latest snapshot replaces. Those that are being sent stay, and count among the ones that are
+     * kept.
+     */
     public void deleteOlder() throws IOException {
         Stored newest = latest.get();
         if (newest == null) {

@@ -55,7 +55,8 @@ final class SnapshotManifests {
      * Reads the manifest and every file that it names.
      *
      * @throws SnapshotDamagedException if anything is missing, changed or of another cluster
-     * @throws DataDirectoryException if it is whole, and of a format that this build does not know: not ours to throw away
+     * @throws DataDirectoryException if it is whole, and of a format that this build does not know: not ours to throw
+     *     away
      */
     static SnapshotManifest verify(Path snapshot, SnapshotChecksums checksums, String clusterId)
             throws IOException, SnapshotDamagedException {

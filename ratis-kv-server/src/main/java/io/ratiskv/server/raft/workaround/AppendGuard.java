@@ -77,9 +77,9 @@ final class AppendGuard {
     }
 
     /**
-     * Hands the request to Ratis twice: the first time it replaces the conflicting entries, the second time it finds the
-     * new ones in the log and only adopts their configurations. Neither call commits anything, since Ratis would then
-     * refuse the second; the leader's next message does.
+     * Hands the request to Ratis twice: the first time it replaces the conflicting entries, the second time it finds
+     * the new ones in the log and only adopts their configurations. Neither call commits anything, since Ratis would
+     * then refuse the second; the leader's next message does.
      */
     private CompletableFuture<AppendEntriesReplyProto> replace(AppendEntriesRequestProto request, TermIndex last)
             throws IOException {

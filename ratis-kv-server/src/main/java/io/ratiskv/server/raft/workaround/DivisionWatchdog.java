@@ -208,8 +208,8 @@ public final class DivisionWatchdog implements AutoCloseable {
     private void leave() {
         try {
             departure.leave();
-            faults.left("This member was removed from its cluster, and ends. Started again it takes no part until it is"
-                    + " added ('member add'); its data directory may be deleted.");
+            faults.left("This member was removed from its cluster, and exits. After a restart it stays inactive"
+                    + " until it is added ('member add'); its data directory may be deleted.");
         } catch (IOException e) {
             faults.halt("This member was removed from its cluster, which could not be noted on its disk.", e);
         }

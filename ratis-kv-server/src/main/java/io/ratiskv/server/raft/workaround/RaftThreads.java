@@ -23,29 +23,30 @@ import org.jspecify.annotations.Nullable;
  * <caption>Ratis' threads</caption>
  * <tr><th>thread</th><th>ends or stalls</th><th>symptom</th><th>see</th></tr>
  * <tr><td>{@code LeaderElection}</td><td>by any exception, above all if the vote for itself cannot be written; the role
- *     stays CANDIDATE</td><td>no leader, though all members run</td><td>{@link LostPart#ELECTION}</td></tr>
+ * stays CANDIDATE</td><td>no leader, though all members run</td><td>{@link LostPart#ELECTION}</td></tr>
  * <tr><td>{@code FollowerState}, the election timer</td><td>by an error; by a change of role that failed half-way</td>
- *     <td>nothing until the leader is gone</td><td>{@link LostPart#ELECTION_TIMER}</td></tr>
+ * <td>nothing until the leader is gone</td><td>{@link LostPart#ELECTION_TIMER}</td></tr>
  * <tr><td>the same</td><td>never fires: it waits for an append that has failed between its beginning and its end, which
- *     stays counted</td><td>as above</td><td>{@link LostPart#ELECTION_TIMER}</td></tr>
- * <tr><td>{@code LeaderStateImpl}, the leader's events</td><td>by any exception or error, for instance if the term in which it
- *     is to step down cannot be written</td><td>a leader that commits nothing and never steps down</td>
- *     <td>{@link LostPart#LEADERSHIP}</td></tr>
- * <tr><td>{@code LogAppenderDaemon}, one for each follower</td><td>by any throwable; Ratis makes another, unless that fails,
- *     too</td><td>the follower stands for election repeatedly, or lags forever</td>
- *     <td>{@link LostPart#REPLICATION}</td></tr>
- * <tr><td>{@code StateMachineUpdater}, which applies</td><td>by any throwable; closes the division, unless that fails, too</td>
- *     <td>entries are committed and not applied</td><td>{@link LostPart#APPLYING}</td></tr>
- * <tr><td>{@code SegmentedRaftLogWorker}, which writes the log</td><td>by an error or an interrupt, caught by its executor,
- *     whose thread continues. After an exception it refuses every entry: {@code KvStateMachine.notifyLogFailed}</td>
- *     <td>appends wait forever</td><td>{@link LostPart#LOG}</td></tr>
- * <tr><td>gRPC's and those of {@code DirectPort}, which take votes and entries</td><td>replaced by their pools, or continue. If a term or vote could not be written, Ratis
- *     keeps it in memory, continues in that term and does not write it again</td><td>{@link PeerRequests} acknowledges
- *     nothing in it: after a restart the member would follow a leader of an earlier term, and drop that</td><td>{@link LostPart#TERM}</td></tr>
- * <tr><td>{@code JvmPauseMonitor}</td><td>by an exception while it reads the collectors' statistics</td><td>a leader does not
- *     step down after a long pause; nothing here depends on that</td><td>-</td></tr>
+ * stays counted</td><td>as above</td><td>{@link LostPart#ELECTION_TIMER}</td></tr>
+ * <tr><td>{@code LeaderStateImpl}, the leader's events</td><td>by any exception or error, for instance if the term in
+ * which it is to step down cannot be written</td><td>a leader that commits nothing and never steps down</td>
+ * <td>{@link LostPart#LEADERSHIP}</td></tr>
+ * <tr><td>{@code LogAppenderDaemon}, one for each follower</td><td>by any throwable; Ratis makes another, unless that
+ * fails, too</td><td>the follower stands for election repeatedly, or lags forever</td>
+ * <td>{@link LostPart#REPLICATION}</td></tr>
+ * <tr><td>{@code StateMachineUpdater}, which applies</td><td>by any throwable; closes the division, unless that fails,
+ * too</td> <td>entries are committed and not applied</td><td>{@link LostPart#APPLYING}</td></tr>
+ * <tr><td>{@code SegmentedRaftLogWorker}, which writes the log</td><td>by an error or an interrupt, caught by its
+ * executor, whose thread continues. After an exception it refuses every entry:
+ * {@code KvStateMachine.notifyLogFailed}</td> <td>appends wait forever</td><td>{@link LostPart#LOG}</td></tr>
+ * <tr><td>gRPC's and those of {@code DirectPort}, which take votes and entries</td><td>replaced by their pools, or
+ * continue. If a term or vote could not be written, Ratis keeps it in memory, continues in that term and does not write
+ * it again</td><td>{@link PeerRequests} acknowledges nothing in it: after a restart the member would follow a leader of
+ * an earlier term, and drop that</td><td>{@link LostPart#TERM}</td></tr>
+ * <tr><td>{@code JvmPauseMonitor}</td><td>by an exception while it reads the collectors' statistics</td><td>a leader
+ * does not step down after a long pause; nothing here depends on that</td><td>-</td></tr>
  * <tr><td>the division as a whole</td><td>closed by Ratis after any of several faults</td><td>its life cycle</td>
- *     <td>{@link DivisionWatchdog}</td></tr>
+ * <td>{@link DivisionWatchdog}</td></tr>
  * </table>
  *
  * <p>A thread that waits for a disk has not ended. A stalled disk is handled by {@link LeaderDisk} and the other

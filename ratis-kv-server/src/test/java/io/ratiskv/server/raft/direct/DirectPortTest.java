@@ -210,7 +210,9 @@ class DirectPortTest {
         }
     }
 
-    /** Ratis waits for gRPC's end without a limit. Which of the two comes first is left to chance, so this is repeated. */
+    /**
+     * Ratis waits for gRPC's end without a limit. Which of the two comes first is left to chance, so this is repeated.
+     */
     @RepeatedTest(value = 50, failureThreshold = 1)
     void a_member_stops_although_leaders_greet_it_at_that_moment() throws Exception {
         List<Socket> leaders = new ArrayList<>();
