@@ -11,8 +11,7 @@
     <name>ratis-kv</name>
     <description>A Raft-replicated, linearizable key-value store for data shared between services.</description>
 
-    <!-- Where the project is published: these addresses are examples until it has one. -->
-    <url>https://example.org/ratis-kv</url>
+    <url>${release.url}</url>
     <inceptionYear>2026</inceptionYear>
 
     <licenses>
@@ -25,20 +24,20 @@
 
     <developers>
         <developer>
-            <name>The ratis-kv authors</name>
-            <url>https://example.org/ratis-kv</url>
+            <name>${release.maintainer}</name>
+            <email>${release.email}</email>
         </developer>
     </developers>
 
     <scm child.scm.connection.inherit.append.path="false" child.scm.developerConnection.inherit.append.path="false"
          child.scm.url.inherit.append.path="false">
-        <connection>scm:git:https://example.org/ratis-kv.git</connection>
-        <developerConnection>scm:git:ssh://git@example.org/ratis-kv.git</developerConnection>
-        <url>https://example.org/ratis-kv</url>
+        <connection>scm:git:${release.scm}</connection>
+        <developerConnection>scm:git:${release.scm}</developerConnection>
+        <url>${release.url}</url>
     </scm>
 
     <modules>
-        <!-- Two are built at a time: those whose tests take longest go first. -->
+        <!-- Two modules are built in parallel, so those with the longest tests come first. -->
         <module>kv-protocol</module>
         <module>ratis-kv-server</module>
         <module>kv-client</module>
@@ -64,7 +63,15 @@
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
         <maven.compiler.release>17</maven.compiler.release>
 
-        <!-- What the product stands on. -->
+        <!-- The publisher provides these; the profile "release" requires them. See deploy/release/README.md. -->
+        <release.url/>
+        <release.scm/>
+        <release.maintainer/>
+        <release.email/>
+        <!-- The libraries that are published override this. -->
+        <maven.deploy.skip>true</maven.deploy.skip>
+
+        <!-- Runtime dependencies. -->
         <ratis.version>3.3.0</ratis.version>
         <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
         <netty.version>4.2.18.Final</netty.version>
@@ -81,8 +88,8 @@
         <jspecify.version>1.0.1</jspecify.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
-        <!-- What its tests stand on. -->
-        <!-- true: data of tests stays on disk, also where memory is free. -->
+        <!-- Test dependencies. -->
+        <!-- true: tests keep their data on disk, even if there is enough free memory. -->
         <tests.on-disk>false</tests.on-disk>
         <junit.version>5.14.4</junit.version>
         <!-- 1.9.3 is the last version under the plain EPL-2.0. -->
@@ -110,7 +117,7 @@
         <snappy-java.version>1.1.10.12</snappy-java.version>
         <narayana.version>7.3.4.Final</narayana.version>
         <jboss-logging.version>3.6.3.Final</jboss-logging.version>
-        <!-- Kubernetes' own types, twice: each finds faults in manifests that the other lets pass. -->
+        <!-- Two Kubernetes models, because each detects errors in manifests that the other accepts. -->
         <fabric8.version>7.6.1</fabric8.version>
         <kubernetes-client-api.version>25.0.0</kubernetes-client-api.version>
         <jackson-yaml.version>2.21.1</jackson-yaml.version>
@@ -131,7 +138,7 @@
         <!-- A test that hangs prints all threads' stacks and fails; a JVM of tests that still does not end is killed. -->
         <test.timeout>10 m</test.timeout>
         <test.jvm.seconds>1500</test.jvm.seconds>
-        <!-- JVMs of tests run for seconds: the second compiler and the parallel collector cost them more than they give back. -->
+        <!-- Test JVMs are short-lived, so the optimizing compiler and the parallel collector do not pay off. -->
         <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
         <argLine>${test.jvm}</argLine>
         <!-- The profile "quick" unbinds what has these phases. -->
@@ -244,7 +251,37 @@
                     <artifactId>maven-shade-plugin</artifactId>
                     <version>3.6.1</version>
                 </plugin>
-                <!-- The POM that other projects read: without a parent and what only this build needs. -->
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-source-plugin</artifactId>
+                    <version>3.3.1</version>
+                    <configuration><skipSource>${maven.deploy.skip}</skipSource></configuration>
+                    <executions>
+                        <execution>
+                            <phase>verify</phase>
+                            <goals><goal>jar-no-fork</goal></goals>
+                        </execution>
+                    </executions>
+                </plugin>
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-javadoc-plugin</artifactId>
+                    <version>3.12.0</version>
+                    <configuration>
+                        <skip>${maven.deploy.skip}</skip>
+                        <doclint>none</doclint>
+                        <quiet>true</quiet>
+                        <notimestamp>true</notimestamp>
+                        <detectOfflineLinks>false</detectOfflineLinks>
+                    </configuration>
+                    <executions>
+                        <execution>
+                            <phase>${javadoc.phase}</phase>
+                            <goals><goal>jar</goal></goals>
+                        </execution>
+                    </executions>
+                </plugin>
+                <!-- The published POM has no parent and no build configuration. -->
                 <plugin>
                     <groupId>org.codehaus.mojo</groupId>
                     <artifactId>flatten-maven-plugin</artifactId>
@@ -302,7 +339,7 @@
                     </configuration>
                     <executions>
                         <execution>
-                            <!-- Tests may hand nulls around to see what happens. -->
+                            <!-- Tests may pass null on purpose. -->
                             <id>default-testCompile</id>
                             <configuration>
                                 <compilerArgs combine.self="override">
@@ -512,10 +549,62 @@
             </properties>
         </profile>
         <profile>
-            <!-- What is in the distributions: ./mvnw -Prelease package writes target/bom.json. -->
+            <!-- For publishing: sources, Javadoc, signatures and the bill of materials (target/bom.json). -->
             <id>release</id>
+            <properties>
+                <javadoc.phase>verify</javadoc.phase>
+            </properties>
             <build>
                 <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-enforcer-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>release-properties</id>
+                                <goals><goal>enforce</goal></goals>
+                                <configuration>
+                                    <rules>
+                                        <requireProperty>
+                                            <property>release.url</property>
+                                            <regex>https://.+</regex>
+                                            <regexMessage>Set -Drelease.url to the project's HTTPS address.</regexMessage>
+                                        </requireProperty>
+                                        <requireProperty>
+                                            <property>release.scm</property>
+                                            <regex>.+://.+</regex>
+                                            <regexMessage>Set -Drelease.scm to the URL of the Git repository.</regexMessage>
+                                        </requireProperty>
+                                        <requireProperty>
+                                            <property>release.maintainer</property>
+                                            <regex>.+</regex>
+                                            <regexMessage>Set -Drelease.maintainer to the maintainer's name.</regexMessage>
+                                        </requireProperty>
+                                        <requireProperty>
+                                            <property>release.email</property>
+                                            <regex>.+@.+</regex>
+                                            <regexMessage>Set -Drelease.email to the maintainer's email address.</regexMessage>
+                                        </requireProperty>
+                                    </rules>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
+                    <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-gpg-plugin</artifactId>
+                        <version>3.2.8</version>
+                        <configuration><skip>${maven.deploy.skip}</skip></configuration>
+                        <executions>
+                            <execution>
+                                <!-- After the phase verify, in which the published POM is written. -->
+                                <phase>install</phase>
+                                <goals><goal>sign</goal></goals>
+                            </execution>
+                        </executions>
+                    </plugin>
                     <plugin>
                         <groupId>org.cyclonedx</groupId>
                         <artifactId>cyclonedx-maven-plugin</artifactId>

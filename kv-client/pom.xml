@@ -12,6 +12,7 @@
     <name>kv-client</name>
     <description>The Java client.</description>
     <properties>
+        <maven.deploy.skip>false</maven.deploy.skip>
         <test.timeout>60 s</test.timeout>
     </properties>
     <dependencies>
@@ -110,31 +111,14 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-source-plugin</artifactId>
-                <version>3.3.1</version>
-                <executions>
-                    <execution>
-                        <phase>verify</phase>
-                        <goals><goal>jar-no-fork</goal></goals>
-                    </execution>
-                </executions>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-javadoc-plugin</artifactId>
-                <version>3.12.0</version>
                 <configuration>
                     <!-- Internal. -->
                     <excludePackageNames>io.ratiskv.client.backup:io.ratiskv.client.connection:io.ratiskv.client.internal:io.ratiskv.client.internal.*</excludePackageNames>
-                    <doclint>none</doclint>
-                    <quiet>true</quiet>
-                    <notimestamp>true</notimestamp>
                 </configuration>
-                <executions>
-                    <execution>
-                        <phase>${javadoc.phase}</phase>
-                        <goals><goal>jar</goal></goals>
-                    </execution>
-                </executions>
             </plugin>
         </plugins>
     </build>

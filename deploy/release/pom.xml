@@ -11,16 +11,17 @@
     </parent>
     <artifactId>release</artifactId>
     <name>release</name>
-    <description>What is downloaded and installed: archives and a Debian package, in target/release.</description>
+    <description>Builds the release archives and the Debian package in target/release.</description>
 
     <properties>
         <!-- Files, not libraries. -->
         <maven.install.skip>true</maven.install.skip>
-        <maven.deploy.skip>true</maven.deploy.skip>
         <release.root>${project.build.directory}/ratis-kv-${project.version}</release.root>
         <release.files>${project.basedir}/target/release</release.files>
         <!-- Whose RocksDB libraries are shipped, 13 MB each. Others: i686, ppc64le, riscv64, s390x. -->
         <release.architectures>x86_64,aarch64</release.architectures>
+        <!-- Debian requires the field. -->
+        <deb.maintainer>none (development build)</deb.maintainer>
         <!-- picocli-codegen has an annotation processor, which is not wanted. -->
         <maven.compiler.proc>none</maven.compiler.proc>
     </properties>
@@ -206,4 +207,13 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <id>release</id>
+            <properties>
+                <deb.maintainer>${release.maintainer} &lt;${release.email}&gt;</deb.maintainer>
+            </properties>
+        </profile>
+    </profiles>
 </project>

@@ -14,6 +14,10 @@
     <name>ratis-kv-bom</name>
     <description>One version for everything of ratis-kv that an application depends on.</description>
 
+    <properties>
+        <maven.deploy.skip>false</maven.deploy.skip>
+    </properties>
+
     <dependencyManagement>
         <dependencies>
             <dependency><groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId><version>${project.version}</version></dependency>

@@ -12,6 +12,10 @@
     <artifactId>rabbitmq-bridge</artifactId>
     <name>rabbitmq-bridge</name>
     <description>Carries messages between queues of ratis-kv and of RabbitMQ.</description>
+
+    <properties>
+        <maven.deploy.skip>false</maven.deploy.skip>
+    </properties>
     <dependencies>
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId></dependency>
         <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId></dependency>
@@ -19,4 +23,13 @@
         <!-- Only BridgeMeters needs it. -->
         <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><optional>true</optional></dependency>
     </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>flatten-maven-plugin</artifactId>
+            </plugin>
+        </plugins>
+    </build>
 </project>

@@ -14,6 +14,7 @@
     <description>The client in Spring Boot applications, 3 and 4.</description>
 
     <properties>
+        <maven.deploy.skip>false</maven.deploy.skip>
         <!-- Compiled against the older line. An application's own Boot chooses what it runs with: kv-client/applications tries both. -->
         <spring-boot.version>3.5.16</spring-boot.version>
         <spring-boot-4.version>4.2.0</spring-boot-4.version>

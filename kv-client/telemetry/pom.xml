@@ -13,6 +13,10 @@
     <name>kv-telemetry</name>
     <description>Metrics and traces of the client for Micrometer and OpenTelemetry.</description>
 
+    <properties>
+        <maven.deploy.skip>false</maven.deploy.skip>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.ratiskv</groupId>

@@ -13,6 +13,7 @@
     <name>kv-transactions</name>
     <description>Transactions across services and their databases: two-phase commit, TCC and sagas.</description>
     <properties>
+        <maven.deploy.skip>false</maven.deploy.skip>
         <!-- An ordinary application, for tests. -->
         <spring.version>7.1.0</spring.version>
         <hibernate.version>7.4.17.Final</hibernate.version>

@@ -14,8 +14,6 @@
     <description>Client and starter in a Spring Boot 4 application, beside the libraries that Boot 4 manages.</description>
 
     <properties>
-        <!-- A test, nothing to publish. -->
-        <maven.deploy.skip>true</maven.deploy.skip>
         <spring-boot.version>4.2.0</spring-boot.version>
         <!-- As that Boot manages them; the parent's would win over its BOM. -->
         <netty.version>4.2.20.Final</netty.version>

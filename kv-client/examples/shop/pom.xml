@@ -14,8 +14,6 @@
     <description>Two Spring Boot services that share data.</description>
 
     <properties>
-        <!-- An example, nothing to publish. -->
-        <maven.deploy.skip>true</maven.deploy.skip>
         <spring-boot.version>4.2.0</spring-boot.version>
         <!-- As that Boot manages them; the parent's would win over its BOM. -->
         <netty.version>4.2.20.Final</netty.version>

@@ -1,0 +1,23 @@
+package application;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ratiskv.client.KvClient;
+import io.ratiskv.junit.KvCluster;
+import io.ratiskv.transactions.Transactions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class PublishedLibrariesTest {
+    @RegisterExtension
+    static final KvCluster CLUSTER = KvCluster.members(1);
+
+    @Test
+    void a_transaction_commits_on_a_real_cluster(KvClient db) {
+        try (Transactions transactions = Transactions.of(db, "shop")) {
+            transactions.run(t -> t.put("orders/1", "placed"));
+        }
+
+        assertEquals("placed", db.get("orders/1").orElseThrow().valueText());
+    }
+}
