@@ -44,7 +44,7 @@ final class LocalClusterIT {
         }
     }
 
-    // Over a minute. Run it when bin/demo changes: no other test runs that script.
+    // Over a minute. Run it when kv-client/examples/time-zones/run changes: no other test runs that script.
     @Test
     @Tag("soak")
     void the_demo_on_real_data_loses_nothing_when_the_leader_is_killed() throws Exception {
@@ -54,7 +54,14 @@ final class LocalClusterIT {
         }
         Path out = directory.resolve("demo.out");
         Path err = directory.resolve("demo.err");
-        Process demo = kvctl.start(List.of(RealKvctl.ROOT.resolve("bin/demo").toString(), data.toString()), out, err);
+        Process demo = kvctl.start(
+                List.of(
+                        RealKvctl.ROOT
+                                .resolve("kv-client/examples/time-zones/run")
+                                .toString(),
+                        data.toString()),
+                out,
+                err);
         assertThat(demo.waitFor(8, java.util.concurrent.TimeUnit.MINUTES)).isTrue();
         assertThat(demo.exitValue()).as(() -> read(out) + read(err)).isZero();
         assertThat(read(out)).contains("247 countries, 418 zones", "demo: nothing was lost");

@@ -43,7 +43,7 @@ class RecordedClusterIT {
     private static final int REJECTED = 100;
     private static final Duration TURN = Duration.ofMinutes(5);
 
-    /** {@code bin/record-compat RELEASE} sets it: the present build is recorded as that release. */
+    /** {@code deploy/release/record-compat RELEASE} sets it: the present build is recorded as that release. */
     @BeforeAll
     static void record() throws IOException {
         String release = System.getProperty("ratiskv.record", "");

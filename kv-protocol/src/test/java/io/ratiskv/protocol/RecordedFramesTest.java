@@ -36,7 +36,7 @@ class RecordedFramesTest {
     private static final String READS = "protocol.desc";
     private static final HexFormat HEX = HexFormat.of();
 
-    /** {@code bin/record-compat RELEASE} sets it: the present build is recorded as that release. */
+    /** {@code deploy/release/record-compat RELEASE} sets it: the present build is recorded as that release. */
     @BeforeAll
     static void record() throws IOException {
         String release = System.getProperty("ratiskv.record", "");

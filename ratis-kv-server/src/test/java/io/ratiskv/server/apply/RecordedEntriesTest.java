@@ -23,7 +23,7 @@ class RecordedEntriesTest {
     @TempDir
     Path parent;
 
-    /** {@code bin/record-compat RELEASE} sets it: the present build is recorded as that release. */
+    /** {@code deploy/release/record-compat RELEASE} sets it: the present build is recorded as that release. */
     @BeforeAll
     static void record(@TempDir Path scratch) throws IOException {
         String release = System.getProperty("ratiskv.record", "");
