@@ -221,9 +221,8 @@ public final class WriteBatcher implements AutoCloseable {
                 return;
             }
             if (!status.leaderReady()) {
-                alarm.by(
-                        // It will be ready soon. The next tick checks again, and deadlines bound the wait.
-                        nanoTime.getAsLong());
+                // It will be ready soon. The next tick checks again, and deadlines bound the wait.
+                alarm.by(nanoTime.getAsLong());
                 return;
             }
             List<PendingWrite> batch = admitted(deadlines.shed(
