@@ -96,12 +96,26 @@ public final class CertificateExam {
     }
 
     private FoundCertificate authority(X509Certificate certificate, List<X509Certificate> all) {
-        return found(
+        FoundCertificate found = found(
                 Kind.AUTHORITY,
                 Chains.path(List.of(certificate), all),
                 Chains.isAuthority(certificate)
                         ? List.of()
                         : List.of("is not a CA certificate: members and clients reject this file"));
+        // An expired CA may stay beside its successor. The expiry date still shows it.
+        boolean isSuperseded = Chains.isAuthority(certificate)
+                && hasExpired(certificate, all)
+                && all.stream()
+                        .anyMatch(other ->
+                                !Chains.path(List.of(certificate), all).contains(other) && !hasExpired(other, all));
+        return isSuperseded
+                ? new FoundCertificate(
+                        found.kind(), found.name(), found.signer(), found.hosts(), found.end(), List.of())
+                : found;
+    }
+
+    private boolean hasExpired(X509Certificate authority, List<X509Certificate> all) {
+        return now.isAfter(Chains.end(Chains.firstToExpire(Chains.path(List.of(authority), all))));
     }
 
     /** Reports why a member or client would reject the directory. */

@@ -7,6 +7,7 @@ import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.Session;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.protocol.tls.CertificateNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +57,9 @@ final class CertRevokeCommand implements Callable<Integer> {
             }
         }
         session.output(Format.SIMPLE)
-                .one(new Row().text("subject", subject), (undo ? "reinstated " : "revoked ") + subject);
+                .one(
+                        new Row().text("subject", subject),
+                        (undo ? "reinstated " : "revoked ") + CertificateNames.display(certificate));
         return ExitCode.OK;
     }
 }

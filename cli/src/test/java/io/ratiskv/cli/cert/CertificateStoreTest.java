@@ -116,6 +116,23 @@ class CertificateStoreTest {
                 .contains("it has no UID");
     }
 
+    @Test
+    void an_expired_authority_is_a_problem_only_without_a_successor() throws IOException {
+        Path file = store.path().resolve("clients-ca.crt");
+        String first = Files.readString(file);
+        CertificateStore old = new CertificateStore(store.path().resolve("old"), Clock.systemUTC());
+        old.init(Duration.ofDays(1), false);
+        String expired = Files.readString(old.path().resolve("clients-ca.crt"));
+        CertificateExam later = new CertificateExam(Clock.offset(Clock.systemUTC(), Duration.ofDays(2)));
+
+        Files.writeString(file, expired);
+        assertThat(later.examine(file).get(0).problems()).containsExactly("has expired");
+        Files.writeString(file, expired + first);
+        assertThat(later.examine(file))
+                .hasSize(2)
+                .allMatch(found -> found.problems().isEmpty());
+    }
+
     private List<FoundCertificate> examineAll(Instant now) throws IOException {
         CertificateExam exam = new CertificateExam(Clock.fixed(now, ZoneOffset.UTC));
         return store.certificates().stream()

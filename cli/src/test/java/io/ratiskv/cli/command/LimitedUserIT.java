@@ -293,27 +293,30 @@ final class LimitedUserIT {
                 Transactions shop = Transactions.of(shopClient, "group")) {
             DataSource shared = server.dataSource();
             server.execute("CREATE TABLE item (id int)");
-            DataSource bills = billing.database("shared", shared);
             shop.database("shared", shared);
 
             shop.run(TIMEOUT, ofShop -> {
                 ofShop.vote(prepareElsewhere(shopClient, Namespace.DEFAULT, ofShop.header(), shared, 1));
-                assertThatThrownBy(() -> billing.run(TIMEOUT, t -> {
-                            insert(bills, 2);
-                            t.put(BILLING.keyPrefix() + "bill", "2");
-                            succeed("admin", "quota set user billing --bytes 1");
-                        }))
-                        .isInstanceOf(RolledBackException.class)
-                        .hasCauseInstanceOf(QuotaExceededException.class);
-                assertThat(count(shared, "pg_prepared_xacts")).isOne();
+                try (Transactions first = Transactions.of(db, BILLING, "group")) {
+                    DataSource bills = first.database("shared", shared);
+                    assertThatThrownBy(() -> first.run(TIMEOUT, t -> {
+                                insert(bills, 2);
+                                t.put(BILLING.keyPrefix() + "bill", "2");
+                                succeed("admin", "quota set user billing --bytes 1");
+                            }))
+                            .isInstanceOf(RolledBackException.class)
+                            .hasCauseInstanceOf(QuotaExceededException.class);
+                    assertThat(count(shared, "pg_prepared_xacts")).isOne();
+                }
 
-                // Only recovery can finish the branch of a service that has stopped.
+                // A service stops after it has prepared, and its next instance starts with a full quota.
                 succeed("admin", "quota set user billing --bytes none");
                 assertThatThrownBy(() -> billing.run(Duration.ofSeconds(10), t -> {
                             t.vote(prepareElsewhere(db, BILLING, t.header(), shared, 3));
                             succeed("admin", "quota set user billing --bytes 1");
                         }))
                         .isInstanceOf(RolledBackException.class);
+                billing.database("shared", shared);
                 await().atMost(TIMEOUT).until(() -> count(shared, "pg_prepared_xacts") < 2);
             });
 

@@ -15,6 +15,9 @@ final class RetryBudget {
     /** Most that is saved up: a client that has done little may still retry what it does. */
     static final int SAVED_MAX = 100;
 
+    /** What a call adds that succeeds after a rate quota has refused it. */
+    static final int PACED_SHARE = 4;
+
     private double saved = SAVED_MAX;
 
     /** A call begins. */
@@ -29,5 +32,13 @@ final class RetryBudget {
         }
         saved--;
         return true;
+    }
+
+    /**
+     * Records that waiting for a rate quota has paid off. A caller that is paced by its quota needs a retry for nearly every
+     * call. These retries remain bounded by a multiple of the quota, however many calls the application makes.
+     */
+    void succeededWithinRate() {
+        saved = Math.min(SAVED_MAX, saved + PACED_SHARE);
     }
 }

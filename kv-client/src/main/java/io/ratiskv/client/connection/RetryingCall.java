@@ -320,7 +320,7 @@ final class RetryingCall {
         if (isLeadersWork()) {
             network.members().leader().proven(attempt.endpoint());
         }
-        finish();
+        succeeded();
         sink.answered(frames);
     }
 
@@ -330,7 +330,7 @@ final class RetryingCall {
             return false;
         }
         open.remove(attempt);
-        finish();
+        succeeded();
         sink.found(answer);
         return true;
     }
@@ -382,6 +382,13 @@ final class RetryingCall {
             current = null;
             askAfter(error);
         }
+    }
+
+    private void succeeded() {
+        if (lastError != null && isRateLimited(lastError)) {
+            network.retries().succeededWithinRate();
+        }
+        finish();
     }
 
     private static boolean isRateLimited(Error error) {

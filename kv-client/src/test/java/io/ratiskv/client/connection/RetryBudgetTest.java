@@ -29,6 +29,15 @@ class RetryBudgetTest {
         assertThat(taken(1_000)).isEqualTo(RetryBudget.SAVED_MAX);
     }
 
+    @Test
+    void a_caller_that_waits_for_its_rate_quota_can_retry_every_call() {
+        for (int i = 0; i < 1_000; i++) {
+            budget.called();
+            assertThat(taken(2)).isEqualTo(2);
+            budget.succeededWithinRate();
+        }
+    }
+
     private int taken(int tries) {
         int taken = 0;
         for (int i = 0; i < tries; i++) {

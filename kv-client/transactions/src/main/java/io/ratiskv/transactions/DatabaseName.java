@@ -4,6 +4,7 @@ import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Compare;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.OutOfSpaceException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
@@ -88,6 +89,17 @@ final class DatabaseName {
     }
 
     private void register(Identity identity) {
+        try {
+            registerIfAbsent(identity);
+        } catch (OutOfSpaceException full) {
+            // Even a put that would not run is refused. Recovery must still finish the branches of a known database.
+            compareId(store.get(keys.database(database.name())).orElseThrow(() -> full), identity);
+            location(store, keys, database.name()).ifPresent(known -> compareLocation(known, identity));
+        }
+        accept(identity);
+    }
+
+    private void registerIfAbsent(Identity identity) {
         String idKey = keys.database(database.name());
         TxnResult id = store.txn(Txn.when(Compare.absent(idKey))
                 .then(Put.of(idKey, id(identity)))
@@ -106,7 +118,6 @@ final class DatabaseName {
         if (!location.succeeded()) {
             compareLocation(Decisions.location(location.get(0).orElseThrow()), identity);
         }
-        accept(identity);
     }
 
     private void accept(Identity identity) {

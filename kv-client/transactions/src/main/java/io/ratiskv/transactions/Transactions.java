@@ -264,8 +264,7 @@ public final class Transactions implements AutoCloseable {
         try {
             return new Context(group.name(), names.next(), System.currentTimeMillis() + timeout.toMillis(), "");
         } catch (KvException e) {
-            throw new RolledBackException(
-                    "cannot start a transaction, because the store does not respond: " + e.getMessage(), e);
+            throw new RolledBackException("cannot start a transaction: " + e.getMessage(), e);
         }
     }
 

@@ -49,6 +49,18 @@ public final class CertificateNames {
         return alternatives(certificate, Set.of(DNS_NAME, IP_ADDRESS));
     }
 
+    /** Names a certificate in a message: by its subject or, if that is empty as in SPIFFE, by its URIs or serial number. */
+    public static String display(X509Certificate certificate) {
+        String subject = certificate.getSubjectX500Principal().getName();
+        if (!subject.isEmpty()) {
+            return subject;
+        }
+        List<String> uris = uris(certificate);
+        return uris.isEmpty()
+                ? "with serial number " + certificate.getSerialNumber().toString(16)
+                : String.join(", ", uris);
+    }
+
     static List<String> uris(X509Certificate certificate) {
         return alternatives(certificate, Set.of(URI));
     }

@@ -115,8 +115,14 @@ public final class CertificateSet {
             if (e.reason() != Reason.UNKNOWN_AUTHORITY) {
                 throw e;
             }
-            String alsoUsers = users == null ? "There is no clients-ca.crt" : "It is not in clients-ca.crt either";
-            throw new RefusedCertificateException(e.reason(), e.getMessage() + ". " + alsoUsers, e);
+            // An operator who added a user's CA to ca.crt would turn that user into a member.
+            List<X509Certificate> path = Chains.path(List.of(theirs), List.of());
+            throw new RefusedCertificateException(
+                    e.reason(),
+                    "unknown CA " + path.get(path.size() - 1).getIssuerX500Principal() + " of "
+                            + Issuers.describe(theirs[0])
+                            + ": the peer may lack an intermediate certificate; CAs of users belong in clients-ca.crt",
+                    e);
         }
         requireMemberRole(theirs);
         if (roles != null && !isOwn(theirs[0]) && !roles.names.identifies(theirs[0], isFromMemberIssuer(theirs[0]))) {
@@ -197,7 +203,7 @@ public final class CertificateSet {
 
     /**
      * When each file with certificates stops being usable. For {@code tls.crt} that is the first expiry in its chain,
-     * the trust anchor included; for a file of authorities it is the expiry of the last one.
+     * the trust anchor included; for a file of authorities it is the next expiry of a CA that has not been renewed.
      */
     public Map<CertificateFile, Instant> ends() {
         Map<CertificateFile, Instant> ends = new EnumMap<>(CertificateFile.class);
@@ -205,9 +211,9 @@ public final class CertificateSet {
                 .map(Chains::end)
                 .min(Comparator.naturalOrder())
                 .ifPresent(end -> ends.put(CertificateFile.CERTIFICATE, end));
-        ends.put(CertificateFile.MEMBERS_CA, members.lastEnd());
+        ends.put(CertificateFile.MEMBERS_CA, members.nextEnd(Instant.now()));
         if (roles != null && roles.users != null) {
-            ends.put(CertificateFile.USERS_CA, roles.users.lastEnd());
+            ends.put(CertificateFile.USERS_CA, roles.users.nextEnd(Instant.now()));
         }
         return ends;
     }

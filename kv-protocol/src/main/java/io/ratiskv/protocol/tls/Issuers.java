@@ -5,13 +5,18 @@ import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
@@ -65,12 +70,22 @@ final class Issuers {
         return certificates;
     }
 
-    /** When the last of the authorities stops being valid. A revoked one counts as expired long ago. */
-    Instant lastEnd() {
-        return anchors.stream()
-                .map(anchor -> anchor.revoked ? Instant.EPOCH : anchor.end)
-                .max(Comparator.naturalOrder())
-                .orElseThrow();
+    /**
+     * Returns when the next CA expires that has no renewal with the same key in the file. If none is left, returns when
+     * the last one expired; a revoked CA counts as expired long ago.
+     */
+    Instant nextEnd(Instant now) {
+        Map<PublicKey, Instant> ends = new HashMap<>();
+        for (Anchor anchor : anchors) {
+            ends.merge(
+                    anchor.certificate.getPublicKey(),
+                    anchor.revoked ? Instant.EPOCH : anchor.end,
+                    BinaryOperator.maxBy(Comparator.naturalOrder()));
+        }
+        return ends.values().stream()
+                .filter(end -> !now.isAfter(end))
+                .min(Comparator.naturalOrder())
+                .orElseGet(() -> Collections.max(ends.values()));
     }
 
     /** Whether the chain leads to one of these authorities, whether it is valid or not. */
@@ -176,10 +191,9 @@ final class Issuers {
                 Reason.UNSUITABLE, describe(chain[0]) + " cannot be used: " + failure.getMessage(), failure);
     }
 
-    /** Names a certificate in a message. The subject of a SPIFFE certificate may be empty. */
+    /** Names a certificate in a message. */
     static String describe(X509Certificate certificate) {
-        String subject = certificate.getSubjectX500Principal().toString();
-        return "the certificate " + (subject.isEmpty() ? CertificateNames.uris(certificate) : subject);
+        return "the certificate " + CertificateNames.display(certificate);
     }
 
     private static X509ExtendedTrustManager trustManager(List<X509Certificate> certificates) {

@@ -33,7 +33,7 @@ final class LiveTrustManager extends X509ExtendedTrustManager {
         for (X509Certificate certificate : current.get().withAuthorities(chain)) {
             if (revoked.test(certificate)) {
                 throw new RefusedCertificateException(
-                        Reason.REVOKED, certificate.getSubjectX500Principal() + " was revoked", null);
+                        Reason.REVOKED, CertificateNames.display(certificate) + " was revoked", null);
             }
         }
     }

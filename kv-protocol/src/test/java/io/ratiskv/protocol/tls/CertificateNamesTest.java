@@ -19,6 +19,12 @@ class CertificateNamesTest {
     }
 
     @Test
+    void a_certificate_without_a_subject_is_displayed_by_its_uri() throws Exception {
+        assertThat(CertificateNames.display(certificate("", "spiffe://example.org/a")))
+                .isEqualTo("spiffe://example.org/a");
+    }
+
+    @Test
     void a_wildcard_covers_one_label_and_addresses_are_compared_by_value() {
         X509Certificate shared = certificate("CN=kv", "*.kv.Example.org", "10.0.0.1", "::1");
 

@@ -121,6 +121,24 @@ class CompanyChainTest {
     }
 
     @Test
+    void the_expiry_of_a_file_is_that_of_its_next_authority_without_a_renewal() throws Exception {
+        TestCertificates expiring = TestCertificates.authority("partner").renewed(DAY);
+        TestCertificates.writeUsersCa(directory, USERS, expiring);
+        assertThat(read().ends()).containsEntry(CertificateFile.USERS_CA, Chains.end(expiring.certificate()));
+
+        TestCertificates renewal = expiring.renewed(DAY.multipliedBy(2));
+        TestCertificates.writeUsersCa(directory, USERS, expiring, renewal);
+        assertThat(read().ends()).containsEntry(CertificateFile.USERS_CA, Chains.end(renewal.certificate()));
+    }
+
+    @Test
+    void the_refusal_of_an_unknown_authority_points_to_the_file_for_users() throws Exception {
+        X509Certificate[] incomplete = USERS.subordinate("team").user("bob").chain();
+
+        assertRefused(read(), incomplete, Reason.UNKNOWN_AUTHORITY, "CAs of users belong in clients-ca.crt");
+    }
+
+    @Test
     void a_list_with_the_signature_of_another_key_revokes_nothing() throws Exception {
         Files.writeString(
                 directory.resolve("crl.pem"),

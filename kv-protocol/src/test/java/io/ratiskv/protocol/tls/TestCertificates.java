@@ -188,7 +188,7 @@ public final class TestCertificates {
             if (hosts.length > 0) {
                 GeneralName[] names =
                         Arrays.stream(hosts).map(TestCertificates::host).toArray(GeneralName[]::new);
-                builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
+                builder.addExtension(Extension.subjectAlternativeName, subject.isEmpty(), new GeneralNames(names));
             }
             return new JcaX509CertificateConverter()
                     .getCertificate(builder.build(

@@ -2,6 +2,7 @@ package io.ratiskv.server.tls;
 
 import io.ratiskv.protocol.tls.Authority;
 import io.ratiskv.protocol.tls.CertificateFingerprint;
+import io.ratiskv.protocol.tls.CertificateNames;
 import io.ratiskv.protocol.tls.CertificateSet;
 import io.ratiskv.protocol.tls.Chains;
 import java.security.cert.CertificateException;
@@ -140,7 +141,7 @@ public final class CertificateCheck {
     public String whyRefused(X509Certificate[] shown) {
         try {
             current.get().identify(shown);
-            return "the certificate " + shown[0].getSubjectX500Principal()
+            return "the certificate " + CertificateNames.display(shown[0])
                     + ", or an authority in its chain, was revoked with 'kvctl cert revoke'";
         } catch (CertificateException refused) {
             return String.valueOf(refused.getMessage());

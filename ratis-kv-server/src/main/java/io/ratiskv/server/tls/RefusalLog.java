@@ -20,7 +20,7 @@ public final class RefusalLog {
     private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
 
     /** Explanations are truncated to this length, because they may contain text from the client. */
-    private static final int WHY_MAX = 200;
+    private static final int WHY_MAX = 400;
 
     private final LongSupplier nanoTime;
     private final Map<String, Line> last = new HashMap<>();
