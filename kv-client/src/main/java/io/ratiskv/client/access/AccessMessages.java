@@ -21,9 +21,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The client's records as wire messages, and back. */
+/** Converts users, roles and grants to and from protocol messages. */
 final class AccessMessages {
-    /** Of three bytes at most, so many fit into what the cluster keeps. */
+    /** At up to three bytes each, this many characters fit into what the cluster stores. */
     private static final int SUBJECT_CHARACTERS_MAX = 85;
 
     private AccessMessages() {}
@@ -37,7 +37,8 @@ final class AccessMessages {
 
     private static io.ratiskv.protocol.Grant.Verb verb(Grant.Verb verb) {
         if (verb == Grant.Verb.OTHER) {
-            throw new InvalidArgumentException("grant.verb", "this client does not know what it would grant");
+            throw new InvalidArgumentException(
+                    "grant.verb", "this version of the client does not know the verb, and cannot grant it");
         }
         return io.ratiskv.protocol.Grant.Verb.valueOf(verb.name());
     }

@@ -38,7 +38,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Changes and lists users and roles. Thread: the caller's, which waits. */
+/** Implements {@link AccessControl} with requests to the cluster. Its methods block the calling thread. */
 public final class ClusterAccess implements AccessControl {
     private static final AccessQueryRequest STATUS = AccessQueryRequest.newBuilder()
             .setStatus(AccessStatusQuestion.getDefaultInstance())
@@ -48,7 +48,7 @@ public final class ClusterAccess implements AccessControl {
     private final CallOptions options;
     private final Waiting waiting;
 
-    /** Waits for a call in the caller's way, and throws its failure. */
+    /** Waits for a call and throws its failure. */
     public interface Waiting {
         <T> T await(Call<T> call);
     }
@@ -185,14 +185,14 @@ public final class ClusterAccess implements AccessControl {
         change(AccessRequest.newBuilder().setMode(AccessMode.REQUIRED).setForce(force));
     }
 
-    /** The leader knows of its own clients only. */
+    /** Asks every member, because the leader knows only the requests of its own clients. */
     private void refuseIfDenied() {
         for (Member member : waiting.await(cluster.members(options))) {
             List<DeniedRequests> denied = wouldBeDenied(member.clientAddress());
             if (!denied.isEmpty()) {
                 DeniedRequests first = denied.get(0);
                 throw new AccessException(
-                        "member " + member.id() + " serves what no role allows, such as " + first.verb() + " "
+                        "member " + member.id() + " serves requests that no role allows, such as " + first.verb() + " "
                                 + first.key() + " of " + (first.user().isEmpty() ? "nobody" : "user " + first.user())
                                 + ": see wouldBeDenied, or force it",
                         AccessException.Reason.NOT_READY,
@@ -247,7 +247,7 @@ public final class ClusterAccess implements AccessControl {
                 .getQuotasList());
     }
 
-    /** Page after page. */
+    /** Reads all pages of a list. */
     private <T> List<T> all(
             Function<@Nullable T, AccessQueryRequest.Builder> after, Function<AccessQueryResponse, List<T>> items) {
         List<T> all = new ArrayList<>();

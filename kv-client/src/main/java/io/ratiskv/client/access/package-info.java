@@ -1,10 +1,10 @@
 /**
- * Users and roles as the protocol's messages. Read {@link io.ratiskv.client.access.ClusterAccess} first. Internal: only {@code
- * io.ratiskv.client} may call it.
+ * Implements the management of users, roles and quotas. Start with {@link io.ratiskv.client.access.ClusterAccess}. This
+ * package is internal to the client.
  *
- * <p>Invariant: a password leaves the process in no form that could be used to log in.
+ * <p>Invariant: a password never leaves the process in a form that could be used to log in.
  *
- * <p>Never here: sockets, and logging in ({@code connection}).
+ * <p>Not here: sockets and login ({@code connection}).
  */
 @NullMarked
 package io.ratiskv.client.access;

@@ -36,19 +36,21 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Fetches a backup from one member into a file. What came so far lies in {@code FILE.part}; after a lost connection it
- * goes there, and so does another process that is given the same file, as long as the member holds the copy.
+ * Downloads a backup from one member into a file. The partial download is kept in {@code FILE.part}. It resumes after a
+ * lost connection, or in another process with the same file, as long as the member still has its copy.
  *
- * <p>Thread: the caller's, which waits.
+ * <p>Thread: the caller's, which blocks.
  */
 public final class BackupDownload {
-    /** How long a member that is alive is waited for while it makes the copy: a large one is checksummed first. */
+    /** How long to wait for a responsive member to prepare its copy. A large copy takes long to checksum. */
     private static final long COPY_NANOS_MAX = TimeUnit.DAYS.toNanos(1);
 
-    /** Shortest time until it is asked again: each question stays open at the member until the copy is made. */
+    /**
+     * The minimum time before the request is repeated. Each request stays open at the member until the copy is ready.
+     */
     private static final Duration ASK_AGAIN_MIN = Duration.ofSeconds(10);
 
-    /** How long it is tried again without a single piece. */
+    /** How long to retry without receiving any data. */
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -63,8 +65,10 @@ public final class BackupDownload {
     private final Consumer<BackupProgress> progress;
 
     /**
-     * @param await waits for a call in the caller's way, and throws its failure
-     * @param endpoint of the member to ask; empty: a follower, if one answers
+     * Prepares a download.
+     *
+     * @param await waits for a call and throws its failure
+     * @param endpoint the member to download from; empty for a follower, if one responds
      */
     public BackupDownload(
             Cluster cluster,
@@ -83,30 +87,29 @@ public final class BackupDownload {
     }
 
     /**
-     * Fetches it all.
+     * Downloads the whole backup.
      *
-     * @throws FileAlreadyExistsException if the file is there: it is never written over
-     * @throws IOException if this machine's disk fails; what was written stays
-     * @throws KvException if the cluster does not answer for a minute, or refuses; what was written stays
+     * @throws FileAlreadyExistsException if the file exists; it is never overwritten
+     * @throws IOException if the local disk fails; the partial download is kept
+     * @throws KvException if the cluster rejects the request or does not respond for a minute; the partial download is
+     *     kept
      */
     public Backup run() throws IOException {
         if (Files.exists(target)) {
             throw new FileAlreadyExistsException(
-                    target.toString(),
-                    null,
-                    "there is such a file; a backup is never written over: choose another name");
+                    target.toString(), null, "the file exists, and a backup never overwrites one: choose another name");
         }
         Optional<BackupFileWriter> begun = BackupFileWriter.resume(draft);
         if (begun.isPresent()) {
             try (BackupFileWriter writer = begun.get()) {
                 progress.accept(new BackupProgress(
-                        "going on with " + draft, writer.bytes(), BackupReading.bytes(writer.manifest())));
+                        "resuming " + draft, writer.bytes(), BackupReading.bytes(writer.manifest())));
                 return fetch(writer, holderOf(writer.manifest()));
             } catch (BackupException lost) {
                 if (lost.reason() != BackupException.Reason.GONE) {
                     throw lost;
                 }
-                progress.accept(new BackupProgress("beginning anew: " + lost.getMessage(), 0, 0));
+                progress.accept(new BackupProgress("restarting the download: " + lost.getMessage(), 0, 0));
             }
         }
         String from = endpoint.isEmpty() ? anyMember() : endpoint;
@@ -151,18 +154,18 @@ public final class BackupDownload {
         try {
             writer.add(answer.getPiece());
         } catch (BackupFileException wrong) {
-            // It cannot be gone on with: the copy on the member is not what it was.
+            // The download cannot be resumed, because the member's copy has changed.
             Files.deleteIfExists(draft);
             throw new BackupException(
-                    "the member sent something that does not match its own checksum: " + wrong.getMessage()
-                            + "; look at its disk, and ask another member",
+                    "the member sent data that does not match its own checksum: " + wrong.getMessage()
+                            + "; check its disk, and download from another member",
                     BackupException.Reason.UNREADABLE);
         }
     }
 
-    /** Asked again and again under the same id, which is one and the same copy, as long as the member is there at all. */
+    /** Repeats the request with the same id, which refers to the same copy, for as long as the member responds. */
     private BackupManifest opened(String from) {
-        progress.accept(new BackupProgress("the member at " + from + " makes a copy", 0, 0));
+        progress.accept(new BackupProgress("the member at " + from + " is preparing a copy", 0, 0));
         String id = UUID.randomUUID().toString();
         BackupRequest open = BackupRequest.newBuilder()
                 .setOpen(BackupOpen.newBuilder().setId(id))
@@ -180,18 +183,18 @@ public final class BackupDownload {
                     }
                     MemberStatus alive = (MemberStatus) await.apply(cluster.status(from, options));
                     progress.accept(new BackupProgress(
-                            "the member at " + from + ", " + alive.memberId() + ", still makes a copy", 0, 0));
+                            "the member at " + from + ", " + alive.memberId() + ", is still preparing a copy", 0, 0));
                     pause();
                 }
             }
         } catch (KvException failure) {
-            // It would hold one of the member's few places for ten minutes.
+            // Otherwise the copy would occupy one of the member's few slots for ten minutes.
             release(from, id);
             throw failure;
         }
     }
 
-    /** The member would drop it by itself, later. */
+    /** Best effort: the member also discards the copy by itself later. */
     private void release(String from, String id) {
         BackupClose close = BackupClose.newBuilder().setId(id).build();
         cluster.backup(from, BackupRequest.newBuilder().setClose(close).build(), options);
@@ -207,7 +210,8 @@ public final class BackupDownload {
                 .map(Member::clientAddress)
                 .findFirst()
                 .orElseThrow(() -> new BackupException(
-                        "member " + manifest.getMemberId() + ", which it came from, is in the cluster no more",
+                        "member " + manifest.getMemberId()
+                                + ", from which the download started, is no longer in the cluster",
                         BackupException.Reason.GONE));
     }
 
@@ -233,7 +237,7 @@ public final class BackupDownload {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("nothing fails here", e);
+            throw new IllegalStateException("unexpected failure", e);
         }
     }
 }

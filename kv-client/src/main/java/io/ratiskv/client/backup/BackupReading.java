@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
 
-/** Backup files, with the types of the client's users. */
+/** Reads backup files, and converts their manifests and errors to the types of the API. */
 public final class BackupReading {
     private static final long REPORT_EVERY_BYTES = 4 << 20;
 

@@ -13,12 +13,12 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for the pieces of a backup in order, some ahead, so that the member reads while the client writes.
+ * Requests the pieces of a backup in order and several ahead, so that the member reads while the client writes.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 final class PieceWindow {
-    /** Pieces asked for at a time; each is held in memory once. */
+    /** The maximum number of pieces in flight. Each is held in memory once. */
     private static final int AHEAD_MAX = 4;
 
     private final Cluster cluster;
@@ -29,7 +29,7 @@ final class PieceWindow {
     private int file;
     private long offset;
 
-    /** A piece that was asked for. */
+    /** A requested piece. */
     record Asked(int bytes, Call<BackupResponse> call) {}
 
     PieceWindow(Cluster cluster, String endpoint, BackupManifest manifest, CallOptions options) {
@@ -39,7 +39,7 @@ final class PieceWindow {
         this.options = options;
     }
 
-    /** Gives up what was asked for, and asks from here on. */
+    /** Aborts the requests in flight, and continues from this position. */
     void restart(int fromFile, long fromOffset) {
         asked.forEach(piece -> piece.call().giveUp());
         asked.clear();
@@ -47,7 +47,7 @@ final class PieceWindow {
         offset = fromOffset;
     }
 
-    /** The oldest piece that was asked for and not taken; null at the end. */
+    /** Returns the oldest requested piece that was not yet taken; null at the end. */
     @Nullable
     Asked next() {
         while (asked.size() < AHEAD_MAX && passedEnds()) {

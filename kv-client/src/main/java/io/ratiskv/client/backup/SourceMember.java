@@ -13,12 +13,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the member that a backup is fetched from: the first follower that answers, to spare the leader; else the leader.
- * All are asked at once, so that one that is silent is not waited for.
+ * Chooses the member to download a backup from: the first follower that responds, to spare the leader, or otherwise the
+ * leader. It queries all members in parallel, so an unresponsive one causes no delay.
  */
 final class SourceMember extends Call<String> {
     private final List<Call<MemberStatus>> asked = new ArrayList<>();
-    /** Answers that are due, and one for the asking itself. */
+    /** The outstanding responses, plus one until all requests are sent. */
     private final AtomicInteger due;
 
     private volatile String leader = "";
@@ -38,7 +38,7 @@ final class SourceMember extends Call<String> {
             status.handle((found, silent) -> source.answered(address, found, silent));
         }
         source.endIfLast();
-        // Open calls would hold up the client's end.
+        // Calls in flight would delay closing the client.
         source.handle((chosen, none) -> {
             source.giveUp();
             return true;

@@ -1,11 +1,11 @@
 /**
- * Backups: fetching them from a member into a file, and reading such files. Read {@link
- * io.ratiskv.client.backup.BackupDownload} first. Internal: only {@code io.ratiskv.client} may call it.
+ * Downloads backups from a member, and reads backup files. Start with {@link io.ratiskv.client.backup.BackupDownload}.
+ * This package is internal to the client.
  *
- * <p>Invariant: a file under its final name is whole and durable; what was fetched before an interruption is not fetched
- * again while the member still holds the copy.
+ * <p>Invariant: a file under its final name is complete and durable. Data that was downloaded before an interruption is
+ * not downloaded again while the member still has its copy.
  *
- * <p>Never here: sockets ({@code connection}), and what is inside a backup's files (the server).
+ * <p>Not here: sockets ({@code connection}), and the content of the files in a backup (the server).
  */
 @NullMarked
 package io.ratiskv.client.backup;

@@ -1,19 +1,19 @@
 package io.ratiskv.client.cache;
 
 /**
- * What a cache has done so far, and how it is. The numbers are taken one after the other, not all at one moment.
+ * The statistics and state of a cache. The values are read one after another, not atomically.
  *
- * @param hits answered without asking the store
- * @param confirmed the store was asked, and had nothing newer: no value was sent
- * @param loads the store was asked, and sent what it has
+ * @param hits reads that were served without contacting the store
+ * @param confirmed reads for which the store confirmed the cached entry, without sending a value
+ * @param loads reads for which the store sent the entry
  * @param changes entries that the watch has replaced
- * @param uncached answers that were not kept, because the key was changed meanwhile or the watch is not there
- * @param resets times that everything was dropped because history was compacted
- * @param evictions entries dropped for lack of space
- * @param entries keys held, those included that are known not to exist
- * @param bytes their keys and values
- * @param revision everything up to here was applied; 0 before the watch is there
- * @param watching the watch has not ended; if it has, every call asks the store
+ * @param uncached results that were not cached, because the key changed in the meantime or the watch was not open
+ * @param resets how often the cache was cleared because history was compacted
+ * @param evictions entries that were evicted for lack of space
+ * @param entries the number of cached keys, including keys that are known not to exist
+ * @param bytes the size of their keys and values
+ * @param revision the revision up to which all changes were applied; 0 before the watch is open
+ * @param watching false if the watch has ended, in which case every read contacts the store
  */
 public record CacheStatistics(
         long hits,

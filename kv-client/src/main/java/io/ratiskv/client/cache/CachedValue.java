@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What the cache knows of a key.
+ * The result of reading a key through the cache.
  *
  * @param entry the key's state; empty if it does not exist
- * @param age at some moment at most so long before the answer, this was the newest state; zero if that was so at some
- *     moment during the call
- * @param asked the store was asked for it, or to confirm it
+ * @param age the maximum staleness: the state was the latest at most this long ago. Zero if it was the latest at some
+ *     point during the call
+ * @param asked whether the cache contacted the store to load or confirm the entry
  */
 public record CachedValue(Optional<KeyValue> entry, Duration age, boolean asked) {
     public boolean exists() {

@@ -13,11 +13,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is in the cache. Hits take no lock; whatever changes something does.
+ * Holds the entries of the cache. Hits take no lock; every change does.
  *
- * <p>The classic fault of caches is an answer that was read before a change and put in after it. Here each key belongs to
- * one of a fixed number of slots, which knows the newest revision that the watch has delivered of any of its keys, cached or
- * not; an answer that is older than its slot is given to the caller, who asked before that, but not kept.
+ * <p>A cache must not store a result that was read before a change and arrives after it. Each key therefore belongs to
+ * one of a fixed number of slots, and a slot records the latest revision that the watch has delivered for any of its
+ * keys, cached or not. A result that is older than its slot is returned to the caller, whose read started before the
+ * change, but is not cached.
  */
 final class Contents {
     private static final int SLOTS = 4_096;
@@ -38,14 +39,15 @@ final class Contents {
     private long resets;
 
     Contents(long entriesMax, long bytesMax) {
-        // One limit for both: no entry weighs less than its share of the bytes, so that no more than entriesMax fit.
+        // One weight limit enforces both bounds: each entry weighs at least its share of the bytes, so at most
+        // entriesMax fit.
         long share = Math.max(1, bytesMax / entriesMax);
         this.entries = Caffeine.newBuilder()
                 .maximumWeight(bytesMax)
                 .weigher((Bytes key, Entry entry) ->
                         (int) Math.min(Integer.MAX_VALUE, Math.max(share, entry.bytes(key))))
                 .<Bytes, Entry>removalListener(this::removed)
-                // Its housekeeping is done by whoever comes by: no thread is left behind.
+                // Callers run Caffeine's maintenance, so the cache leaves no thread behind.
                 .executor(Runnable::run)
                 .build();
     }
@@ -68,17 +70,17 @@ final class Contents {
         return proofs.confirmed();
     }
 
-    /** Everything up to here has been delivered by the watch and is applied. */
+    /** Returns the revision up to which the watch's changes are applied. */
     long delivered() {
         return delivered;
     }
 
-    /** No answer may be older. */
+    /** Returns the revision that every further result must reflect. */
     long shown() {
         return shown;
     }
 
-    /** The store is going to be asked for it; {@link #answered} follows. */
+    /** Announces a read of the key from the store; {@link #answered} must follow. */
     void asks(Bytes key) {
         lock.lock();
         try {
@@ -88,7 +90,7 @@ final class Contents {
         }
     }
 
-    /** Nobody waits for that answer any more. */
+    /** Ends the read, whether or not it succeeded. */
     void answered(Bytes key) {
         lock.lock();
         try {
@@ -98,7 +100,7 @@ final class Contents {
         }
     }
 
-    /** An answer of the store to a question that {@link #asks} has announced: the newest that is known of the key then. */
+    /** Records the result of a read that {@link #asks} has announced, and returns the latest known state of the key. */
     Entry loaded(Bytes key, Entry loaded) {
         lock.lock();
         try {
@@ -135,7 +137,7 @@ final class Contents {
             }
             if (!following) {
                 following = true;
-                // What was read before was not watched.
+                // Earlier reads were not covered by the watch.
                 Arrays.fill(changedAt, revision);
             }
             for (Event event : events) {
@@ -154,7 +156,7 @@ final class Contents {
         }
     }
 
-    /** What the watch knew is not enough to go on with: everything older than {@code revision} goes. */
+    /** Discards everything older than {@code revision}, because the watch has missed changes. */
     void reset(long revision, boolean complete) {
         lock.lock();
         try {
@@ -170,7 +172,7 @@ final class Contents {
     }
 
     private void advance(long revision) {
-        // After the entries: who reads it first sees them.
+        // Written after the entries, so a thread that reads it first also sees them.
         delivered = Math.max(delivered, revision);
         shown = Math.max(shown, revision);
         proofs.delivered(revision);

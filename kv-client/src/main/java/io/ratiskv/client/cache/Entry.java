@@ -5,14 +5,14 @@ import io.ratiskv.client.KeyValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a key.
+ * The cached state of a key.
  *
- * @param state null: it does not exist
- * @param revision the state held at this revision, and was not changed by any event of the watch since
- * @param readNanos when the question was asked that proves this state, or an older one
+ * @param state null if the key does not exist
+ * @param revision the state was valid at this revision, and no event of the watch has changed it since
+ * @param readNanos when the read started that returned this state or an older one
  */
 record Entry(@Nullable KeyValue state, long revision, long readNanos) {
-    // What an entry takes in addition to its bytes, roughly.
+    // The approximate memory that an entry needs in addition to its key and value.
     static final int OVERHEAD_BYTES = 96;
 
     long modRevision() {
@@ -25,7 +25,7 @@ record Entry(@Nullable KeyValue state, long revision, long readNanos) {
         return OVERHEAD_BYTES + key.length() + stateBytes;
     }
 
-    /** The newer of two of the same key, with the later proof. */
+    /** Returns the newer of two entries for the same key, with the later read time. */
     Entry mergedWith(Entry other) {
         Entry newer = other.revision > revision ? other : this;
         long proof = other.readNanos - readNanos > 0 ? other.readNanos : readNanos;

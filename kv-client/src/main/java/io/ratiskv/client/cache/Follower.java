@@ -5,7 +5,7 @@ import io.ratiskv.client.WatchListener;
 import java.util.List;
 import java.util.Optional;
 
-/** Applies the events of the watch. */
+/** Applies the items of the watch to the cache. */
 final class Follower implements WatchListener {
     private final Contents contents;
 

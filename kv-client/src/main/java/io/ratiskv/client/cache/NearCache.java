@@ -17,25 +17,27 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of some keys, kept in this process and kept right by a watch. For what is read often and changed seldom:
- * settings, routes, permissions.
+ * Caches the values of a key range in this process, and keeps them current with a watch. It suits data that is read
+ * often and changes rarely, such as settings, routes and permissions.
  *
- * <p><b>What it promises.</b>
+ * <p><b>Guarantees.</b>
  * <ul>
- *   <li>{@link NearCacheBuilder#maxAge}: an answer was the newest state at some moment at most {@code maxAge} ago. How
- *       old it can be comes with it. The age is proved, not hoped for: it counts from when a question was asked to
- *       which the store has given a linearizable answer, of this key, or of any other if the watch has since delivered
- *       up to that answer's revision. A watch that hangs behind makes ages grow, and so the store is asked.
- *   <li>{@link NearCacheBuilder#linearizable}: an answer is as good as a linearizable read. The store is asked each time,
- *       and sends the value only if it is another than the one here.
- *   <li>Either way, nobody is answered with an older state of a key than anybody was before, whatever becomes of
- *       connections, members and history. Of two different keys, one may be shown as of a later revision than the other.
+ *   <li>With {@link NearCacheBuilder#maxAge}, a result was the latest state at most {@code maxAge} ago, and includes
+ *       its maximum staleness. That bound is proven, not estimated. It counts from the start of a linearizable read,
+ *       either of this key or of any other key once the watch has caught up to that read's revision. If the watch lags,
+ *       the bound grows until the cache contacts the store again.
+ *   <li>With {@link NearCacheBuilder#linearizable}, a result is equivalent to a linearizable read. The cache contacts
+ *       the store for every read, and the store sends the value only if it differs from the cached one.
+ *   <li>In both modes, reads of a key are monotonic across all callers, regardless of lost connections, member failures
+ *       and compaction. Two different keys may be returned as of different revisions.
  * </ul>
  *
- * <p>That a key does not exist is kept, too. When the store has to be asked and does not answer, the call fails as any
- * read does; nothing stale is answered instead. A watch that has ended for good leaves the cache empty: every call asks.
+ * <p>The absence of a key is cached too. If the cache must contact the store and gets no response, the call fails like
+ * any read; it never falls back to a stale value. If the watch ends permanently, the cache stays empty and every read
+ * contacts the store.
  *
- * <p>Thread-safe; at home on virtual threads. Several threads that miss a key ask for it each by themselves.
+ * <p>A cache is thread-safe and suitable for virtual threads. Concurrent misses of the same key each send their own
+ * read.
  */
 public final class NearCache implements AutoCloseable {
     private final KvClient client;
@@ -57,14 +59,16 @@ public final class NearCache implements AutoCloseable {
         this.watch = client.watch(Watch.of(keys).named("near-cache"), new Follower(contents));
     }
 
-    /** A cache of the keys in {@code keys}. */
+    /** Returns a builder for a cache of the range {@code keys}. */
     public static NearCacheBuilder of(KvClient client, KeyRange keys) {
         return new NearCacheBuilder(client, keys);
     }
 
     /**
+     * Reads a key from the cache, and contacts the store if necessary.
+     *
      * @throws InvalidArgumentException if the key is not in the cache's range
-     * @throws io.ratiskv.client.KvException if the store had to be asked, and could not answer
+     * @throws io.ratiskv.client.KvException if a necessary read from the store failed
      */
     public CachedValue get(Bytes key) {
         return get(key, 0);
@@ -74,13 +78,16 @@ public final class NearCache implements AutoCloseable {
         return get(Bytes.of(key));
     }
 
-    /** As {@link #get(Bytes)}, at least as new as {@code minRevision}: for those who have written, or know of a write. */
+    /**
+     * Like {@link #get(Bytes)}, but the result reflects at least {@code minRevision}. Use it to read your own write, or
+     * another write whose revision you know.
+     */
     public CachedValue get(Bytes key, long minRevision) {
         if (!keys.contains(key)) {
             throw new InvalidArgumentException("cache.key", key + " is not in the range of the cache");
         }
         if (!linearizable) {
-            // In this order: what was confirmed first is true of entries that are looked at afterwards.
+            // The order matters: a proof applies only to entries that are read after it.
             Proofs.@Nullable Proof proof = contents.confirmed();
             long delivered = contents.delivered();
             Entry entry = contents.find(key);
@@ -111,7 +118,8 @@ public final class NearCache implements AutoCloseable {
     private CachedValue loaded(Bytes key, long minRevision) {
         Entry held = contents.find(key);
         long askedNanos = ElapsedTime.nanoTime();
-        // One question for all cases: the entry if it is newer than the one here, and whether there is one at all.
+        // One read covers all cases: it returns the entry if it is newer than the cached one, and whether the key
+        // exists.
         RangeResult answer = client.range(Range.key(key)
                 .consistency(Consistency.LINEARIZABLE)
                 .minRevision(Math.max(minRevision, contents.shown()))
@@ -140,7 +148,7 @@ public final class NearCache implements AutoCloseable {
         return contents.statistics(hits.sum(), confirmed.sum(), loads.sum());
     }
 
-    /** Ends the watch and drops everything. Calls afterwards ask the store. Does not close the client. */
+    /** Closes the watch and clears the cache. Later reads contact the store. The client stays open. */
     @Override
     public void close() {
         watch.close();

@@ -21,7 +21,10 @@ public final class NearCacheBuilder {
         this.keys = requireNonNull(keys, "keys");
     }
 
-    /** Values may be so old; older ones are confirmed or replaced by the store first. The default, with one second. */
+    /**
+     * Sets the maximum staleness of results. The store confirms or replaces older entries before they are returned.
+     * This mode is the default, with one second.
+     */
     public NearCacheBuilder maxAge(Duration newMaxAge) {
         if (newMaxAge.isNegative() || newMaxAge.toMillis() == 0 || newMaxAge.compareTo(Duration.ofDays(1)) > 0) {
             throw new InvalidArgumentException("cache.maxAge", "must be 1 ms to 1 day, is " + newMaxAge);
@@ -31,19 +34,19 @@ public final class NearCacheBuilder {
         return this;
     }
 
-    /** Every value is confirmed by the store before it is answered. What is saved is the transfer of values. */
+    /** Makes the store confirm every result. The cache then saves only the transfer of values. */
     public NearCacheBuilder linearizable() {
         linearizable = true;
         return this;
     }
 
-    /** Most keys held. Default 10,000. */
+    /** Sets the maximum number of cached keys. The default is 10,000. */
     public NearCacheBuilder entriesMax(long newEntriesMax) {
         entriesMax = positive("cache.entriesMax", newEntriesMax);
         return this;
     }
 
-    /** Most bytes of keys and values held. Default 64 MiB. */
+    /** Sets the maximum size of the cached keys and values. The default is 64 MiB. */
     public NearCacheBuilder bytesMax(long newBytesMax) {
         bytesMax = positive("cache.bytesMax", newBytesMax);
         return this;
@@ -56,7 +59,7 @@ public final class NearCacheBuilder {
         return value;
     }
 
-    /** Opens the cache, and its watch with it. Touches no network by itself. */
+    /** Creates the cache and opens its watch, without waiting for the cluster. */
     public NearCache build() {
         return new NearCache(this);
     }

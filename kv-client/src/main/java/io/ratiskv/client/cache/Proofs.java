@@ -3,11 +3,12 @@ package io.ratiskv.client.cache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How old the events of the watch can be. An answer of the store proves: everything that was acknowledged before the
- * question is at or below the answer's revision. Once the watch has delivered up to there, that is true of the whole
+ * Bounds the staleness of the watch. A linearizable response proves that every write acknowledged before the request is
+ * at or below the response's revision. Once the watch has delivered up to that revision, the same holds for the whole
  * cache.
  *
- * <p>Two proofs wait at most, the oldest and the newest: under constant change the newest alone would never be reached.
+ * <p>At most two proofs are pending, the oldest and the newest. Under constant writes the watch would never reach the
+ * newest alone.
  *
  * <p>Thread: any, under the cache's lock, except for {@link #confirmed}.
  */
@@ -18,10 +19,10 @@ final class Proofs {
     private volatile @Nullable Proof confirmed;
     private @Nullable Proof oldest;
     private @Nullable Proof newest;
-    // The watch was asked for its progress, and has not answered since.
+    // A progress request to the watch is in flight.
     private boolean asked;
 
-    /** What is proved of everything in the cache; null: nothing yet. */
+    /** Returns the latest proof that holds for the whole cache; null if there is none yet. */
     @Nullable
     Proof confirmed() {
         return confirmed;

@@ -6,9 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys that the store is being asked for, each with the newest that anybody was shown of it since. Answers overtake each
- * other, and what is shown may be evicted before the next one is here, or never be kept: without this the later one would
- * take the key back. Bounded by the callers that wait.
+ * Tracks the keys with reads in flight, each with the latest state that any caller has received since. Responses can
+ * overtake each other, and a returned state may be evicted or never cached, so without this record a late response
+ * could move a key back in time. Its size is bounded by the number of waiting callers.
  *
  * <p>Thread: any, under the cache's lock.
  */
@@ -22,12 +22,12 @@ final class Questions {
         Entry shown;
     }
 
-    /** Somebody is about to ask for it. */
+    /** Records the start of a read. */
     void begin(Bytes key) {
         open.computeIfAbsent(key, any -> new Asked()).askers++;
     }
 
-    /** Has its answer, or will have none. */
+    /** Records the end of a read, whether or not it succeeded. */
     void end(Bytes key) {
         Asked asked = open.get(key);
         if (asked != null && --asked.askers == 0) {
@@ -35,7 +35,7 @@ final class Questions {
         }
     }
 
-    /** What is to be shown now; answers the newest of that and what was shown to others while they were asking. */
+    /** Returns the newer of {@code entry} and the state that other callers received during their reads. */
     Entry shown(Bytes key, Entry entry) {
         Asked asked = open.get(key);
         if (asked == null) {

@@ -1,11 +1,11 @@
 /**
- * Values kept near the program, with a stated model. Read {@link io.ratiskv.client.cache.NearCache} first.
+ * A client-side cache with bounded staleness. Start with {@link io.ratiskv.client.cache.NearCache}.
  *
- * <p>Invariant: what is in the cache has had every event of its watch applied; a value is never replaced by
- * an older one.
+ * <p>Invariant: every event that the watch has delivered is applied to the cached entries, and a value is never
+ * replaced by an older one.
  *
- * <p>Never here: anything that a program could not do itself with a client's public methods. Only package with
- * Caffeine, of which no type leaves it.
+ * <p>The cache uses only the client's public API. This is the only package that uses Caffeine, and it exposes none of
+ * Caffeine's types.
  */
 @NullMarked
 package io.ratiskv.client.cache;

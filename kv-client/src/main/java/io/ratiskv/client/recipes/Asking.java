@@ -9,25 +9,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Calls for recipes that wait for their turn: an interrupt ends them as such, and an unreachable store does not. */
+/**
+ * Makes calls for recipes that wait for their turn. An interrupt surfaces as {@link InterruptedException}, and an
+ * unreachable store is retried.
+ */
 final class Asking {
-    // Some calls fail at once: one that is refused because a member is full, or one of a client that is cut off.
+    // Some calls fail immediately, for example at an overloaded member or in a client that is cut off.
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private Asking() {}
 
     /**
-     * A call that is given up when the thread is interrupted.
+     * Makes one call, which is aborted if the thread is interrupted.
      *
-     * @throws InterruptedException in place of the call's own exception, which is its cause and shows whether it may
-     *     have happened
+     * @throws InterruptedException instead of the call's own exception, which becomes its cause and shows whether the
+     *     call may have been applied
      */
     static <T> T once(Supplier<T> call) throws InterruptedException {
         try {
             return call.get();
         } catch (KvException failure) {
             if (Thread.interrupted()) {
-                InterruptedException interrupt = new InterruptedException("interrupted while the store was asked");
+                InterruptedException interrupt = new InterruptedException("interrupted during a call to the store");
                 interrupt.initCause(failure);
                 throw interrupt;
             }
@@ -36,10 +39,10 @@ final class Asking {
     }
 
     /**
-     * A call that may be repeated, made again for as long as the store does not answer.
+     * Retries an idempotent call while the store does not respond.
      *
-     * @param goesOn whether the answer is still of use; once it is not: empty
-     * @throws UnavailableException if there was no answer before patience was over
+     * @param goesOn whether the result is still needed; if not, this method returns empty
+     * @throws UnavailableException if there was no response before the deadline
      */
     static <T> Optional<T> again(Supplier<T> call, BooleanSupplier goesOn, Patience patience)
             throws InterruptedException {

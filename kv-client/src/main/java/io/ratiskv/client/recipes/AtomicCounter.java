@@ -8,19 +8,19 @@ import io.ratiskv.client.Range;
 import java.util.function.LongUnaryOperator;
 
 /**
- * A number that many processes change.
+ * A counter that many processes update atomically.
  *
- * <p><b>Guarantee.</b> Linearizable. A change that is answered happened once, however often it had to be sent; one that
- * ends in {@code OutcomeUnknownException} happened once or not at all, and its id lets you find out
- * ({@code KvClient.resolve}).
+ * <p><b>Guarantee.</b> Operations are linearizable. A successful update was applied exactly once, however often the
+ * client had to send it. An update that throws {@code OutcomeUnknownException} was applied once or not at all;
+ * {@code KvClient.resolve} determines which.
  *
- * <p><b>If a process pauses</b>, nothing is lost: there is no lease.
+ * <p><b>If a process pauses</b>, nothing is lost, because the counter uses no lease.
  *
- * <p><b>Keys.</b> {@code KEY} itself, the number as decimal text; a key that does not exist counts as 0.
+ * <p><b>Keys.</b> {@code KEY} holds the number as decimal text. An absent key counts as 0.
  *
- * <p><b>Bounds.</b> A change is a read and a write, and is done again when another one came in between, until the deadline
- * of {@code db}; then {@code ConflictException}. Many processes that change one counter all the time get about one change
- * through per round trip, all together.
+ * <p><b>Limits.</b> An update is a read and a write. It is retried after a concurrent update until the deadline of
+ * {@code db}, and then throws {@code ConflictException}. Under constant contention, all processes together complete
+ * about one update per round trip.
  */
 public final class AtomicCounter {
     private final Kv db;
@@ -35,7 +35,11 @@ public final class AtomicCounter {
         return new AtomicCounter(db, Bytes.of(Line.checkedName(key)));
     }
 
-    /** @throws NumberFormatException if the key holds no number */
+    /**
+     * Returns the current value.
+     *
+     * @throws NumberFormatException if the key does not hold a number
+     */
     public long get() {
         return db.range(Range.key(key).consistency(Consistency.LINEARIZABLE)).entries().stream()
                 .findFirst()
@@ -47,12 +51,16 @@ public final class AtomicCounter {
         return addAndGet(1);
     }
 
-    /** @throws ArithmeticException if the sum is no {@code long} */
+    /**
+     * Adds {@code delta} and returns the new value.
+     *
+     * @throws ArithmeticException if the sum overflows a {@code long}
+     */
     public long addAndGet(long delta) {
         return updateAndGet(value -> Math.addExact(value, delta));
     }
 
-    /** Changes it by a function, which may run several times. */
+    /** Applies a function to the value and returns the new value. The function may run several times. */
     public long updateAndGet(LongUnaryOperator update) {
         return db.transact(tx -> {
             long value =
@@ -62,7 +70,7 @@ public final class AtomicCounter {
         });
     }
 
-    /** Sets it to {@code value} if it is {@code expected}; answers whether it was. */
+    /** Sets the value to {@code value} if it equals {@code expected}, and returns whether it did so. */
     public boolean compareAndSet(long expected, long value) {
         return db.transact(tx -> {
             boolean is = tx.get(key).map(AtomicCounter::number).orElse(0L) == expected;

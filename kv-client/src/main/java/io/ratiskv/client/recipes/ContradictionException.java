@@ -1,13 +1,17 @@
 package io.ratiskv.client.recipes;
 
 /**
- * A step is to be confirmed that is not done, or undone although it was confirmed. Nothing was done. No retry can help: people have to
- * look at what has happened.
+ * Thrown when a step is confirmed although it is not done, or undone although it is confirmed. Nothing was changed. A
+ * retry cannot succeed; an operator must investigate.
  */
 public final class ContradictionException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** @param message names the step, and what is known of it */
+    /**
+     * Creates the exception.
+     *
+     * @param message names the step and its recorded state
+     */
     public ContradictionException(String message) {
         super(message);
     }

@@ -11,18 +11,18 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Opens for everybody who waits when it was counted down to zero.
+ * A distributed latch that releases all waiting processes when its count reaches zero.
  *
- * <p><b>Guarantee.</b> A count-down that is answered counted once, however often it had to be sent. Who was let through
- * knows that as many counted as were asked for.
+ * <p><b>Guarantee.</b> A successful countdown is counted exactly once, however often the client had to send it. A
+ * process is released only after the required number of countdowns.
  *
- * <p><b>If a process pauses</b>, nothing is lost: there is no lease. One that crashes before it counts keeps all others
- * waiting; give {@link #await(Duration)} a time.
+ * <p><b>If a process pauses</b>, nothing is lost, because the latch uses no lease. A process that crashes before
+ * counting down keeps the others waiting, so use {@link #await(Duration)} with a timeout.
  *
- * <p><b>Keys.</b> {@code NAME/count}, decimal text; it stays, at 0, until {@link #remove}.
+ * <p><b>Keys.</b> {@code NAME/count} holds the count as decimal text. It stays at 0 until {@link #remove}.
  *
- * <p><b>Bounds.</b> One key; one watch for each who waits. Count-downs at the same time are done one after the other, as
- * those of {@link AtomicCounter}.
+ * <p><b>Limits.</b> The latch uses one key, and one watch for each waiter. Concurrent countdowns are serialized like
+ * the updates of an {@link AtomicCounter}.
  */
 public final class CountDownLatch {
     private final KvClient db;
@@ -37,7 +37,7 @@ public final class CountDownLatch {
         return new CountDownLatch(db, Bytes.of(Line.checkedName(name) + "/count"));
     }
 
-    /** Sets it up, if it is not; answers whether it was not. */
+    /** Creates the latch with this count unless it exists, and returns whether it was created. */
     public boolean init(long count) {
         if (count < 0) {
             throw new InvalidArgumentException("count", "must not be negative, is " + count);
@@ -45,7 +45,7 @@ public final class CountDownLatch {
         return db.putIfAbsent(key, Bytes.of(Long.toString(count))).succeeded();
     }
 
-    /** What is left to be counted; empty if it is not set up. */
+    /** Returns the remaining count; empty if the latch does not exist. */
     public OptionalLong count() {
         return db.range(Range.key(key).consistency(Consistency.LINEARIZABLE)).entries().stream()
                 .findFirst()
@@ -54,15 +54,15 @@ public final class CountDownLatch {
     }
 
     /**
-     * Counts one down; nothing once it is at zero. Answers what is left.
+     * Decrements the count unless it is zero, and returns the remaining count.
      *
-     * @throws IllegalStateException if it is not set up
+     * @throws IllegalStateException if the latch does not exist
      */
     public long countDown() {
         return db.transact(tx -> {
             long left = tx.get(key)
                     .map(CountDownLatch::number)
-                    .orElseThrow(() -> new IllegalStateException("there is no latch '" + key + "'; init it first"));
+                    .orElseThrow(() -> new IllegalStateException("there is no latch '" + key + "'; call init first"));
             if (left == 0) {
                 return 0L;
             }
@@ -71,12 +71,12 @@ public final class CountDownLatch {
         });
     }
 
-    /** Waits until it was set up and counted down to zero. */
+    /** Waits until the latch exists and its count is zero. */
     public void await() throws InterruptedException {
         await(Patience.endless());
     }
 
-    /** As {@link #await()}, at most so long; answers whether it is open. */
+    /** Like {@link #await()}, with a timeout. Returns whether the count reached zero. */
     public boolean await(Duration timeout) throws InterruptedException {
         return await(Patience.of(timeout));
     }
@@ -91,7 +91,9 @@ public final class CountDownLatch {
                 .isPresent();
     }
 
-    /** Takes it away; who waits waits for the next one of that name. Answers whether there was one. */
+    /**
+     * Deletes the latch, and returns whether it existed. Current waiters then wait for the next latch of the same name.
+     */
     public boolean remove() {
         return db.delete(key).deleted() > 0;
     }

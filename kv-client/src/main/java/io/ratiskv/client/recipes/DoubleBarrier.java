@@ -12,23 +12,25 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * So many processes begin together, and end together.
+ * A barrier that makes a fixed number of processes start a computation together and finish it together.
  *
- * <p><b>Guarantee.</b> Nobody gets in before so many were there at once. Nobody gets out before all that got in have left
- * or have lost their lease.
+ * <p><b>Guarantee.</b> No participant enters until the required number are present at the same time. No participant
+ * finishes leaving until all that entered have left or lost their leases.
  *
- * <p><b>If a process pauses</b> for longer than its lease is valid, it counts as not there: before it has got in it
- * comes again, inside it counts as having left ({@link #isInside}).
+ * <p><b>If a process pauses</b> until its lease expires, it counts as absent. If it has not entered yet, it joins
+ * again. If it has entered, it counts as having left (see {@link #isInside}).
  *
- * <p><b>Keys.</b> {@code NAME/m/ID} for each who is there, {@code NAME/ready} once so many were. A name serves once; take
- * another one for the next time, or {@link #remove} when all have left.
+ * <p><b>Keys.</b> There is a key {@code NAME/m/ID} for each present participant, and {@code NAME/ready} once enough
+ * have been present. A name can be used once. For the next round use another name, or call {@link #remove} after all
+ * have left.
  *
- * <p><b>Bounds.</b> {@value #MEMBERS_MAX} processes; each looks at all whenever one comes or goes.
+ * <p><b>Limits.</b> A barrier has up to {@value #MEMBERS_MAX} participants. Each reads the whole list whenever one
+ * joins or leaves.
  *
- * <p>An object is one participant. Thread-safe.
+ * <p>An instance represents one participant, and is thread-safe.
  */
 public final class DoubleBarrier {
-    /** Most participants. */
+    /** The maximum number of participants. */
     public static final int MEMBERS_MAX = 10_000;
 
     private final KvClient db;
@@ -36,7 +38,7 @@ public final class DoubleBarrier {
     private final int members;
     private final Line line;
     private final AtomicReference<@Nullable Place> inside = new AtomicReference<>();
-    /** From when it begins to enter until it leaves: entering twice it would count as two. */
+    /** Set from the start of entering until leaving. Entering twice would count as two participants. */
     private final AtomicBoolean taken = new AtomicBoolean();
 
     private DoubleBarrier(KvClient db, String name, int members, Duration ttl) {
@@ -49,24 +51,30 @@ public final class DoubleBarrier {
         this.line = Line.of(db, ttl, Line.checkedName(name) + "/m/");
     }
 
-    /** One participant of the barrier of that name; touches no network. For {@code ttl} see {@link FencedLock#of}. */
+    /**
+     * Returns one participant of the named barrier, without contacting the cluster. For {@code ttl} see
+     * {@link FencedLock#of}.
+     */
     public static DoubleBarrier of(KvClient db, String name, int members, Duration ttl) {
         return new DoubleBarrier(db, name, members, ttl);
     }
 
-    /** Waits for the others to come. */
+    /** Joins the barrier and waits until all participants are present. */
     public void enter() throws InterruptedException {
         enter(Patience.endless());
     }
 
-    /** As {@link #enter()}, at most so long; if they do not come in time, this one leaves and answers false. */
+    /**
+     * Like {@link #enter()}, with a timeout. If the others do not arrive in time, this participant leaves and the
+     * method returns false.
+     */
     public boolean enter(Duration timeout) throws InterruptedException {
         return enter(Patience.of(timeout));
     }
 
     private boolean enter(Patience patience) throws InterruptedException {
         if (!taken.compareAndSet(false, true)) {
-            throw new IllegalStateException("this participant of '" + name + "' is inside already, or about to be");
+            throw new IllegalStateException("this participant of '" + name + "' is inside already, or is entering");
         }
         Line.Wait untilTogether = place ->
                 watching(name + "/", place).until(this::together, patience).isPresent();
@@ -89,7 +97,7 @@ public final class DoubleBarrier {
         Bytes ready = Bytes.of(name + "/ready");
         boolean isReady = now.entries().stream().anyMatch(entry -> entry.key().equals(ready));
         if (!isReady && present(now) >= members) {
-            // The first that sees it writes that down: from now on it does not matter who goes.
+            // The first participant that sees the full count records it, so that later departures do not matter.
             db.put(ready, Bytes.EMPTY);
             isReady = true;
         }
@@ -100,22 +108,22 @@ public final class DoubleBarrier {
         return now.entries().stream().filter(line.blockers()::contains).count();
     }
 
-    /** Has got in and not left, certainly. */
+    /** Returns whether this participant has entered, has not left, and has a lease that is guaranteed to be valid. */
     public boolean isInside() {
         Place place = inside.get();
         return place != null && place.isAlive();
     }
 
     /**
-     * Leaves, and waits for the others to leave.
+     * Leaves the barrier and waits until all other participants have left.
      *
-     * @throws IllegalStateException if it is not inside
+     * @throws IllegalStateException if this participant has not entered
      */
     public void leave() throws InterruptedException {
         leave(Patience.endless());
     }
 
-    /** As {@link #leave()}, waiting at most so long; answers whether all have left. */
+    /** Like {@link #leave()}, with a timeout. Returns whether all participants have left. */
     public boolean leave(Duration timeout) throws InterruptedException {
         return leave(Patience.of(timeout));
     }
@@ -132,7 +140,7 @@ public final class DoubleBarrier {
                 .isPresent();
     }
 
-    /** Takes the barrier away, so that its name can be used again. Only when all have left. */
+    /** Deletes the barrier, so that its name can be reused. Call this only after all participants have left. */
     public void remove() {
         db.delete(name + "/ready");
     }

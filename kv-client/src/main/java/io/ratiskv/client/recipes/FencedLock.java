@@ -13,8 +13,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A lock of processes. One holds it at a time, those who wait get it in the order in which they came, and each holder has
- * a fence that is greater than all before it.
+ * A fair, distributed lock with fencing tokens. It has one holder at a time, waiters acquire it in order of arrival,
+ * and each holder receives a fencing token that is greater than all earlier ones.
  *
  * <pre>{@code
  * db.admin().protect(KeyRange.prefix("jobs/"));
@@ -22,30 +22,32 @@ import java.util.function.Consumer;
  * lock.whileHeld(fence -> db.withFences(fence).put("jobs/1", "done"));
  * }</pre>
  *
- * <p><b>Guarantee.</b> While {@link #isHeld} answers true, no other thread of any process has been given the lock. Fences
- * of one lock grow strictly. Fair: nobody gets it before somebody whose key the store took earlier and who still waits.
+ * <p><b>Guarantee.</b> While {@link #isHeld} returns true, no other thread of any process has acquired the lock. The
+ * tokens of a lock increase strictly. A waiter never acquires the lock ahead of another whose key the store created
+ * earlier and who is still waiting.
  *
- * <p><b>If the holder pauses</b> or is cut off for longer than its lease is valid, the lock goes to the next one. The
- * process finds out at the first thing it asks after that, but what it had under way may still arrive: only a fence
- * keeps that from having an effect. A waiter that pauses for so long loses its place and takes the last one.
+ * <p><b>If the holder pauses</b> or is cut off until its lease expires, the lock passes to the next waiter. The old
+ * holder finds out at its next check, but its requests in flight may still arrive; only a fencing token prevents them
+ * from taking effect. A waiter whose lease expires moves to the end of the queue.
  *
- * <p><b>Keys.</b> {@code NAME/q/ID}, ID the lease in 16 hexadecimal digits; the value names the holder. The holder is
- * the one whose key was created first, and its create revision is the fence.
+ * <p><b>Keys.</b> Each holder and waiter has a key {@code NAME/q/ID}, where ID is its lease in 16 hexadecimal digits
+ * and the value names the process. The oldest key holds the lock, and its create revision is the fencing token.
  *
- * <p><b>Bounds.</b> A waiter is a lease, a key and a watch; getting the lock takes two writes and a read, giving it back
- * one write. The store bounds leases and watches. A crashed holder keeps others out for the time to live at most (plus
- * what the store is late, see docs/guarantees.md).
+ * <p><b>Limits.</b> A waiter uses a lease, a key and a watch, and the store limits the number of leases and watches.
+ * Locking takes two writes and a read; unlocking takes one write. A crashed holder blocks others for at most the time
+ * to live, plus the store's delay in expiring the lease (see docs/guarantees.md).
  *
- * <p>Reentrant: held by a thread, which must unlock as often as it has locked. Thread-safe; make one per name and client.
+ * <p>The lock is reentrant: it is held by a thread, which must unlock it as often as it has locked it. Instances are
+ * thread-safe; create one for each name and client.
  */
 public final class FencedLock {
     private final String name;
     private final Line line;
     private final BooleanSupplier forbidden;
-    // Bounded by the threads that hold it, or have lost it and not unlocked it yet.
+    // Bounded by the number of threads that hold the lock, or have lost it and not yet unlocked it.
     private final Map<Thread, Hold> holds = new ConcurrentHashMap<>();
 
-    /** What one thread holds. */
+    /** One thread's hold on the lock. */
     private static final class Hold {
         final Place place;
         int count = 1;
@@ -55,7 +57,7 @@ public final class FencedLock {
         }
     }
 
-    /** @param forbidden whether this thread may not wait here, because it would wait for itself */
+    /** @param forbidden whether the current thread would deadlock by waiting for this lock */
     FencedLock(String name, Line line, BooleanSupplier forbidden) {
         this.name = name;
         this.line = line;
@@ -63,10 +65,10 @@ public final class FencedLock {
     }
 
     /**
-     * The lock of that name; touches no network.
+     * Returns the named lock, without contacting the cluster.
      *
-     * @param ttl how long others wait for a holder that has crashed; also how long a holder may be cut off. Seconds,
-     *     rather than less: what is shorter than a pause of the process is lost all the time
+     * @param ttl the time to live of the holder's lease: how long others wait after the holder crashes, and how long
+     *     the holder may be cut off. Use several seconds, because any process pause longer than this loses the lock
      */
     public static FencedLock of(KvClient db, String name, Duration ttl) {
         return new FencedLock(name, Line.of(db, ttl, Line.checkedName(name) + "/q/"), () -> false);
@@ -77,22 +79,24 @@ public final class FencedLock {
     }
 
     /**
-     * Waits until this thread holds the lock. If it does already, it holds it once more, with the same fence.
+     * Waits until the current thread holds the lock. If it already does, the hold count increases and the token stays
+     * the same.
      *
-     * @return the fence
-     * @throws InterruptedException if the thread was interrupted, also while the store was asked; its place is given up
-     * @throws LockLostException if this thread has held it, has lost it, and has not unlocked it since
+     * @return the fencing token
+     * @throws InterruptedException if the thread is interrupted, even during a call to the store; the thread then
+     *     leaves the queue
+     * @throws LockLostException if this thread has lost the lock and has not unlocked it since
      */
     public long lockAndGetFence() throws InterruptedException {
         return lock(Patience.endless()).orElseThrow();
     }
 
-    /** As {@link #lockAndGetFence}, if it can be had at once; takes no place in the line if it is held. */
+    /** Like {@link #lockAndGetFence} if the lock is free. Otherwise returns empty without joining the queue. */
     public OptionalLong tryLock() throws InterruptedException {
         return lock(Patience.of(Duration.ZERO));
     }
 
-    /** As {@link #lockAndGetFence}, waiting at most so long; empty if it was not to be had in that time. */
+    /** Like {@link #lockAndGetFence}, but returns empty if the lock is not acquired within the timeout. */
     public OptionalLong tryLock(Duration timeout) throws InterruptedException {
         return lock(Patience.of(timeout));
     }
@@ -119,10 +123,10 @@ public final class FencedLock {
     }
 
     /**
-     * Gives it back, if this thread has now unlocked it as often as it has locked it. Also to be called, and no failure,
-     * when it was lost.
+     * Decrements the hold count, and releases the lock when it reaches zero. Call this even if the lock was lost; that
+     * is not an error.
      *
-     * @throws IllegalMonitorStateException if this thread does not hold it
+     * @throws IllegalMonitorStateException if the current thread does not hold the lock
      */
     public void unlock() {
         Hold hold = mine();
@@ -132,47 +136,54 @@ public final class FencedLock {
         }
     }
 
-    /** Whether this thread holds it, certainly. Once false, it stays so until the thread has unlocked and locked it. */
+    /**
+     * Returns whether the current thread is guaranteed to hold the lock. Once false, it stays false until the thread
+     * unlocks and locks again.
+     */
     public boolean isHeld() {
         Hold hold = holds.get(Thread.currentThread());
         return hold != null && hold.place.isAlive();
     }
 
-    /** How long this thread certainly holds it, even if the store does not answer any more; zero if it does not. */
+    /**
+     * Returns how long the current thread is guaranteed to hold the lock even if the store stops responding; zero if it
+     * does not hold it.
+     */
     public Duration remaining() {
         Hold hold = holds.get(Thread.currentThread());
         return hold == null ? Duration.ZERO : hold.place.lease().remaining();
     }
 
     /**
-     * This thread's fence, to go with writes to protected ranges: {@code db.withFences(lock.fence())}.
+     * Returns the current thread's fencing token, for writes to protected ranges: {@code db.withFences(lock.fence())}.
      *
-     * @throws IllegalMonitorStateException if this thread does not hold it
+     * @throws IllegalMonitorStateException if the current thread does not hold the lock
      */
     public Fence fence() {
         return Fence.of(mine().place.revision());
     }
 
-    /** As {@link #fence()}, for the protected range that begins with {@code range} alone. */
+    /** Like {@link #fence()}, but only for the protected range that starts with {@code range}. */
     public Fence fence(String range) {
         return Fence.of(range, mine().place.revision());
     }
 
     /**
-     * Reports how safe this thread's hold is, as {@link Lease#onState} does.
+     * Registers a listener for the state of the lease behind the current thread's hold; see {@link Lease#onState}.
      *
-     * @throws IllegalMonitorStateException if this thread does not hold it
+     * @throws IllegalMonitorStateException if the current thread does not hold the lock
      */
     public void onState(Consumer<Lease.State> listener) {
         mine().place.lease().onState(listener);
     }
 
     /**
-     * Waits for the lock, runs {@code task}, unlocks. When the lease is at risk, a fifth of its time before its end, the
-     * thread is interrupted; a task that then ends while the lock is still held has ended well, if it throws nothing.
+     * Acquires the lock, runs {@code task}, and unlocks. If the lease becomes at risk, a fifth of its time to live
+     * before it expires, the thread is interrupted. A task that still returns normally while the lock is held counts as
+     * successful.
      *
-     * @throws LockLostException if the task was cancelled and gave up (its exception is the cause), or if the lock was
-     *     lost before the task had ended
+     * @throws LockLostException if the task threw an exception after that interrupt, which is then the cause, or if the
+     *     lock was lost before the task ended
      */
     public <T> T whileHeld(HeldTask<T> task) throws Exception {
         lockAndGetFence();
@@ -192,7 +203,7 @@ public final class FencedLock {
         return hold;
     }
 
-    /** Whether this thread has it, or had it and has not unlocked it. */
+    /** Returns whether the current thread has locked it and not unlocked it, even if the lock was lost. */
     boolean isMine() {
         return holds.containsKey(Thread.currentThread());
     }

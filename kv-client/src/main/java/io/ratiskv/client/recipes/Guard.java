@@ -5,7 +5,7 @@ import io.ratiskv.client.Lease;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** Interrupts the thread of a task when the lease that it relies on is at risk, and never after the task has ended. */
+/** Interrupts a task's thread when the lease that the task relies on is at risk, but never after the task has ended. */
 final class Guard {
     private static final ThreadLocal<@Nullable Guard> INNERMOST = new ThreadLocal<>();
 
@@ -13,16 +13,16 @@ final class Guard {
     private @Nullable Thread running = Thread.currentThread();
     private boolean cancelled;
 
-    /** The guard of the task within which this one runs. */
+    /** The guard of the enclosing task, if any. */
     private final @Nullable Guard outer = INNERMOST.get();
 
     private Guard() {}
 
     /**
-     * Runs {@code task} on this thread. What it answers counts if the place is still held then; what it throws comes out
-     * as it is unless it was cancelled.
+     * Runs {@code task} on this thread. Its result is returned if the lease is still valid afterwards. Its exception
+     * propagates unchanged unless the task was cancelled.
      *
-     * @throws LockLostException if it was cancelled and gave up, or if the place was lost meanwhile
+     * @throws LockLostException if the task threw after being cancelled, or if the lease was lost
      */
     static <T> T run(String name, Place place, HeldTask<T> task) throws Exception {
         Guard guard = new Guard();
@@ -51,7 +51,7 @@ final class Guard {
         return value;
     }
 
-    /** The lease has this state from now on. Any thread; never waits. */
+    /** Receives a new state of the lease. May be called on any thread, and never blocks. */
     void changed(Lease.State state) {
         lock.lock();
         try {
@@ -65,8 +65,8 @@ final class Guard {
     }
 
     /**
-     * Answers whether the task was cancelled. The interrupt does not outlive the task, unless it was meant for one around
-     * it, too: several interrupts of one thread are one.
+     * Returns whether the task was cancelled. Clears the interrupt unless an enclosing task was cancelled too, because
+     * a thread has only one interrupt flag.
      */
     private boolean end() {
         lock.lock();

@@ -3,16 +3,16 @@ package io.ratiskv.client.recipes;
 import io.ratiskv.client.Fence;
 
 /**
- * What is done while something is held.
+ * A task that runs while its thread holds a lock or leadership.
  *
- * @param <T> what it answers
+ * @param <T> the type of its result
  */
 @FunctionalInterface
 public interface HeldTask<T> {
     /**
-     * Runs on the thread that holds it, which is interrupted when the lease is at risk.
+     * Runs on the holder's thread, which is interrupted when the lease is at risk.
      *
-     * @param fence to go with writes: {@code db.withFences(fence)}
+     * @param fence the fencing token to send with writes: {@code db.withFences(fence)}
      */
     T run(Fence fence) throws Exception;
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Keeps a holder that was overtaken from writing to a relational database.
+ * Checks fencing tokens in a relational database, so that a former lock holder cannot write after a newer one.
  *
  * <pre>{@code
  * try (Connection tx = source.getConnection()) {
@@ -21,22 +21,23 @@ import java.util.OptionalLong;
  * }
  * }</pre>
  *
- * <p><b>Guarantee.</b> Of transactions that check the same resource, none commits after one with a greater token has: the
- * check writes the resource's row, so that the database lets them through one at a time, and the later one sees what the
- * earlier one wrote.
+ * <p><b>Guarantee.</b> Among transactions that check the same resource, none commits after one with a greater token has
+ * committed. The check writes the resource's row, so the database serializes these transactions and each sees the token
+ * of its predecessor.
  *
- * <p><b>If the holder pauses</b> before its commit, another one with a greater token waits for the row until the database
- * ends the first transaction; if it pauses before its check, it is refused.
+ * <p><b>If the holder pauses</b> between its check and its commit, a holder with a greater token waits for the row lock
+ * until the database ends the first transaction. If it pauses before its check, the check rejects it.
  *
- * <p><b>Table.</b> There is one row for each resource; see {@link #createTable}. Names are compared exactly, including case, accents and
- * trailing spaces. On MySQL and MariaDB, every method refuses a table that cannot guarantee this, with a {@link
- * java.sql.SQLNonTransientException} that contains the {@code ALTER TABLE} to run. Works at READ COMMITTED and above; at higher
- * levels the database itself may refuse the later of two transactions, with an {@link SQLException}.
+ * <p><b>Table.</b> There is one row for each resource; see {@link #createTable}. Names are compared exactly, including
+ * case, accents and trailing spaces. On MySQL and MariaDB, every method rejects a table that cannot guarantee this,
+ * with a {@link java.sql.SQLNonTransientException} that contains the {@code ALTER TABLE} to run. The check works at
+ * READ COMMITTED and above; at higher isolation levels the database itself may abort the later of two transactions with
+ * an {@link SQLException}.
  *
  * <p>Thread-safe. Share one instance: it verifies the table once for each database. The caller owns the connections.
  */
 public final class JdbcFence {
-    /** Longest name of a resource. */
+    /** The maximum length of a resource name, in characters. */
     public static final int RESOURCE_MAX = SqlDialect.KEY_CHARACTERS_MAX;
 
     private final JdbcTable table;
@@ -45,7 +46,11 @@ public final class JdbcFence {
         this.table = table;
     }
 
-    /** @param table the table's name, optionally qualified with a schema: letters, digits and underscores */
+    /**
+     * Returns an instance that uses this table.
+     *
+     * @param table the table's name, optionally qualified with a schema: letters, digits and underscores
+     */
     public static JdbcFence inTable(String table) {
         return new JdbcFence(new JdbcTable(table, "resource", List.of()));
     }
@@ -61,11 +66,12 @@ public final class JdbcFence {
     }
 
     /**
-     * To be called in the transaction that writes, before it writes.
+     * Checks and records a fencing token. Call this in the writing transaction, before its writes.
      *
-     * @throws StaleFenceException if a greater token was seen; roll back
-     * @throws SQLException also if two transactions name the resource for the first time at once; roll back, try again
-     * @throws IllegalStateException if the connection commits by itself: the check would protect nothing
+     * @throws StaleFenceException if the resource has seen a greater token; roll back
+     * @throws SQLException on a database error, which includes two transactions checking a new resource concurrently;
+     *     roll back and retry
+     * @throws IllegalStateException if the connection is in auto-commit mode, where the check would protect nothing
      */
     public void check(Connection transaction, String resource, long token) throws SQLException {
         if (transaction.getAutoCommit()) {
@@ -106,14 +112,14 @@ public final class JdbcFence {
             insert(transaction, resource, token);
             return;
         }
-        // Some drivers count changed rows only, so that the holder's own token was no change. What this transaction
-        // sees may be old; a read for update is not.
+        // Some drivers count only changed rows, so an update to the same token counts none. This transaction's snapshot
+        // may be stale, but a read for update is not.
         long current = newest.getAsLong() > token ? newest.getAsLong() : locked(transaction, resource);
         if (current > token) {
             throw new StaleFenceException(resource, token, current);
         }
         if (current < token) {
-            // The row came after the first attempt; it is this transaction's now.
+            // The row was inserted after the first attempt, and this transaction has now locked it.
             raised(transaction, resource, token);
         }
     }
@@ -133,7 +139,7 @@ public final class JdbcFence {
         }
     }
 
-    /** The greatest token seen; empty if there was none. */
+    /** Returns the greatest token that the resource has seen; empty if there is none. */
     public OptionalLong newest(Connection connection, String resource) throws SQLException {
         table.verify(connection);
         return newest(connection, resource, "");

@@ -17,8 +17,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives messages, and calls that may be repeated, one effect in a relational database, which no commit of the store can include: their
- * key is written in the database transaction that holds the effect.
+ * Makes the processing of messages and repeated calls idempotent in a relational database. The store cannot commit
+ * atomically with such a database, so the inbox records each message or call in the database transaction that contains
+ * its effect.
  *
  * <pre>{@code
  * queues.consume(Consume.from("orders"), (message, tx) -> {
@@ -32,31 +33,37 @@ import org.jspecify.annotations.Nullable;
  * });
  * }</pre>
  *
- * <p><b>Guarantee.</b> Of all transactions that receive the same message, one commits with the answer true. The message is done after
- * that: if the process dies in between, it comes again, and is found here.
+ * <p><b>Guarantee.</b> Of all transactions that receive the same message, only one commits with the result true. The
+ * message is acknowledged after that commit. If the process crashes in between, the message is redelivered and
+ * recognized as a duplicate.
  *
- * <p><b>Steps of sagas, and TCC.</b> The service that a step calls answers for what was done under the step's key: {@link #once} does it,
- * {@link #undo} undoes it or keeps it from ever happening, {@link #confirm} makes it final. Calls may be repeated, and arrive in any order:
+ * <p><b>Saga steps and TCC.</b> The service that a step calls records the step's state under its key. {@link #once}
+ * performs the step, {@link #undo} compensates it or prevents it from ever running, and {@link #confirm} makes it
+ * final. Calls may be repeated and may arrive in any order:
  *
  * <table>
- * <caption>What a call does, by what came before</caption>
- * <tr><th>call</th><th>nothing</th><th>begun</th><th>done</th><th>confirmed</th><th>undone</th></tr>
- * <tr><td>{@link #begin}</td><td>begun</td><td>nothing</td><td>nothing</td><td>nothing</td><td>too late</td></tr>
- * <tr><td>{@link #once}</td><td>runs, done</td><td>runs, done</td><td>first answer</td><td>first answer</td><td>too late</td></tr>
- * <tr><td>{@link #confirm}</td><td>contradiction</td><td>contradiction</td><td>runs, confirmed</td><td>nothing</td><td>contradiction</td></tr>
- * <tr><td>{@link #undo}</td><td>undone</td><td>runs, undone</td><td>runs, undone</td><td>contradiction</td><td>nothing</td></tr>
+ * <caption>The effect of a call, by the step's previous state</caption>
+ * <tr><th>call</th><th>no record</th><th>begun</th><th>done</th><th>confirmed</th><th>undone</th></tr>
+ * <tr><td>{@link #begin}</td><td>begun</td><td>no effect</td><td>no effect</td><td>no effect</td><td>too late</td></tr>
+ * <tr><td>{@link #once}</td><td>runs, done</td><td>runs, done</td><td>first result</td><td>first result</td><td>too
+ * late</td></tr>
+ * <tr><td>{@link #confirm}</td><td>contradiction</td><td>contradiction</td><td>runs, confirmed</td><td>no
+ * effect</td><td>contradiction</td></tr>
+ * <tr><td>{@link #undo}</td><td>undone</td><td>runs, undone</td><td>runs, undone</td><td>contradiction</td><td>no
+ * effect</td></tr>
  * </table>
  *
- * <p>Concurrent calls for one key wait for each other at its row. After any exception, roll the transaction back. On MySQL and MariaDB,
- * calls that wait for a transaction that then rolls back can fail with a deadlock (SQLSTATE 40001); retry them.
+ * <p>Concurrent calls for one key are serialized by its row lock. After any exception, roll the transaction back. On
+ * MySQL and MariaDB, calls that wait for a transaction that then rolls back can fail with a deadlock (SQLSTATE 40001);
+ * retry them.
  *
- * <p><b>If a handler pauses</b> until its message is redelivered, the two handlers wait for each other at the row: the later one gets
- * an {@link SQLException} or the result false.
+ * <p><b>If a handler pauses</b> until its message is redelivered, the row lock serializes the two handlers. The later
+ * one gets an {@link SQLException} or the result false.
  *
- * <p><b>Table.</b> There is one row for each message or step; see {@link #createTable}. Keys are compared exactly, including case,
- * accents and trailing spaces. On MySQL and MariaDB, every method refuses a table that cannot guarantee this, with a {@link
- * java.sql.SQLNonTransientException} that contains the {@code ALTER TABLE} to run. Works at READ COMMITTED and above. A table serves one
- * cluster only, because different clusters use the same message ids.
+ * <p><b>Table.</b> There is one row for each message or step; see {@link #createTable}. Keys are compared exactly,
+ * including case, accents and trailing spaces. On MySQL and MariaDB, every method rejects a table that cannot guarantee
+ * this, with a {@link java.sql.SQLNonTransientException} that contains the {@code ALTER TABLE} to run. The inbox works
+ * at READ COMMITTED and above. A table serves one cluster only, because different clusters use the same message ids.
  *
  * <p>Thread-safe. Share one instance: it verifies the table once for each database. The caller owns the connections.
  */
@@ -69,7 +76,7 @@ public final class JdbcInbox {
     /** Below 1,000 values, where MariaDB turns an IN list into a subquery. */
     private static final int DELETE_BATCH_MAX = 500;
 
-    /** What is written about a step. Names are in databases. */
+    /** The recorded state of a step. The names are stored in databases, and must not change. */
     private enum State {
         BEGUN,
         DONE,
@@ -77,16 +84,16 @@ public final class JdbcInbox {
         UNDONE
     }
 
-    /** Something done through the transaction's connection. */
+    /** Work that uses the transaction's connection. */
     @FunctionalInterface
     public interface Work {
         void run() throws SQLException;
     }
 
-    /** The same with an answer, which repeated calls get, too. */
+    /** Work with a result, which the inbox stores and returns to repeated calls. */
     @FunctionalInterface
     public interface AnsweringWork {
-        /** Not null. */
+        /** Does the work and returns its result, which must not be null. */
         String run() throws SQLException;
     }
 
@@ -96,7 +103,11 @@ public final class JdbcInbox {
         this.table = table;
     }
 
-    /** @param table the table's name, optionally qualified with a schema: letters, digits and underscores */
+    /**
+     * Returns an inbox that uses this table.
+     *
+     * @param table the table's name, optionally qualified with a schema: letters, digits and underscores
+     */
     public static JdbcInbox inTable(String table) {
         return new JdbcInbox(new JdbcTable(table, "id", List.of("answer")));
     }
@@ -113,11 +124,12 @@ public final class JdbcInbox {
     }
 
     /**
-     * To be called in the transaction that holds the effect, before it.
+     * Records a message. Call this in the transaction that contains the message's effect, before the effect.
      *
-     * @return whether the message is new; if not, it has had its effect, and there is nothing to do
-     * @throws SQLException also if another transaction has received the message at the same time; roll back, and let the message fail
-     * @throws IllegalStateException if the connection commits by itself: the effect could be lost
+     * @return true if the message is new; false if it has already been processed and must be skipped
+     * @throws SQLException on a database error, which includes another transaction receiving the message concurrently;
+     *     roll back and let the message fail
+     * @throws IllegalStateException if the connection is in auto-commit mode, where the effect could be lost
      */
     public boolean receive(Connection transaction, ReceivedMessage message) throws SQLException {
         checkTransaction(transaction);
@@ -131,10 +143,11 @@ public final class JdbcInbox {
     }
 
     /**
-     * Notes that something begins outside of this database, a call of another system for example, so that {@link #undo} runs although
-     * nobody knows how far it came. Commit before it begins; {@link #once} follows when it is done.
+     * Records that a step with an effect outside this database, such as a call to another system, is about to start.
+     * {@link #undo} then runs its compensation however far the step got. Commit before starting the effect, and call
+     * {@link #once} when it is done.
      *
-     * @throws TooLateException if it was undone; nothing must happen any more
+     * @throws TooLateException if the step was undone, and so must not run
      */
     public void begin(Connection transaction, String key) throws SQLException {
         Optional<Row> before = enter(transaction, key, State.BEGUN);
@@ -144,9 +157,9 @@ public final class JdbcInbox {
     }
 
     /**
-     * Does a step, unless it is done.
+     * Performs a step unless it is already done.
      *
-     * @throws TooLateException if it was undone; nothing must happen any more
+     * @throws TooLateException if the step was undone, and so must not run
      */
     public void once(Connection transaction, String key, Work work) throws SQLException {
         String unused = once(transaction, key, () -> {
@@ -156,17 +169,17 @@ public final class JdbcInbox {
     }
 
     /**
-     * Does a step, unless it is done.
+     * Performs a step unless it is already done.
      *
-     * @return what the work has answered, now or the first time
-     * @throws TooLateException if it was undone; nothing must happen any more
+     * @return the result of the work, from this call or the first one
+     * @throws TooLateException if the step was undone, and so must not run
      */
     public String once(Connection transaction, String key, AnsweringWork work) throws SQLException {
         Optional<Row> before = enter(transaction, key, State.BEGUN);
         State state = before.map(Row::state).orElse(State.BEGUN);
         return switch (state) {
             case BEGUN -> {
-                String answer = requireNonNull(work.run(), "the answer of the work");
+                String answer = requireNonNull(work.run(), "the result of the work");
                 change(transaction, key, State.DONE, answer);
                 yield answer;
             }
@@ -176,17 +189,18 @@ public final class JdbcInbox {
     }
 
     /**
-     * Makes a step final that is done, unless it is final.
+     * Confirms a step that is done, unless it is already confirmed.
      *
-     * @return whether the work has run
+     * @return whether the work ran
      * @throws ContradictionException if the step is not done
      */
     public boolean confirm(Connection transaction, String key, Work work) throws SQLException {
         Optional<Row> before = enter(transaction, key, State.BEGUN);
         if (before.isEmpty()) {
-            // Somebody may commit in spite of the exception.
+            // The caller may commit in spite of the exception.
             delete(transaction, key);
-            throw new ContradictionException("step '" + key + "' is to be confirmed, and nothing is known of it");
+            throw new ContradictionException(
+                    "step '" + key + "' cannot be confirmed, because there is no record of it");
         }
         return switch (before.get().state) {
             case DONE -> {
@@ -196,14 +210,16 @@ public final class JdbcInbox {
             }
             case CONFIRMED -> false;
             case BEGUN, UNDONE ->
-                throw new ContradictionException("step '" + key + "' is to be confirmed, and is " + before.get().state);
+                throw new ContradictionException(
+                        "step '" + key + "' cannot be confirmed, because it is " + before.get().state);
         };
     }
 
     /**
-     * Undoes a step that is done or has begun. One of which nothing is known will never happen: should it still arrive, it is too late.
+     * Compensates a step that is done or has begun. A step without a record is marked as undone, so that it is rejected
+     * if it arrives later.
      *
-     * @return whether the work has run
+     * @return whether the work ran
      * @throws ContradictionException if the step was confirmed
      */
     public boolean undo(Connection transaction, String key, Work work) throws SQLException {
@@ -218,17 +234,18 @@ public final class JdbcInbox {
                 yield true;
             }
             case UNDONE -> false;
-            case CONFIRMED -> throw new ContradictionException("step '" + key + "' is to be undone, and is CONFIRMED");
+            case CONFIRMED ->
+                throw new ContradictionException("step '" + key + "' cannot be undone, because it is CONFIRMED");
         };
     }
 
     private record Row(State state, String answer) {}
 
     /**
-     * Locks the row of a step until the transaction ends. To insert comes first: two that find no row would otherwise both lock nothing,
-     * and then wait for each other's insert.
+     * Locks the row of a step until the transaction ends. It inserts first, because two transactions that find no row
+     * would lock nothing and then wait for each other's insert.
      *
-     * @return what was there; empty: the row is new, and has this state
+     * @return the existing row; empty if the row was inserted with the state {@code ifNew}
      */
     private Optional<Row> enter(Connection transaction, String key, State ifNew) throws SQLException {
         checkTransaction(transaction);
@@ -242,7 +259,7 @@ public final class JdbcInbox {
             if (found.isPresent()) {
                 return found;
             }
-            // Deleted as an old one in between.
+            // A cleanup has deleted the row in the meantime.
         }
         return Optional.empty();
     }
@@ -252,9 +269,8 @@ public final class JdbcInbox {
         return switch (dialect) {
             case POSTGRESQL -> insert(transaction, id, state, " ON CONFLICT (id) DO NOTHING") == 1;
             // A failed INSERT would keep a shared lock on the row, and two calls that upgrade theirs deadlock. The
-            // update takes the
-            // exclusive lock at once. It must change the row: only then is the count 2 with every setting of the
-            // driver.
+            // update takes the exclusive lock immediately. It must change the row: only then is the count 2 with every
+            // setting of the driver.
             case MYSQL -> insert(transaction, id, state, " ON DUPLICATE KEY UPDATE changed_ms = changed_ms + 1") == 1;
             case STANDARD -> insertWithSavepoint(transaction, id, state);
         };
@@ -326,25 +342,28 @@ public final class JdbcInbox {
     }
 
     /**
-     * Deletes the rows of messages that were received longer ago than this, by this machine's clock. One that comes again afterwards
-     * has a second effect: keep rows for longer than retries take and dead letters lie, seven days at least.
+     * Deletes the rows of messages that were received more than {@code age} ago, by this machine's clock. A message
+     * that is redelivered afterwards takes effect again. Keep rows for longer than retries take and dead letters are
+     * kept, and for at least seven days.
      *
-     * <p>Locks only the rows that it deletes. Call it with auto-commit on, so that the locks are released after each statement.
+     * <p>This method locks only the rows that it deletes. Call it with auto-commit on, so that the locks are released
+     * after each statement.
      *
-     * @return how many
+     * @return the number of deleted rows
      */
     public int forget(Connection connection, Duration age) throws SQLException {
         return forget(connection, MESSAGE, age);
     }
 
     /**
-     * Deletes the rows of steps that were last changed longer ago than this, by this machine's clock. A step without a row counts as one
-     * that never arrived: <b>undoing it does nothing</b>, and doing it again has a second effect. Keep rows for longer than your longest
-     * saga may take, the time that it waits for signals and that it may be stuck included.
+     * Deletes the rows of steps that were last changed more than {@code age} ago, by this machine's clock. A step
+     * without a row counts as one that never arrived: <b>undoing it does nothing</b>, and repeating it takes effect
+     * again. Keep rows for longer than your longest saga can take, including the time that it waits for signals or is
+     * stuck.
      *
-     * <p>Takes the same locks as {@link #forget}.
+     * <p>This method takes the same locks as {@link #forget}.
      *
-     * @return how many
+     * @return the number of deleted rows
      */
     public int forgetSteps(Connection connection, Duration age) throws SQLException {
         return forget(connection, STEP, age);

@@ -3,13 +3,13 @@ package io.ratiskv.client.recipes;
 import io.ratiskv.client.Bytes;
 
 /**
- * Who leads.
+ * The current leader of an election.
  *
- * @param proposal what it campaigned with
- * @param token its fence
+ * @param proposal the value that it campaigned with
+ * @param token its fencing token
  */
 public record Leader(Bytes proposal, long token) {
-    /** The proposal read as UTF-8. */
+    /** Returns the proposal decoded as UTF-8. */
     public String proposalText() {
         return proposal.utf8();
     }

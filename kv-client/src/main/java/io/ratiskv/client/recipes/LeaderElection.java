@@ -10,19 +10,21 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * One of several leads; others may know who.
+ * Elects one leader among several processes, and lets others observe who it is.
  *
- * <p><b>Guarantee.</b> While {@link Leadership#isLeader} answers true nobody else has been made leader. Leaders follow each
- * other in the order in which they began to campaign, each with a greater token. Observers are notified of leaders in
- * that order; if they change fast, or the observer is slow, some may be left out, never the last one.
+ * <p><b>Guarantee.</b> While {@link Leadership#isLeader} returns true, no other candidate has been elected. Candidates
+ * become leader in the order in which they started campaigning, each with a greater fencing token. Observers see
+ * leaders in that order. If leaders change quickly or an observer is slow, it may miss some, but never the latest.
  *
- * <p><b>If the leader pauses</b> for longer than its lease is valid, the next one leads; see {@link FencedLock}.
+ * <p><b>If the leader pauses</b> until its lease expires, the next candidate becomes leader; see {@link FencedLock}.
  *
- * <p><b>Keys.</b> {@code NAME/c/ID}, with the proposal as value; the leader's was created first.
+ * <p><b>Keys.</b> Each candidate has a key {@code NAME/c/ID} with its proposal as the value. The oldest key is the
+ * leader's.
  *
- * <p><b>Bounds.</b> A candidate is a lease, a key and a watch; an observer is a watch and holds all candidates in memory.
+ * <p><b>Limits.</b> A candidate uses a lease, a key and a watch. An observer uses a watch, and holds all candidates in
+ * memory.
  *
- * <p>Thread-safe. A process may campaign several times at once, as several candidates.
+ * <p>Thread-safe. A process may run several campaigns concurrently, each as a separate candidate.
  */
 public final class LeaderElection {
     private final String name;
@@ -33,12 +35,12 @@ public final class LeaderElection {
         this.line = line;
     }
 
-    /** The election of that name; touches no network. For {@code ttl} see {@link FencedLock#of}. */
+    /** Returns the named election, without contacting the cluster. For {@code ttl} see {@link FencedLock#of}. */
     public static LeaderElection of(KvClient db, String name, Duration ttl) {
         return new LeaderElection(name, Line.of(db, ttl, Line.checkedName(name) + "/c/"));
     }
 
-    /** Waits until this candidate leads. */
+    /** Joins the election and waits until this candidate is the leader. */
     public Leadership campaign(String proposal) throws InterruptedException {
         return campaign(Bytes.of(proposal));
     }
@@ -47,17 +49,23 @@ public final class LeaderElection {
         return new Leadership(name, line.enter(proposal, Patience.endless()).orElseThrow());
     }
 
-    /** Waits at most so long, then no longer is a candidate; empty if it did not come to lead. */
+    /**
+     * Like {@link #campaign(String)}, with a timeout. If the candidate is not elected in time, it withdraws and the
+     * method returns empty.
+     */
     public Optional<Leadership> campaign(Bytes proposal, Duration timeout) throws InterruptedException {
         return line.enter(proposal, Patience.of(timeout)).map(place -> new Leadership(name, place));
     }
 
-    /** Who leads; empty if nobody does. Linearizable. */
+    /** Returns the current leader, or empty if there is none. The read is linearizable. */
     public Optional<Leader> leader() {
         return line.blockers().first(line.db()).map(LeaderElection::leader);
     }
 
-    /** Reports who leads now, and each time that changes; empty while nobody does. Close what is returned. */
+    /**
+     * Reports the current leader and every change to {@code observer}, with empty for no leader. The caller must close
+     * the handle.
+     */
     public WatchHandle observe(Observer<Optional<Leader>> observer) {
         return Mirror.open(line.db(), line.blockers().range(), "election " + name, this::first, observer);
     }

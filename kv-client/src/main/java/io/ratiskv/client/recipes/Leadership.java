@@ -5,7 +5,7 @@ import io.ratiskv.client.Lease;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Somebody leads, until it resigns or its lease is lost. Thread-safe. */
+/** The leadership of an elected candidate, which lasts until it resigns or loses its lease. Thread-safe. */
 public final class Leadership implements AutoCloseable {
     private final String name;
     private final Place place;
@@ -15,42 +15,45 @@ public final class Leadership implements AutoCloseable {
         this.place = place;
     }
 
-    /** Greater than that of every leader before. */
+    /** Returns the fencing token, which is greater than that of every earlier leader. */
     public long token() {
         return place.revision();
     }
 
-    /** To go with writes to protected ranges. */
+    /** Returns the fence to send with writes to protected ranges. */
     public Fence fence() {
         return Fence.of(place.revision());
     }
 
-    /** Leads, certainly. Once false it stays so. */
+    /** Returns whether this candidate is guaranteed to be the leader. Once false, it stays false. */
     public boolean isLeader() {
         return place.isAlive();
     }
 
-    /** Leads certainly for so long, even if the store does not answer any more. */
+    /** Returns how long the leadership is guaranteed to last even if the store stops responding. */
     public Duration remaining() {
         return place.lease().remaining();
     }
 
-    /** As {@link Lease#onState}: at risk is the moment to stop what only a leader may do. */
+    /**
+     * Registers a listener for the state of the lease; see {@link Lease#onState}. Stop leader-only work when the lease
+     * is at risk.
+     */
     public void onState(Consumer<Lease.State> listener) {
         place.lease().onState(listener);
     }
 
-    /** Runs {@code task} on this thread as {@link FencedLock#whileHeld} does. Does not resign. */
+    /** Runs {@code task} on this thread like {@link FencedLock#whileHeld}, but does not resign afterwards. */
     public <T> T whileLeading(HeldTask<T> task) throws Exception {
         return Guard.run(name, place, task);
     }
 
-    /** Lets the next one lead. */
+    /** Ends the leadership, so that the next candidate becomes leader. */
     public void resign() {
         place.close();
     }
 
-    /** {@link #resign}. */
+    /** Calls {@link #resign}. */
     @Override
     public void close() {
         resign();

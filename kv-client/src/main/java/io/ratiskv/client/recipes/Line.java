@@ -13,11 +13,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A queue of processes, in the order in which the store took their keys. Each waits only for the last of those before
- * it, so that one that leaves wakes one.
+ * A queue of waiting processes, ordered by the creation of their keys. Each waits only for its immediate predecessor,
+ * so a process that leaves wakes only one other.
  *
- * @param prefix keys of those who join here begin with it
- * @param blockers those that one who joins here has to wait for, if they came earlier
+ * @param prefix the prefix of the keys of processes that join this queue
+ * @param blockers the participants that a joining process must wait for, if they joined earlier
  */
 record Line(KvClient db, Duration ttl, String prefix, Members blockers) {
     private static final int JOIN_ATTEMPTS_MAX = 10;
@@ -29,12 +29,12 @@ record Line(KvClient db, Duration ttl, String prefix, Members blockers) {
         return name;
     }
 
-    /** One in which everybody waits for everybody. */
+    /** Returns a queue in which each process waits for all earlier ones. */
     static Line of(KvClient db, Duration ttl, String prefix) {
         return new Line(db, ttl, prefix, Members.of(prefix));
     }
 
-    /** Takes the last place. */
+    /** Joins the end of the queue. */
     Place join(Bytes value) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
             Lease lease = Asking.once(() -> db.leases().grant(ttl));
@@ -48,7 +48,7 @@ record Line(KvClient db, Duration ttl, String prefix, Members blockers) {
                     return new Place(db, blockers, key, lease, put.revision());
                 }
             } catch (LeaseNotFoundException ended) {
-                // It took longer than the lease is valid; the next one finds the connection ready.
+                // Joining took longer than the lease's time to live. The next attempt finds the connection established.
                 if (attempt == JOIN_ATTEMPTS_MAX) {
                     throw ended;
                 }
@@ -60,7 +60,7 @@ record Line(KvClient db, Duration ttl, String prefix, Members blockers) {
         }
     }
 
-    /** Takes a place and waits until it is the first one; empty if that takes too long. */
+    /** Joins the queue and waits until it is first; empty if the deadline passes. */
     Optional<Place> enter(Bytes value, Patience patience) throws InterruptedException {
         if (patience.isOver() && Asking.once(this::isTaken)) {
             return Optional.empty();
@@ -84,13 +84,15 @@ record Line(KvClient db, Duration ttl, String prefix, Members blockers) {
         }
     }
 
-    /** Waits, with a place in the line, until what it stands there for has come. */
+    /** Waits, as a member of the queue, for a recipe's condition. */
     interface Wait {
-        /** False: the place was lost, or patience is over. */
+        /** Returns false if the waiter's lease was lost or the deadline has passed. */
         boolean reached(Place place) throws InterruptedException;
     }
 
-    /** Takes a place, a new one if that is lost, and keeps it if the wait succeeds; empty if that takes too long. */
+    /**
+     * Joins the queue, again after a lost lease, and stays in it if the wait succeeds; empty if the deadline passes.
+     */
     Optional<Place> joinAndWait(Wait wait, Bytes value, Patience patience) throws InterruptedException {
         while (true) {
             Place place = join(value);

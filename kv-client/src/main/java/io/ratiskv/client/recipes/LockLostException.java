@@ -1,8 +1,8 @@
 package io.ratiskv.client.recipes;
 
 /**
- * What was held is held no more, or was at risk so that the task was cancelled: the lease could not be kept alive, or the
- * process stood still for too long. What the task did while it believed to hold it may have had its effect.
+ * Thrown when a lock or leadership was lost, or was at risk so that its task was cancelled. Either the lease could not
+ * be renewed or the process paused for too long. Actions that the task took before it noticed may have taken effect.
  */
 public final class LockLostException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -10,7 +10,11 @@ public final class LockLostException extends RuntimeException {
     private final String name;
     private final long fence;
 
-    /** @param message what happened; it follows the name and the fence */
+    /**
+     * Creates the exception.
+     *
+     * @param message what happened; it is appended to the name and the fencing token
+     */
     public LockLostException(String name, long fence, String message) {
         super("'" + name + "' (fence " + fence + ") " + message);
         this.name = name;
@@ -23,12 +27,12 @@ public final class LockLostException extends RuntimeException {
         this.fence = fence;
     }
 
-    /** Name of the lock. */
+    /** Returns the name of the lock. */
     public String name() {
         return name;
     }
 
-    /** The fence under which it was held. */
+    /** Returns the fencing token with which the lock was held. */
     public long fence() {
         return fence;
     }

@@ -12,27 +12,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The processes in a {@link Line}. Their keys are one of the prefixes and then the lease in 16 hexadecimal digits,
- * nothing more and nothing less: between them may lie the keys of a recipe whose name begins like this one's, as
- * {@code dir/q} does for {@code dir}.
+ * Selects the keys of the processes in a {@link Line}. Such a key is exactly one of the prefixes followed by the lease
+ * in 16 hexadecimal digits. The range may also contain keys of a recipe with a longer name, such as {@code dir/q} for
+ * {@code dir}, which are skipped.
  *
- * @param range where the keys are
+ * @param range the range that contains the keys
  */
 record Members(KeyRange range, List<Bytes> prefixes) {
     private static final int ID_DIGITS = 16;
 
-    /** Looked at together, should there be others between them. */
+    /** The number of keys read at a time, in case the range contains unrelated ones. */
     private static final int PAGE = 16;
 
-    /** The member that came last before somebody, and the revision at which it was. */
+    /** A waiter's immediate predecessor, and the revision at which it was read. */
     record Last(Optional<KeyValue> member, long revision) {}
 
-    /** Those with that prefix. */
+    /** Returns the participants with this prefix. */
     static Members of(String prefix) {
         return new Members(KeyRange.prefix(prefix), List.of(Bytes.of(prefix)));
     }
 
-    /** Those with one of two prefixes that begin alike. */
+    /** Returns the participants with either of two prefixes that have a common start. */
     static Members of(String begin, String one, String other) {
         return new Members(KeyRange.prefix(begin), List.of(Bytes.of(begin + one), Bytes.of(begin + other)));
     }
@@ -43,7 +43,7 @@ record Members(KeyRange range, List<Bytes> prefixes) {
 
     boolean contains(KeyValue entry) {
         if (entry.lease() == 0) {
-            // Brought back by a copy of the store: no process has this place.
+            // The key was restored from a copy of the store, and belongs to no process.
             return false;
         }
         byte[] key = entry.key().toArray();
@@ -56,12 +56,12 @@ record Members(KeyRange range, List<Bytes> prefixes) {
                 && new String(key, prefix.length, ID_DIGITS, StandardCharsets.ISO_8859_1).matches("[0-9a-f]+");
     }
 
-    /** The last one whose key was created before {@code revision}. Linearizable. */
+    /** Returns the last participant whose key was created before {@code revision}. The read is linearizable. */
     Last lastBefore(KvClient db, long revision) {
         return find(db, Range.Order.descending(Range.SortBy.CREATE_REVISION), revision, true);
     }
 
-    /** The one whose key was created first, with its value. Linearizable. */
+    /** Returns the participant with the oldest key, including its value. The read is linearizable. */
     Optional<KeyValue> first(KvClient db) {
         return find(db, Range.Order.ascending(Range.SortBy.CREATE_REVISION), Long.MAX_VALUE, false)
                 .member();

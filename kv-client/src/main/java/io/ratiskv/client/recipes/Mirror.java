@@ -19,10 +19,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range as it is now, reported to an observer whenever what is derived from it has changed. Thread: the one that
- * calls the watch's listener.
+ * Mirrors a range through a watch, and notifies an observer whenever a state derived from the range changes. It runs on
+ * the thread that calls the watch's listener.
  *
- * @param <T> what is derived
+ * @param <T> the derived state
  */
 final class Mirror<T> implements WatchListener {
     private final Function<Collection<KeyValue>, T> derive;
@@ -61,7 +61,7 @@ final class Mirror<T> implements WatchListener {
 
     private void arrived(long revision, List<KeyValue> part, boolean last) {
         if (revision != arrivingRevision) {
-            // It begins anew: what was there at another revision may be gone at this one.
+            // The snapshot restarts: keys from parts of another revision may no longer exist.
             arriving = new TreeMap<>();
             arrivingRevision = revision;
         }

@@ -4,20 +4,20 @@ import io.ratiskv.client.ClientClosedException;
 import java.util.Optional;
 
 /**
- * Receives a state, first at once and then whenever it changes: one call at a time, on the client's executor. It
- * may wait and call the client; of several changes meanwhile it may receive only the last.
+ * Receives the current state and then every change, one call at a time, on the client's executor. An observer may block
+ * and may call the client. If the state changes several times in the meantime, it may receive only the latest.
  *
- * @param <T> the state
+ * @param <T> the type of the state
  */
 @FunctionalInterface
 public interface Observer<T> {
     void told(T state);
 
     /**
-     * Nothing more will come; called once. By default a reason goes to the thread's handler of uncaught exceptions:
-     * what {@link #told} throws ends the observation, and somebody should learn of it.
+     * Called once when the observation has ended. An exception from {@link #told} also ends it. So that a failure is
+     * not lost, the default implementation passes it to the thread's uncaught exception handler.
      *
-     * @param reason why; empty if whoever observes has ended it
+     * @param reason the failure; empty if the application closed the handle
      */
     default void ended(Optional<Throwable> reason) {
         Thread thread = Thread.currentThread();

@@ -2,9 +2,9 @@ package io.ratiskv.client.recipes;
 
 import java.time.Duration;
 
-/** How long somebody will wait, from now on. */
+/** The point in time at which a recipe stops waiting. */
 final class Patience {
-    // To look now and then whether one's own lease has ended while one waited.
+    // A waiter wakes this often to check whether its own lease has ended.
     private static final Duration SLICE_MAX = Duration.ofSeconds(1);
 
     private final boolean endless;
@@ -20,7 +20,7 @@ final class Patience {
     }
 
     static Patience of(Duration timeout) {
-        // Longer than any process runs, and short enough to be added.
+        // Longer than any process runs, and small enough not to overflow.
         Duration most = Duration.ofDays(36_500);
         Duration capped = timeout.compareTo(most) > 0 ? most : timeout;
         return new Patience(false, System.nanoTime() + Math.max(0, capped.toNanos()));
@@ -30,12 +30,12 @@ final class Patience {
         return !endless && endNanos - System.nanoTime() <= 0;
     }
 
-    /** What is left of it, at most a second. */
+    /** Returns the remaining time, but at most a second. */
     Duration slice() {
         return slice(SLICE_MAX);
     }
 
-    /** What is left of it, at most so much. */
+    /** Returns the remaining time, but at most {@code most}. */
     Duration slice(Duration most) {
         long left = endless ? most.toNanos() : Math.max(0, endNanos - System.nanoTime());
         return Duration.ofNanos(Math.min(left, most.toNanos()));

@@ -4,7 +4,9 @@ import io.ratiskv.client.Fence;
 import io.ratiskv.client.Lease;
 import java.util.function.Consumer;
 
-/** Permits of a {@link Semaphore} that were given out, until they are closed or their lease is lost. Thread-safe. */
+/**
+ * Permits acquired from a {@link Semaphore}. They are held until they are closed or their lease is lost. Thread-safe.
+ */
 public final class Permit implements AutoCloseable {
     private final Place place;
     private final int permits;
@@ -18,22 +20,22 @@ public final class Permit implements AutoCloseable {
         return permits;
     }
 
-    /** It is certainly held. Once false it stays so. */
+    /** Returns whether the permits are guaranteed to be held. Once false, it stays false. */
     public boolean isHeld() {
         return place.isAlive();
     }
 
-    /** To go with writes to protected ranges that only one holder at a time writes to. */
+    /** Returns the fence for writes to a protected range that only one holder at a time writes to. */
     public Fence fence() {
         return Fence.of(place.revision());
     }
 
-    /** As {@link Lease#onState}. */
+    /** Registers a listener for the state of the lease; see {@link Lease#onState}. */
     public void onState(Consumer<Lease.State> listener) {
         place.lease().onState(listener);
     }
 
-    /** Gives them back. */
+    /** Releases the permits. */
     @Override
     public void close() {
         place.close();

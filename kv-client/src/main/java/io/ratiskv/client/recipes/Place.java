@@ -13,15 +13,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A place in a {@link Line}: a key that hangs on a lease. Before it are those whose keys were created earlier. */
+/** A process's entry in a {@link Line}: a key attached to a lease. Entries with older keys are ahead of it. */
 final class Place implements AutoCloseable {
-    /** How waiting ended. */
+    /** The outcome of waiting. */
     enum Turn {
-        /** Nobody is before it, and its lease is certainly valid. */
+        /** No entry is ahead of it, and its lease is guaranteed to be valid. */
         FIRST,
-        /** Somebody is, and patience is over. */
+        /** The deadline has passed while another entry is ahead of it. */
         LATE,
-        /** Its lease has ended, and the place is somebody else's by now. */
+        /** Its lease has ended, so it has lost its position. */
         GONE
     }
 
@@ -30,7 +30,10 @@ final class Place implements AutoCloseable {
     private final Bytes key;
     private final Lease lease;
     private final long revision;
-    /** Tasks that rely on it now. The lease notifies all of them through one listener, however many there were. */
+    /**
+     * The tasks that currently rely on it. One listener on the lease serves all of them, so listeners do not
+     * accumulate.
+     */
     private final Set<Guard> guards = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean guarding = new AtomicBoolean();
@@ -43,7 +46,7 @@ final class Place implements AutoCloseable {
         this.revision = revision;
     }
 
-    /** The create revision of its key: greater than that of all before it. */
+    /** Returns the create revision of its key, which is greater than those of all entries ahead of it. */
     long revision() {
         return revision;
     }
@@ -56,7 +59,7 @@ final class Place implements AutoCloseable {
         return lease;
     }
 
-    /** Hands the guard each state of the lease from now on, and first the present one. */
+    /** Passes the current state of the lease and every change to the guard. */
     void guardedBy(Guard guard) {
         guards.add(guard);
         if (guarding.compareAndSet(false, true)) {
@@ -76,7 +79,7 @@ final class Place implements AutoCloseable {
     Turn awaitTurn(Patience patience) throws InterruptedException {
         while (true) {
             Optional<Members.Last> earlier = Asking.again(this::earlier, this::isAlive, patience);
-            // Asked after the answer came: only a lease that is valid now was first all the time since it was read.
+            // Checked after the response: only an entry whose lease is still valid has been first ever since the read.
             if (earlier.isEmpty() || !isAlive()) {
                 return Turn.GONE;
             }
@@ -91,7 +94,7 @@ final class Place implements AutoCloseable {
         }
     }
 
-    /** The last one who came earlier: when it goes, those before it may still be there. */
+    /** Returns its immediate predecessor. When that one leaves, earlier entries may still exist. */
     Members.Last earlier() {
         return blockers.lastBefore(db, revision);
     }
@@ -108,7 +111,7 @@ final class Place implements AutoCloseable {
         }
     }
 
-    /** Leaves the line; whoever is next comes forward. */
+    /** Leaves the queue, which lets the next entry advance. */
     @Override
     public void close() {
         lease.close();

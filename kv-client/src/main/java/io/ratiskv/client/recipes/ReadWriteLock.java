@@ -4,21 +4,21 @@ import io.ratiskv.client.KvClient;
 import java.time.Duration;
 
 /**
- * A lock of processes that many may hold for reading, or one for writing.
+ * A distributed lock that many readers or one writer can hold.
  *
- * <p><b>Guarantee.</b> As {@link FencedLock}, where readers do not keep each other out. Fair: who came first goes first, so
- * a reader that comes after a waiting writer waits for it. A writer's fence is greater than those of all readers and
- * writers before it.
+ * <p><b>Guarantee.</b> The same as for {@link FencedLock}, except that readers do not exclude each other. The lock is
+ * fair, so a reader that arrives after a waiting writer waits for that writer. A writer's fencing token is greater than
+ * those of all earlier readers and writers.
  *
- * <p><b>If a holder pauses</b>, its side of the lock is lost as that of a {@link FencedLock} is.
+ * <p><b>If a holder pauses</b>, it loses its read or write lock in the same way as a {@link FencedLock}.
  *
- * <p><b>Keys.</b> {@code NAME/rw/r/ID} and {@code NAME/rw/w/ID}. A reader waits for the last writer before it, a writer for
- * the last of all before it.
+ * <p><b>Keys.</b> {@code NAME/rw/r/ID} and {@code NAME/rw/w/ID}. A reader waits for the last writer ahead of it, and a
+ * writer for the last reader or writer ahead of it.
  *
- * <p><b>Bounds.</b> As {@link FencedLock}; a writer that follows n readers looks again up to n times.
+ * <p><b>Limits.</b> The same as for {@link FencedLock}. A writer behind n readers reads the queue up to n more times.
  *
- * <p>Each side is reentrant. A thread that holds one side cannot have the other: that is refused with {@link
- * IllegalMonitorStateException}.
+ * <p>Both locks are reentrant. A thread that holds one of them cannot acquire the other; the attempt throws
+ * {@link IllegalMonitorStateException}.
  */
 public final class ReadWriteLock {
     private final FencedLock read;
@@ -31,7 +31,7 @@ public final class ReadWriteLock {
         this.write = new FencedLock(name, new Line(db, ttl, all + "w/", Members.of(all, "r/", "w/")), this::reads);
     }
 
-    /** The lock of that name; touches no network. For {@code ttl} see {@link FencedLock#of}. */
+    /** Returns the named lock, without contacting the cluster. For {@code ttl} see {@link FencedLock#of}. */
     public static ReadWriteLock of(KvClient db, String name, Duration ttl) {
         return new ReadWriteLock(db, name, ttl);
     }

@@ -18,9 +18,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance that is in the registry for as long as this is open and the process is well. If its lease is lost, after a
- * pause or a time without the cluster, it registers again by itself, unless another instance has registered under its id since.
- * Thread-safe.
+ * Keeps an instance listed in a {@link ServiceRegistry} until it is closed or its process fails. If the lease is lost
+ * after a pause or an outage, the instance registers again automatically, unless another instance has since registered
+ * under its id. Thread-safe.
  */
 public final class Registration implements AutoCloseable {
     private static final long RETRY_MILLIS = 500;
@@ -28,7 +28,7 @@ public final class Registration implements AutoCloseable {
     private final KvClient db;
     private final Bytes key;
     private final Duration ttl;
-    // Writes to the store one at a time; reading the state does not wait for the store's answer.
+    // Serializes writes to the store, so that reading the state does not wait for the store's response.
     private final ReentrantLock writing = new ReentrantLock();
     private final ReentrantLock lock = new ReentrantLock();
     private Bytes payload;
@@ -50,10 +50,11 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Puts the entry under a new lease.
+     * Writes the entry with a new lease.
      *
-     * @param replaces whoever is there: what is newer is right. One that comes back is not newer.
-     * @return whether it is there now
+     * @param replaces whether to overwrite another instance's entry. A new registration does; one that returns after a
+     *     lost lease does not
+     * @return whether the instance is now registered
      */
     private boolean register(boolean replaces) {
         Lease granted;
@@ -89,7 +90,7 @@ public final class Registration implements AutoCloseable {
         return true;
     }
 
-    /** What it put itself may still be there for a moment after its lease was lost here. */
+    /** Its own earlier entry may still exist briefly after the client considers the lease lost. */
     private Compare isOwn() {
         Lease last = lease();
         return new Compare.OfNumber(KeyRange.key(key), Compare.Target.LEASE).equalTo(last == null ? -1 : last.id());
@@ -133,7 +134,7 @@ public final class Registration implements AutoCloseable {
     private void registerAgain() {
         try {
             if (!register(false)) {
-                // Another instance has taken over; this one is of use again when that one is gone.
+                // Another instance has taken over the id. This one registers again when that one is gone.
                 later(ttl.toMillis());
             }
         } catch (ClientClosedException end) {
@@ -158,7 +159,8 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Its lease is certainly valid: it is in the registry, unless another instance has registered under its id since.
+     * Returns whether the lease is guaranteed to be valid. The instance is then listed, unless another instance has
+     * since registered under its id.
      */
     public boolean isRegistered() {
         Lease last = lease();
@@ -166,8 +168,8 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Why it could not be registered again the last time it tried; empty if it is, or has not tried yet, or if another
-     * instance has its id by now.
+     * Returns why the last attempt to register again failed. Returns empty if the instance is registered, has not tried
+     * yet, or another instance now has its id.
      */
     public Optional<KvException> failure() {
         lock.lock();
@@ -178,7 +180,9 @@ public final class Registration implements AutoCloseable {
         }
     }
 
-    /** Has another payload from now on; at the next registration if its lease is just lost. */
+    /**
+     * Replaces the payload. If the lease has just been lost, the new payload takes effect with the next registration.
+     */
     public void update(Bytes newPayload) {
         writing.lock();
         try {
@@ -188,18 +192,18 @@ public final class Registration implements AutoCloseable {
             payload = newPayload;
             Lease last = lease();
             if (last != null) {
-                // Only what is still its own: another instance may have taken over.
+                // Overwrites only its own entry, because another instance may have taken over the id.
                 db.txn(Txn.when(isOwn()).then(Put.of(key, newPayload).withLease(last.id())));
             }
         } catch (LeaseNotFoundException lost) {
-            // The keeper of the lease finds out, too, and what is registered then is the new one.
+            // The lease keeper detects the loss too, and the next registration uses the new payload.
             note(lost);
         } finally {
             writing.unlock();
         }
     }
 
-    /** Takes it out of the registry. */
+    /** Removes the instance from the registry. */
     @Override
     public void close() {
         lock.lock();
@@ -209,7 +213,7 @@ public final class Registration implements AutoCloseable {
             lock.unlock();
         }
         Lease last;
-        // What is being written now is still written, and then taken back.
+        // Waits for a write in flight, so that its entry is removed too.
         writing.lock();
         try {
             last = lease();

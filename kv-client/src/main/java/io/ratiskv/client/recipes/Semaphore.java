@@ -14,22 +14,21 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * So many permits, handed out among processes.
+ * A fair, distributed counting semaphore.
  *
- * <p><b>Guarantee.</b> The permits whose {@link Permit#isHeld} answers true are never more than the store has,
- * unless the number was lowered while they were held. Fair: those who wait get theirs in the order in which they came;
- * one who wants many is not overtaken by others who want few.
+ * <p><b>Guarantee.</b> The permits for which {@link Permit#isHeld} returns true never exceed the configured number,
+ * unless that number was lowered while they were held. Waiters acquire permits in order of arrival, so a request for
+ * many permits is not overtaken by requests for few.
  *
- * <p><b>If a holder pauses</b> for longer than its lease is valid, its permits go to the next one; see
- * {@link FencedLock}.
+ * <p><b>If a holder pauses</b> until its lease expires, its permits pass to the next waiter; see {@link FencedLock}.
  *
- * <p><b>Keys.</b> {@code NAME/permits}, how many there are, and {@code NAME/q/ID} for everybody who holds or waits, with the
- * number wanted as value; both as decimal text.
+ * <p><b>Keys.</b> {@code NAME/permits} holds the total number. Each holder and waiter has a key {@code NAME/q/ID} with
+ * the number that it requested. Both are decimal text.
  *
- * <p><b>Bounds.</b> As {@link FencedLock}; but each who waits looks at all who hold and wait whenever one of them goes, so
- * this is for tens who wait, not for thousands.
+ * <p><b>Limits.</b> The same as for {@link FencedLock}. In addition, each waiter reads all holders and waiters whenever
+ * one of them leaves, so the semaphore suits tens of waiters, not thousands.
  *
- * <p>Thread-safe. Permits belong to nobody: any thread may close one.
+ * <p>Thread-safe. Permits are not owned by a thread: any thread may close them.
  */
 public final class Semaphore {
     private static final System.Logger LOG = System.getLogger(Semaphore.class.getPackageName());
@@ -45,12 +44,12 @@ public final class Semaphore {
         this.total = Bytes.of(name + "/permits");
     }
 
-    /** The semaphore of that name; touches no network. For {@code ttl} see {@link FencedLock#of}. */
+    /** Returns the named semaphore, without contacting the cluster. For {@code ttl} see {@link FencedLock#of}. */
     public static Semaphore of(KvClient db, String name, Duration ttl) {
         return new Semaphore(db, name, ttl);
     }
 
-    /** So many permits, if the number was not set before; answers how many there are. */
+    /** Sets the number of permits unless it is already set, and returns the number in effect. */
     public int init(int permits) {
         return line.db()
                 .putIfAbsent(total, number(permits))
@@ -59,12 +58,12 @@ public final class Semaphore {
                 .orElse(permits);
     }
 
-    /** So many permits from now on. Those that are held stay held. */
+    /** Changes the number of permits. Permits that are held stay held. */
     public void set(int permits) {
         line.db().put(total, number(permits));
     }
 
-    /** How many there are, held or not; 0 if the number was never set. */
+    /** Returns the total number of permits, including those that are held; 0 if it was never set. */
     public int permits() {
         return line.db().range(Range.key(total).consistency(Consistency.LINEARIZABLE)).entries().stream()
                 .findFirst()
@@ -78,21 +77,21 @@ public final class Semaphore {
     }
 
     /**
-     * Waits for so many at once. If there are fewer, held or not, or {@link #init} was never called, that lasts until somebody
-     * sets a greater number; the log has a warning then.
+     * Waits until it can acquire this many permits together. If the semaphore has fewer in total, or {@link #init} was
+     * never called, the method logs a warning and waits until the number is raised.
      */
     public Permit acquire(int permits) throws InterruptedException {
         return acquire(permits, Patience.endless()).orElseThrow();
     }
 
-    /** As {@link #acquire(int)}, waiting at most so long; empty if they were not to be had in that time. */
+    /** Like {@link #acquire(int)}, but returns empty if the permits are not acquired within the timeout. */
     public Optional<Permit> tryAcquire(int permits, Duration timeout) throws InterruptedException {
         return acquire(permits, Patience.of(timeout));
     }
 
     private Optional<Permit> acquire(int permits, Patience patience) throws InterruptedException {
         if (permits < 1) {
-            throw new InvalidArgumentException("permits", "must be above 0, is " + permits);
+            throw new InvalidArgumentException("permits", "must be positive, is " + permits);
         }
         Line.Wait untilItFits = place -> new Watching(
                         line.db(), KeyRange.prefix(name + "/"), "semaphore " + name, this::frees, place::isAlive)
@@ -101,12 +100,12 @@ public final class Semaphore {
         return line.joinAndWait(untilItFits, number(permits), patience).map(place -> new Permit(place, permits));
     }
 
-    /** Who joins takes nothing away; who goes may, and so may another number of permits. */
+    /** Only a departure or a change to the total can free permits; an arrival cannot. */
     private boolean frees(Event event) {
         return !event.isPut() || event.key().equals(total);
     }
 
-    /** There is enough for the one of that place, who wants so many, and all before it. */
+    /** Checks whether there are enough permits for this waiter and all those ahead of it. */
     private Optional<Boolean> fits(RangeResult now, long revision, int permits) {
         long wanted = 0;
         long all = 0;
@@ -121,7 +120,7 @@ public final class Semaphore {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "semaphore '" + name + "' has " + all + " permits, and " + permits
-                            + " are wanted: that waits until init or set gives it more");
+                            + " are wanted: the call waits until init or set raises the number");
         }
         return wanted <= all ? Optional.of(true) : Optional.empty();
     }

@@ -3,14 +3,14 @@ package io.ratiskv.client.recipes;
 import io.ratiskv.client.Bytes;
 
 /**
- * One process that offers a service.
+ * A process that provides a service.
  *
- * @param id its name among those that offer the same
- * @param payload what it publishes: where to reach it
- * @param since revision at which it came
+ * @param id its name among the instances of the service
+ * @param payload the data that it publishes, such as its address
+ * @param since the revision at which it registered
  */
 public record ServiceInstance(String service, String id, Bytes payload, long since) {
-    /** The payload read as UTF-8. */
+    /** Returns the payload decoded as UTF-8. */
     public String payloadText() {
         return payload.utf8();
     }

@@ -14,21 +14,23 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Who offers what, and is well: an instance is listed for as long as its process keeps its lease alive.
+ * A registry for service discovery. An instance is listed for as long as its process keeps its lease alive.
  *
- * <p><b>Guarantee.</b> {@link #lookup} is linearizable. Subscribers receive the members as they are now, and then as
- * often as they change, in order; if they change fast, or the subscriber is slow, some states may be left out, never
- * the last.
+ * <p><b>Guarantee.</b> {@link #lookup} is linearizable. A subscriber receives the current instances and then every
+ * change, in order. If instances change quickly or the subscriber is slow, it may miss some states, but never the
+ * latest.
  *
- * <p><b>If an instance pauses</b> or is cut off for longer than its lease is valid, it is taken out, and comes back by
- * itself. One that hangs without pausing is listed: check what it can do, and close its registration when it cannot.
+ * <p><b>If an instance pauses</b> or is cut off until its lease expires, it is removed, and registers again
+ * automatically when it recovers. An instance whose application hangs while its client keeps running stays listed, so
+ * check the application's health and close the registration when it is unhealthy.
  *
- * <p><b>Keys.</b> {@code NAME/SERVICE/ID}, with the payload as value. An instance that registers under an id that is
- * taken replaces it: what is newer is right, as after a restart. Ids may hold slashes, so name no registry like another
- * one's service ({@code apps/shop} next to {@code apps} with a service {@code shop}): its instances would be listed
- * there.
+ * <p><b>Keys.</b> {@code NAME/SERVICE/ID}, with the payload as the value. An instance that registers under an id in use
+ * replaces the older instance, as is needed after a restart. Ids may contain slashes, so do not name a registry after a
+ * service of another registry: the instances of a registry {@code apps/shop} would be listed under the service
+ * {@code shop} of the registry {@code apps}.
  *
- * <p><b>Bounds.</b> An instance is a lease and a key; a subscriber is a watch and holds all instances of its service.
+ * <p><b>Limits.</b> An instance uses a lease and a key. A subscriber uses a watch, and holds all instances of its
+ * service in memory.
  */
 public final class ServiceRegistry {
     private final KvClient db;
@@ -42,15 +44,15 @@ public final class ServiceRegistry {
     }
 
     /**
-     * The registry of that name; touches no network.
+     * Returns the named registry, without contacting the cluster.
      *
-     * @param ttl how long an instance that has crashed stays listed
+     * @param ttl how long a crashed instance stays listed
      */
     public static ServiceRegistry of(KvClient db, String name, Duration ttl) {
         return new ServiceRegistry(db, Line.checkedName(name), ttl);
     }
 
-    /** Lists an instance from now on. Close what is answered to take it out. */
+    /** Registers an instance. Close the returned registration to remove it. */
     public Registration register(String service, String id, String payload) {
         return register(service, id, Bytes.of(payload));
     }
@@ -59,7 +61,7 @@ public final class ServiceRegistry {
         return Registration.open(db, Bytes.of(prefix(service) + Line.checkedName(id)), ttl, payload);
     }
 
-    /** Those who offer it now, by id. */
+    /** Returns the current instances of a service, sorted by id. */
     public List<ServiceInstance> lookup(String service) {
         return instances(
                 service,
@@ -67,7 +69,10 @@ public final class ServiceRegistry {
                         .entries());
     }
 
-    /** Reports all who offer it, now and whenever that changes. Close what is returned. */
+    /**
+     * Reports the current instances of a service and every change to {@code observer}. The caller must close the
+     * handle.
+     */
     public WatchHandle subscribe(String service, Observer<List<ServiceInstance>> observer) {
         return Mirror.open(
                 db,

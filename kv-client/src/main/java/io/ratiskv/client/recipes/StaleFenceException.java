@@ -1,6 +1,6 @@
 package io.ratiskv.client.recipes;
 
-/** A greater fence than this one was seen: whoever writes with it holds its lock no more. */
+/** Thrown when a resource has seen a greater fencing token, which means that the caller no longer holds its lock. */
 public final class StaleFenceException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -19,12 +19,12 @@ public final class StaleFenceException extends RuntimeException {
         return resource;
     }
 
-    /** The one that was refused. */
+    /** Returns the rejected token. */
     public long token() {
         return token;
     }
 
-    /** The greatest one seen. */
+    /** Returns the greatest token that the resource has seen. */
     public long newest() {
         return newest;
     }

@@ -1,6 +1,6 @@
 package io.ratiskv.client.recipes;
 
-/** A step arrives after it was undone: it must not happen any more, and nothing was done. */
+/** Thrown when a step arrives after it was undone. The step must not run, and nothing was changed. */
 public final class TooLateException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -11,7 +11,7 @@ public final class TooLateException extends RuntimeException {
         this.key = key;
     }
 
-    /** Of the step. */
+    /** Returns the key of the step. */
     public String key() {
         return key;
     }

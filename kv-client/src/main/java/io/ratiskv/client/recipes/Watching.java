@@ -15,16 +15,16 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Looks at a range until it is as wanted; between two looks waits for it to change.
+ * Reads a range repeatedly until a condition holds, and waits on a watch between the reads.
  *
- * @param matters whether a change is worth another look
- * @param goesOn whether to wait at all: false once one's own lease has ended
+ * @param matters whether a change requires another read
+ * @param goesOn whether to keep waiting; false once the caller's own lease has ended
  */
 record Watching(KvClient db, KeyRange keys, String name, Predicate<Event> matters, BooleanSupplier goesOn) {
 
     /**
-     * What {@code decide} answers of the newest state, once it answers; empty if patience or its lease ends before. It may
-     * write, if that may be repeated.
+     * Returns the first non-empty result of {@code decide} for the latest state; empty if the deadline passes or the
+     * lease ends first. The function may make idempotent writes.
      */
     <T> Optional<T> until(Function<RangeResult, Optional<T>> decide, Patience patience) throws InterruptedException {
         while (true) {

@@ -1,24 +1,23 @@
 /**
- * Ways for processes to act together, made of keys, leases, watches and transactions; with nothing but the public API of
- * the client. Read {@link io.ratiskv.client.recipes.FencedLock} first.
+ * Coordination recipes: locks, leader election, semaphores, barriers, counters and service discovery. They are built
+ * from keys, leases, watches and transactions, and use only the client's public API. Start with
+ * {@link io.ratiskv.client.recipes.FencedLock}.
  *
- * <p>What all of them rely on: a process holds something through a key that hangs on a lease; it knows by its own
- * monotonic clock until when that lease is certainly valid, and stops believing then, before the store lets somebody
- * else in. A process that is paused cannot know that its time has passed. Whatever it does before it finds out can be
- * kept from having an effect by a fence alone: the create revision of the holder's key, which is greater than that of
- * every holder before. The store checks fences itself below prefixes that are protected ({@code admin.protect});
- * outside of it {@link io.ratiskv.client.recipes.JdbcFence} does.
+ * <p>A process holds a lock or a similar resource through a key that is attached to a lease. By its own monotonic clock
+ * it knows how long the lease is guaranteed to be valid, and it stops acting as the holder before the store admits
+ * another process. A paused process cannot notice that this time has passed, so only a fencing token can stop its late
+ * writes. The token is the create revision of the holder's key, which is greater than that of every earlier holder. The
+ * store checks tokens in protected ranges ({@code admin.protect}), and {@link io.ratiskv.client.recipes.JdbcFence}
+ * checks them in relational databases.
  *
- * <p>Invariant: who waits takes no turn of somebody who came earlier, and waits by watch, not by asking again; every key
- * that stands for a process hangs on a lease of that process; names of different recipes must differ, for all keys of
- * one begin with its name and a slash.
+ * <p>Invariant: waiters are served in order of arrival, and wait on a watch instead of polling. Every key that
+ * represents a process is attached to a lease of that process. Different recipes need different names, because the keys
+ * of a recipe start with its name and a slash.
  *
- * <p>Methods that throw {@link java.lang.InterruptedException} throw it whatever they were at, a question to the store
- * included, and have given up their place by then. While the store does not answer, who waits keeps its place for as
- * long as its lease is certainly valid, and asks again; who has no place yet, or whose time is over, gets the failure
- * that the client would give ({@link io.ratiskv.client.UnavailableException}).
- *
- * <p>Never here: anything that is not public in {@code io.ratiskv.client}.
+ * <p>A method that declares {@link java.lang.InterruptedException} throws it at any stage, even during a call to the
+ * store, and leaves the wait queue first. While the store does not respond, a waiter retries and keeps its position for
+ * as long as its lease is guaranteed to be valid. A caller that has not joined the queue yet, or whose timeout has
+ * expired, gets the client's {@link io.ratiskv.client.UnavailableException}.
  */
 @NullMarked
 package io.ratiskv.client.recipes;
