@@ -159,6 +159,11 @@
             <dependencies>
                 <!-- Where data of tests is. -->
                 <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+                <!-- The in-memory store. -->
+                <dependency>
+                    <groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>
+                    <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+                </dependency>
                 <!-- A real PostgreSQL for 'kvctl tx recover'. -->
                 <dependency>
                     <groupId>io.ratiskv</groupId><artifactId>kv-transactions</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>

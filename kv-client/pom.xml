@@ -48,6 +48,16 @@
                         </manifestEntries>
                     </archive>
                 </configuration>
+                <executions>
+                    <execution>
+                        <!-- The in-memory store, for the tests of other modules. -->
+                        <phase>${test-jar.phase}</phase>
+                        <goals><goal>test-jar</goal></goals>
+                        <configuration>
+                            <includes><include>io/ratiskv/client/memory/**</include></includes>
+                        </configuration>
+                    </execution>
+                </executions>
             </plugin>
             <!-- Netty, protobuf, Caffeine and the wire's generated classes travel inside under names of their own, so that an application may
                  have any version of them. The API shows none of their types. -->

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.UnavailableException;
+import io.ratiskv.client.memory.MemoryKv;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,18 +5,16 @@ import io.ratiskv.client.AsyncAdmin;
 import io.ratiskv.client.AsyncKvClient;
 import io.ratiskv.client.Member;
 import io.ratiskv.client.MemberRole;
-import io.ratiskv.client.MemberSpace;
 import io.ratiskv.client.MemberStatus;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.UnavailableException;
-import java.lang.reflect.Proxy;
-import java.time.Duration;
+import io.ratiskv.client.memory.MemoryAdmin;
+import io.ratiskv.client.memory.MemoryKv;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /** Members n1, n2 and so on at the ports from 7101, each with a role, or with a reason why it does not answer. */
 public final class FakeMembers extends MemoryKv {
@@ -50,25 +48,16 @@ public final class FakeMembers extends MemoryKv {
 
     @Override
     public AsyncKvClient async() {
-        AsyncAdmin admin = answering(AsyncAdmin.class, "status", this::statusOf);
-        return answering(AsyncKvClient.class, "admin", nothing -> admin);
+        AsyncAdmin admin = only(AsyncAdmin.class, "status", arguments -> statusOf((String) arguments[0]));
+        return only(AsyncKvClient.class, "admin", nothing -> admin);
     }
 
     @Override
     public Admin admin() {
-        return answering(Admin.class, "snapshot", endpoint -> {
-            snapshots.add(endpoint);
+        return only(Admin.class, "snapshot", arguments -> {
+            snapshots.add((String) arguments[0]);
             return 40L + snapshots.size();
         });
-    }
-
-    private static <T> T answering(Class<T> type, String question, Function<String, Object> answer) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
-            if (!method.getName().equals(question)) {
-                throw new UnsupportedOperationException(method.getName());
-            }
-            return answer.apply(args == null ? "" : (String) args[0]);
-        }));
     }
 
     private CompletableFuture<MemberStatus> statusOf(String endpoint) {
@@ -88,27 +77,6 @@ public final class FakeMembers extends MemoryKv {
                 .findFirst()
                 .orElseThrow()
                 .id();
-        return CompletableFuture.completedFuture(new MemberStatus(
-                "c",
-                id,
-                "0.1.0",
-                role,
-                3,
-                leader,
-                10,
-                10,
-                7,
-                1,
-                0,
-                0,
-                0,
-                0,
-                Duration.ZERO,
-                Duration.ZERO,
-                Duration.ZERO,
-                Duration.ZERO,
-                members,
-                List.of(),
-                new MemberSpace(MemberSpace.Level.ROOMY, MemberSpace.Level.ROOMY, 0, 0, 0, 0)));
+        return CompletableFuture.completedFuture(MemoryAdmin.status(id, role, leader, members));
     }
 }

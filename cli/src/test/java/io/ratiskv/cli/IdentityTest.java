@@ -7,6 +7,7 @@ import io.ratiskv.cli.session.Access;
 import io.ratiskv.cli.session.PasswordLogin;
 import io.ratiskv.cli.session.SharedClient;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.memory.MemoryKv;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.cli.session.Console;
 import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.client.memory.MemoryKv;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,14 +33,14 @@ final class LeaseKeepAliveTest {
         db.leases().grantOnce(Duration.ofSeconds(2), 5);
         CompletableFuture<Integer> run = keepAlive();
         await().until(() -> answers() >= 1);
-        leases().unreachable = true;
-        await().until(() -> err.toString(UTF_8).contains("lease 5 is at risk: nobody answers"));
+        db.cut(true);
+        await().until(() -> err.toString(UTF_8).contains("lease 5 is at risk: no member responds"));
         long before = answers();
-        leases().unreachable = false;
+        db.cut(false);
         await().until(() -> answers() > before);
         assertThat(run).isNotDone();
 
-        leases().unreachable = true;
+        db.cut(true);
         assertThat(run.join()).isEqualTo(ExitCode.LOST);
         assertThat(err.toString(UTF_8)).contains("lease 5 is lost: the cluster did not respond for 2");
     }
@@ -55,9 +56,5 @@ final class LeaseKeepAliveTest {
 
     private long answers() {
         return out.toString(UTF_8).lines().count();
-    }
-
-    private MemoryLeases leases() {
-        return (MemoryLeases) db.leases();
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
+import io.ratiskv.client.memory.MemoryKv;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -57,7 +57,7 @@ class SnapshotIT {
                         .expect(0)
                         .out())
                 .startsWith("good: ");
-        assertThat(kvctl.here("snapshot", "save", file).expect(6).err()).contains("never written over");
+        assertThat(kvctl.here("snapshot", "save", file).expect(6).err()).contains("never overwrites");
 
         refusals(file);
 

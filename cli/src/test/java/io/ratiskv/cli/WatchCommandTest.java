@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.cli.session.Console;
+import io.ratiskv.client.Delete;
+import io.ratiskv.client.Put;
+import io.ratiskv.client.Txn;
+import io.ratiskv.client.memory.MemoryKv;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -47,9 +51,9 @@ final class WatchCommandTest {
 
     @Test
     void behind_compaction_the_state_is_shown_with_what_is_gone() {
-        db.put("k1", "1");
-        db.put("k1", "2");
-        db.compact(3);
+        db.put("gone", "1");
+        db.txn(Txn.of(Delete.key("gone"), Put.of("k1", "2")));
+        db.store().compact();
         CompletableFuture<Integer> run = kvctl("watch", "--all", "--from-revision", "2", "--events", "1");
         await().until(() -> out.toString(UTF_8).contains("gone"));
         db.put("k1", "3");

@@ -13,8 +13,8 @@ import io.ratiskv.client.MemberSpace;
 import io.ratiskv.client.MemberStatus;
 import io.ratiskv.client.WatchList;
 import io.ratiskv.client.WatchStatus;
+import io.ratiskv.client.memory.MemoryKv;
 import java.io.ByteArrayOutputStream;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,22 +37,14 @@ final class WatchListTest {
     private static final class Crowded extends MemoryKv {
         @Override
         public AsyncKvClient async() {
-            AsyncAdmin admin = only(AsyncAdmin.class, "status", CompletableFuture.completedFuture(status()));
-            return only(AsyncKvClient.class, "admin", admin);
+            AsyncAdmin admin =
+                    only(AsyncAdmin.class, "status", arguments -> CompletableFuture.completedFuture(status()));
+            return only(AsyncKvClient.class, "admin", arguments -> admin);
         }
 
         @Override
         public Admin admin() {
-            return only(Admin.class, "watches", new WatchList(List.of(WATCH), 2));
-        }
-
-        /** Answers one question alone. */
-        private static <T> T only(Class<T> type, String question, Object answer) {
-            return type.cast(
-                    Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
-                        assertThat(method.getName()).isEqualTo(question);
-                        return answer;
-                    }));
+            return only(Admin.class, "watches", arguments -> new WatchList(List.of(WATCH), 2));
         }
 
         private static MemberStatus status() {

@@ -52,7 +52,7 @@ class BackupTest {
             throws IOException {
         member.script(request -> request.hasBackup()
                         && request.getBackup().hasOpen()
-                        && reported.stream().noneMatch(what -> what.contains("still makes a copy"))
+                        && reported.stream().noneMatch(what -> what.contains("is still preparing a copy"))
                 ? Action.LOSE_REQUEST
                 : BackupTest::answered);
         Path file = directory.resolve("b");
@@ -139,7 +139,7 @@ class BackupTest {
         Path file = Files.writeString(directory.resolve("b"), "mine");
         try (KvClient db = client()) {
             assertThatThrownBy(() -> db.admin().backup(file, member.address(), this::report))
-                    .hasMessageContaining("never written over");
+                    .hasMessageContaining("never overwrites");
         }
         assertThat(file).hasContent("mine");
         assertThat(requests()).isEmpty();

@@ -3,7 +3,6 @@ package io.ratiskv.cli.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ratiskv.cli.MemoryKv;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.PermissionDeniedException;
@@ -13,6 +12,7 @@ import io.ratiskv.client.RequestId;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
 import io.ratiskv.client.UnavailableException;
+import io.ratiskv.client.memory.MemoryKv;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

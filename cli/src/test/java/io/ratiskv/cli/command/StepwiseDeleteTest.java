@@ -3,7 +3,6 @@ package io.ratiskv.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ratiskv.cli.MemoryKv;
 import io.ratiskv.cli.TestConsole;
 import io.ratiskv.cli.session.Console;
 import io.ratiskv.cli.session.PartlyDoneException;
@@ -12,6 +11,7 @@ import io.ratiskv.client.DeleteResult;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.UnavailableException;
+import io.ratiskv.client.memory.MemoryKv;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ final class StepwiseDeleteTest {
 
     @Test
     void a_larger_range_goes_in_steps_and_the_user_is_informed() {
-        db.deletesAtMost(7);
+        db.store().deletesAtMost(7);
         assertThat(new StepwiseDelete(db, console).run(Delete.prefix("job/")).deleted())
                 .isEqualTo(100);
         assertThat(db.get("job/0")).isEmpty();
@@ -60,7 +60,7 @@ final class StepwiseDeleteTest {
             public synchronized DeleteResult delete(Delete delete) {
                 boolean touchesDense =
                         get("a/0").isPresent() || get("a/" + (dense - 1)).isPresent();
-                deletesAtMost(touchesDense ? 1 : many / 2);
+                store().deletesAtMost(touchesDense ? 1 : many / 2);
                 steps.incrementAndGet();
                 return super.delete(delete);
             }
@@ -94,7 +94,7 @@ final class StepwiseDeleteTest {
         for (int i = 0; i < 100; i++) {
             failing.put("job/" + i, "x");
         }
-        failing.deletesAtMost(7);
+        failing.store().deletesAtMost(7);
         assertThatThrownBy(() -> new StepwiseDelete(failing, console).run(Delete.prefix("job/")))
                 .isInstanceOf(PartlyDoneException.class)
                 .hasMessageMatching("[1-9][0-9]* keys were deleted before this failed: no leader");
@@ -102,7 +102,7 @@ final class StepwiseDeleteTest {
 
     @Test
     void what_was_deleted_is_not_answered_in_pieces() {
-        db.deletesAtMost(7);
+        db.store().deletesAtMost(7);
         Delete delete = Delete.prefix("job/").returningPrevious();
         assertThatThrownBy(() -> new StepwiseDelete(db, console).run(delete)).isInstanceOf(TooLargeException.class);
         assertThat(db.get("job/0")).isPresent();

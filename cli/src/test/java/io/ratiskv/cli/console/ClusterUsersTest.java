@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ratiskv.cli.MemoryKv;
 import io.ratiskv.cli.console.api.Form;
 import io.ratiskv.cli.console.api.Refused;
 import io.ratiskv.cli.console.http.WebRequest;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.memory.MemoryKv;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

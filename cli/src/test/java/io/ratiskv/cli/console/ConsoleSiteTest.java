@@ -3,10 +3,10 @@ package io.ratiskv.cli.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ratiskv.cli.MemoryKv;
 import io.ratiskv.cli.console.http.WebAnswer;
 import io.ratiskv.cli.console.http.WebRequest;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.client.memory.MemoryKv;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -2,7 +2,6 @@ package io.ratiskv.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ratiskv.cli.MemoryKv;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.PermissionDeniedException;
@@ -11,6 +10,7 @@ import io.ratiskv.client.Queues;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.TooLargeException;
+import io.ratiskv.client.memory.MemoryKv;
 import java.io.IOException;
 import java.net.CookieManager;
 import java.net.URI;

@@ -3,12 +3,12 @@ package io.ratiskv.cli.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ratiskv.cli.MemoryKv;
 import io.ratiskv.cli.text.JsonValue;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
+import io.ratiskv.client.memory.MemoryKv;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

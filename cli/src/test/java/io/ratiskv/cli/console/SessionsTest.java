@@ -2,10 +2,10 @@ package io.ratiskv.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ratiskv.cli.MemoryKv;
 import io.ratiskv.cli.console.api.ClusterView;
 import io.ratiskv.cli.console.api.Elections;
 import io.ratiskv.cli.console.http.WebRequest;
+import io.ratiskv.client.memory.MemoryKv;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

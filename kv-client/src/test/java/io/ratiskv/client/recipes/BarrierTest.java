@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ratiskv.client.MemoryClient;
-import io.ratiskv.client.MemoryDb;
+import io.ratiskv.client.memory.MemoryKv;
+import io.ratiskv.client.memory.MemoryStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,11 +17,11 @@ class BarrierTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration SOON = Duration.ofMillis(30);
 
-    private final MemoryDb db = new MemoryDb();
-    private final MemoryClient alice = db.client("alice");
-    private final MemoryClient bob = db.client("bob");
+    private final MemoryStore db = new MemoryStore();
+    private final MemoryKv alice = db.client("alice");
+    private final MemoryKv bob = db.client("bob");
 
-    private DoubleBarrier barrier(MemoryClient client) {
+    private DoubleBarrier barrier(MemoryKv client) {
         return DoubleBarrier.of(client, "barriers/a", 2, TTL);
     }
 
@@ -113,7 +113,7 @@ class BarrierTest {
         await().until(() -> db.openWatches().size() == 1);
         alice.pause();
         db.pass(TTL);
-        alice.goOn();
+        alice.resume();
         await().until(() -> db.leases().size() == 1);
         barrier(bob).enter();
         assertThat(first.join()).isTrue();

@@ -9,10 +9,10 @@ import io.ratiskv.client.FenceException;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.Lease;
-import io.ratiskv.client.MemoryClient;
-import io.ratiskv.client.MemoryDb;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.UnavailableException;
+import io.ratiskv.client.memory.MemoryKv;
+import io.ratiskv.client.memory.MemoryStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 
 class FencedLockTest {
     private static final Duration TTL = Duration.ofSeconds(10);
-    private final MemoryDb db = new MemoryDb();
-    private final MemoryClient alice = db.client("alice");
-    private final MemoryClient bob = db.client("bob");
+    private final MemoryStore db = new MemoryStore();
+    private final MemoryKv alice = db.client("alice");
+    private final MemoryKv bob = db.client("bob");
     private final FencedLock alices = FencedLock.of(alice, "locks/a", TTL);
     private final FencedLock bobs = FencedLock.of(bob, "locks/a", TTL);
 
@@ -219,7 +219,7 @@ class FencedLockTest {
         assertThatThrownBy(alices::lockAndGetFence)
                 .isInstanceOf(LockLostException.class)
                 .hasMessageContaining("'locks/a'");
-        alice.goOn();
+        alice.resume();
         alices.unlock();
         assertThat(bob.get("data/x").orElseThrow().valueText()).isEqualTo("bob");
         assertThat(bobs.isHeld()).isTrue();
@@ -243,7 +243,7 @@ class FencedLockTest {
     @Test
     void a_waiter_that_paused_too_long_takes_the_last_place() throws Exception {
         alices.lockAndGetFence();
-        MemoryClient carol = db.client("carol");
+        MemoryKv carol = db.client("carol");
         CompletableFuture<Long> paused = Elsewhere.run(FencedLock.of(carol, "locks/a", TTL)::lockAndGetFence);
         awaitWaiters(1);
         CompletableFuture<Long> patient = Elsewhere.run(bobs::lockAndGetFence);
@@ -252,7 +252,7 @@ class FencedLockTest {
         db.pass(TTL);
         alices.unlock();
         long second = patient.join();
-        carol.goOn();
+        carol.resume();
         await().until(() -> alice.range(Range.prefix("locks/a/q/")).entries().size() == 2);
         assertThat(paused).isNotDone();
         db.endLease(alice.range(Range.prefix("locks/a/q/")).entries().get(0).lease());

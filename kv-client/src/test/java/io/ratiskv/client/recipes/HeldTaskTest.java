@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Lease;
-import io.ratiskv.client.MemoryClient;
-import io.ratiskv.client.MemoryDb;
+import io.ratiskv.client.memory.MemoryKv;
+import io.ratiskv.client.memory.MemoryStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 /** Tasks that run while a lock is held. */
 class HeldTaskTest {
     private static final Duration TTL = Duration.ofSeconds(10);
-    private final MemoryDb db = new MemoryDb();
-    private final MemoryClient alice = db.client("alice");
+    private final MemoryStore db = new MemoryStore();
+    private final MemoryKv alice = db.client("alice");
     private final FencedLock alices = FencedLock.of(alice, "locks/a", TTL);
 
     @Test

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Lease;
-import io.ratiskv.client.MemoryClient;
-import io.ratiskv.client.MemoryDb;
 import io.ratiskv.client.WatchHandle;
+import io.ratiskv.client.memory.MemoryKv;
+import io.ratiskv.client.memory.MemoryStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 class LeaderElectionTest {
     private static final Duration TTL = Duration.ofSeconds(10);
 
-    private final MemoryDb db = new MemoryDb();
-    private final MemoryClient alice = db.client("alice");
+    private final MemoryStore db = new MemoryStore();
+    private final MemoryKv alice = db.client("alice");
     private final LeaderElection alices = LeaderElection.of(alice, "elections/a", TTL);
     private final LeaderElection bobs = LeaderElection.of(db.client("bob"), "elections/a", TTL);
 
@@ -50,7 +50,7 @@ class LeaderElectionTest {
         assertThat(next.join().isLeader()).isTrue();
         assertThat(first.isLeader()).isFalse();
         assertThat(first.remaining()).isZero();
-        alice.goOn();
+        alice.resume();
         assertThat(states).containsExactly(Lease.State.ALIVE, Lease.State.LOST);
     }
 

@@ -3,8 +3,8 @@ package io.ratiskv.client.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.Bytes;
-import io.ratiskv.client.MemoryClient;
-import io.ratiskv.client.MemoryDb;
+import io.ratiskv.client.memory.MemoryKv;
+import io.ratiskv.client.memory.MemoryStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -73,8 +73,8 @@ class LinePropertyTest {
     @Property(tries = 400)
     void at_most_one_holds_it_and_turns_are_taken_in_order(@ForAll("schedules") List<Step> schedule)
             throws InterruptedException {
-        MemoryDb db = new MemoryDb();
-        List<MemoryClient> clients = new ArrayList<>();
+        MemoryStore db = new MemoryStore();
+        List<MemoryKv> clients = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(db.client("client-" + i));
         }
@@ -84,7 +84,7 @@ class LinePropertyTest {
         long newestFence = 0;
         for (Step step : schedule) {
             int who = step.client();
-            MemoryClient client = clients.get(who);
+            MemoryKv client = clients.get(who);
             boolean acts = !still.contains(who) && !cut.contains(who);
             switch (step.what()) {
                 case JOIN -> {
@@ -118,7 +118,7 @@ class LinePropertyTest {
                 }
                 case GO_ON -> {
                     still.remove(who);
-                    client.goOn();
+                    client.resume();
                 }
                 case CUT -> {
                     cut.add(who);

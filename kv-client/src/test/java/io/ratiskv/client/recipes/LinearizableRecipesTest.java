@@ -6,8 +6,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Consistency;
 import io.ratiskv.client.KvClient;
-import io.ratiskv.client.MemoryClient;
-import io.ratiskv.client.MemoryDb;
+import io.ratiskv.client.memory.MemoryKv;
+import io.ratiskv.client.memory.MemoryStore;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -23,8 +23,8 @@ class LinearizableRecipesTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration SOON = Duration.ofMillis(30);
 
-    private final MemoryDb db = new MemoryDb();
-    private final MemoryClient local = db.client("local", Consistency.LOCAL);
+    private final MemoryStore db = new MemoryStore();
+    private final MemoryKv local = db.client("local", Consistency.LOCAL);
 
     /** Everything that one recipe asks the store. */
     interface Use {

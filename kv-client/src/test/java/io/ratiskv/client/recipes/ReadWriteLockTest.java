@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ratiskv.client.MemoryClient;
-import io.ratiskv.client.MemoryDb;
+import io.ratiskv.client.memory.MemoryKv;
+import io.ratiskv.client.memory.MemoryStore;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 class ReadWriteLockTest {
     private static final Duration TTL = Duration.ofSeconds(10);
 
-    private final MemoryDb db = new MemoryDb();
-    private final MemoryClient alice = db.client("alice");
+    private final MemoryStore db = new MemoryStore();
+    private final MemoryKv alice = db.client("alice");
     private final ReadWriteLock alices = ReadWriteLock.of(alice, "locks/rw", TTL);
     private final ReadWriteLock bobs = ReadWriteLock.of(db.client("bob"), "locks/rw", TTL);
 

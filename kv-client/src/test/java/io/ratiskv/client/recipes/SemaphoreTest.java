@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.Lease;
-import io.ratiskv.client.MemoryClient;
-import io.ratiskv.client.MemoryDb;
+import io.ratiskv.client.memory.MemoryKv;
+import io.ratiskv.client.memory.MemoryStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +21,8 @@ class SemaphoreTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration SOON = Duration.ofMillis(30);
 
-    private final MemoryDb db = new MemoryDb();
-    private final MemoryClient alice = db.client("alice");
+    private final MemoryStore db = new MemoryStore();
+    private final MemoryKv alice = db.client("alice");
     private final Semaphore alices = Semaphore.of(alice, "limits/a", TTL);
     private final Semaphore bobs = Semaphore.of(db.client("bob"), "limits/a", TTL);
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Bytes;
-import io.ratiskv.client.MemoryClient;
-import io.ratiskv.client.MemoryDb;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.WatchHandle;
+import io.ratiskv.client.memory.MemoryKv;
+import io.ratiskv.client.memory.MemoryStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 class ServiceRegistryTest {
     private static final Duration TTL = Duration.ofSeconds(10);
 
-    private final MemoryDb db = new MemoryDb();
-    private final MemoryClient alice = db.client("alice");
-    private final MemoryClient bob = db.client("bob");
+    private final MemoryStore db = new MemoryStore();
+    private final MemoryKv alice = db.client("alice");
+    private final MemoryKv bob = db.client("bob");
     private final ServiceRegistry alices = ServiceRegistry.of(alice, "services", TTL);
     private final ServiceRegistry bobs = ServiceRegistry.of(bob, "services", TTL);
 
@@ -57,7 +57,7 @@ class ServiceRegistryTest {
                 .join()));
         alice.pause();
         db.pass(TTL.multipliedBy(2));
-        alice.goOn();
+        alice.resume();
         assertThat(listed()).containsExactly("s1=a");
         assertThat(seen).as("looked while the store was asked").containsExactly(false);
     }
@@ -68,7 +68,7 @@ class ServiceRegistryTest {
         alice.pause();
         db.pass(TTL.multipliedBy(2));
         assertThat(one.isRegistered()).isFalse();
-        alice.goOn();
+        alice.resume();
         await().until(() -> listed().equals(List.of("s1=a")));
         assertThat(one.isRegistered()).isTrue();
         one.close();
@@ -105,7 +105,7 @@ class ServiceRegistryTest {
         alice.pause();
         db.pass(TTL);
         Registration next = bobs.register("shop", "s1", "new");
-        alice.goOn();
+        alice.resume();
         db.pass(TTL.dividedBy(2));
         assertThat(listed()).containsExactly("s1=new");
         old.update(Bytes.of("older"));

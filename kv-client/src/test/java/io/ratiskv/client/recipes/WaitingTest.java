@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.Bytes;
-import io.ratiskv.client.MemoryClient;
-import io.ratiskv.client.MemoryDb;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.UnavailableException;
+import io.ratiskv.client.memory.MemoryKv;
+import io.ratiskv.client.memory.MemoryStore;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -22,9 +22,9 @@ class WaitingTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    private final MemoryDb db = new MemoryDb();
-    private final MemoryClient alice = db.client("alice");
-    private final MemoryClient bob = db.client("bob");
+    private final MemoryStore db = new MemoryStore();
+    private final MemoryKv alice = db.client("alice");
+    private final MemoryKv bob = db.client("bob");
     private final FencedLock alices = FencedLock.of(alice, "locks/a", TTL);
     private final FencedLock bobs = FencedLock.of(bob, "locks/a", TTL);
 

@@ -2,12 +2,12 @@ package io.ratiskv.cli.console.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ratiskv.cli.MemoryKv;
 import io.ratiskv.cli.text.JsonValue;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.memory.MemoryKv;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

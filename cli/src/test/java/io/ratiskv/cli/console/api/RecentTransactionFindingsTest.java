@@ -2,10 +2,10 @@ package io.ratiskv.cli.console.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ratiskv.cli.MemoryKv;
 import io.ratiskv.client.PermissionDeniedException;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.memory.MemoryKv;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

@@ -1,12 +1,15 @@
-package io.ratiskv.client;
+package io.ratiskv.client.memory;
 
+import io.ratiskv.client.Lease;
+import io.ratiskv.client.LeaseInfo;
+import io.ratiskv.client.Leases;
 import io.ratiskv.client.connection.LeaseRef;
 import io.ratiskv.client.internal.lease.ClientLeases;
 import java.time.Duration;
 import java.util.List;
 
-/** Leases of a {@link MemoryDb}, as one process asks for them. */
-record MemoryLeases(MemoryDb db, MemoryMachine machine) implements Leases {
+/** The leases of a {@link MemoryStore}, for one process. */
+record MemoryLeases(MemoryStore store, MemoryProcess process) implements Leases {
     @Override
     public Lease grant(Duration ttl) {
         return keep(grantOnce(ttl), ttl);
@@ -18,7 +21,7 @@ record MemoryLeases(MemoryDb db, MemoryMachine machine) implements Leases {
     }
 
     private Lease keep(long id, Duration ttl) {
-        return machine.keeper().keep(LeaseRef.any(id), ttl, db.nanoTime());
+        return process.keeper.keep(LeaseRef.any(id), ttl, store.nanoTime());
     }
 
     @Override
@@ -28,31 +31,31 @@ record MemoryLeases(MemoryDb db, MemoryMachine machine) implements Leases {
 
     @Override
     public long grantOnce(Duration ttl, long id) {
-        machine.check();
-        machine.grants();
-        return db.grant(ttl, id);
+        process.check();
+        process.onGrant.run();
+        return store.grant(ttl, id);
     }
 
     @Override
     public Duration keepAlive(long id) {
-        machine.check();
-        return ClientLeases.found(id, db.keepAlive(List.of(id)));
+        process.check();
+        return ClientLeases.found(id, List.of(store.keepAlive(id)));
     }
 
     @Override
     public long revoke(long id) {
-        machine.check();
-        return db.endLease(id);
+        process.check();
+        return store.revoke(id);
     }
 
     @Override
     public LeaseInfo timeToLive(long id, boolean withKeys) {
-        machine.check();
-        return db.info(id);
+        process.check();
+        return store.leaseInfo(id, withKeys);
     }
 
     @Override
     public List<LeaseInfo> list() {
-        return db.leases().stream().map(db::info).toList();
+        return store.leases().stream().map(id -> store.leaseInfo(id, false)).toList();
     }
 }

@@ -1,4 +1,4 @@
-package io.ratiskv.cli;
+package io.ratiskv.client.memory;
 
 import io.ratiskv.client.AccessControl;
 import io.ratiskv.client.AccessException;
@@ -23,10 +23,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/** Users and roles of a {@link MemoryKv}; a range is covered by a single grant or not at all. */
+/** The users and roles of a {@link MemoryStore}. A range is allowed only if a single grant covers it. */
 final class MemoryAccess implements AccessControl {
-    /** What the last command gave as a password. */
-    String password = "";
 
     private final Map<String, UserInfo> users = new TreeMap<>();
     private final Map<String, List<Grant>> roles = new TreeMap<>();
@@ -54,7 +52,6 @@ final class MemoryAccess implements AccessControl {
     @Override
     public void addUser(String name, Collection<String> itsRoles, String itsPassword) {
         add(name, itsRoles, true);
-        password = itsPassword;
     }
 
     private void add(String name, Collection<String> itsRoles, boolean hasPassword) {
@@ -104,7 +101,6 @@ final class MemoryAccess implements AccessControl {
     @Override
     public void setPassword(String name, String itsPassword) {
         put(new UserInfo(name, user(name).roles(), user(name).enabled(), true));
-        password = itsPassword;
     }
 
     @Override

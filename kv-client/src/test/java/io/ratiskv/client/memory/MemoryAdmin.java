@@ -1,78 +1,77 @@
-package io.ratiskv.cli;
+package io.ratiskv.client.memory;
 
 import io.ratiskv.client.Admin;
 import io.ratiskv.client.Backup;
 import io.ratiskv.client.BackupProgress;
-import io.ratiskv.client.Bytes;
 import io.ratiskv.client.CompactResult;
-import io.ratiskv.client.Fence;
-import io.ratiskv.client.FenceException;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Member;
+import io.ratiskv.client.MemberRole;
+import io.ratiskv.client.MemberSpace;
 import io.ratiskv.client.MemberStatus;
 import io.ratiskv.client.MembershipChange;
 import io.ratiskv.client.MembershipException;
 import io.ratiskv.client.MembershipProgress;
 import io.ratiskv.client.ProtectedRange;
 import io.ratiskv.client.StateHash;
+import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.WatchList;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Protected ranges and the configuration of a {@link MemoryKv}, which takes a change for new when it is asked first. */
-final class MemoryAdmin implements Admin {
-    private final Map<KeyRange, Long> ranges = new LinkedHashMap<>();
+/** The protected ranges and membership of a {@link MemoryStore}. A change counts as new on its first request. */
+public final class MemoryAdmin implements Admin {
+    private static final Member RESPONDING = new Member("n1", "127.0.0.1:7201", "127.0.0.1:7101");
+
+    private final MemoryStore store;
     private final Set<MembershipChange> changes = new HashSet<>();
     private final Set<MembershipChange> asked = new HashSet<>();
     private final Map<String, Member> members = new LinkedHashMap<>();
     private String leader = "n1";
 
-    String leader() {
-        return leader;
+    MemoryAdmin(MemoryStore store) {
+        this.store = store;
     }
 
-    /** Whether one who shows these fences may write the key. */
-    void check(Bytes key, List<Fence> shown) {
-        ranges.replaceAll((range, newest) -> {
-            if (!range.contains(key)) {
-                return newest;
-            }
-            long token = shown.stream()
-                    .filter(fence -> fence.range().isEmpty() || fence.range().equals(range.start()))
-                    .mapToLong(Fence::token)
-                    .max()
-                    .orElse(0);
-            if (token < Math.max(1, newest)) {
-                throw new FenceException(
-                        "'" + key + "' is protected, fence " + token + " is not enough",
-                        key,
-                        token == 0 ? 0 : newest,
-                        null);
-            }
-            return token;
-        });
+    /** Only the member n1 responds, as a follower. */
+    CompletableFuture<MemberStatus> statusLater(String endpoint) {
+        if (!endpoint.equals(RESPONDING.clientAddress())) {
+            List<UnavailableException.Tried> tried = List.of(new UnavailableException.Tried(endpoint, "no response"));
+            return CompletableFuture.failedFuture(new UnavailableException("the member does not respond", tried, null));
+        }
+        return CompletableFuture.completedFuture(
+                status(RESPONDING.id(), MemberRole.FOLLOWER, leader, List.of(RESPONDING)));
+    }
+
+    /** Returns the status of a healthy member, with arbitrary positions and statistics. */
+    public static MemberStatus status(String id, MemberRole role, String leader, List<Member> members) {
+        MemberSpace space = new MemberSpace(MemberSpace.Level.ROOMY, MemberSpace.Level.ROOMY, 0, 0, 0, 0);
+        Duration none = Duration.ZERO;
+        return new MemberStatus(
+                "c", id, "0.1.0", role, 3, leader, 10, 10, 7, 1, 0, 0, 0, 0, none, none, none, none, members, List.of(),
+                space);
     }
 
     @Override
     public boolean protect(KeyRange keys) {
-        return ranges.putIfAbsent(keys, 0L) == null;
+        return store.protect(keys);
     }
 
     @Override
     public boolean unprotect(KeyRange keys) {
-        return ranges.remove(keys) != null;
+        return store.unprotect(keys);
     }
 
     @Override
     public List<ProtectedRange> protectedRanges() {
-        return ranges.entrySet().stream()
-                .map(range -> new ProtectedRange(range.getKey(), range.getValue()))
-                .toList();
+        return store.protectedRanges();
     }
 
     @Override
@@ -97,7 +96,7 @@ final class MemoryAdmin implements Admin {
 
     @Override
     public boolean change(MembershipChange change, Consumer<MembershipProgress> progress) {
-        // One that is called so answers when it is asked a second time.
+        // A member with this name responds only to the second request.
         if (change.member().id().equals("starting") && asked.add(change)) {
             throw new MembershipException("nobody answers at h6:7100", MembershipException.Reason.UNREACHABLE);
         }

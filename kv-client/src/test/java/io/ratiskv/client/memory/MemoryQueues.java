@@ -1,4 +1,4 @@
-package io.ratiskv.cli;
+package io.ratiskv.client.memory;
 
 import io.ratiskv.client.AsyncDelivery;
 import io.ratiskv.client.Binding;
@@ -31,7 +31,7 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Queues of a {@link MemoryKv} with one consumer, for which time stands still: what failed does not come again. */
+/** The queues of a {@link MemoryStore}, with one consumer. They have no clock, so failed messages never return. */
 final class MemoryQueues implements Queues {
     private final Map<String, Content> queues = new TreeMap<>();
     private final Set<Binding> bindings = new LinkedHashSet<>();
@@ -246,12 +246,12 @@ final class MemoryQueues implements Queues {
 
     @Override
     public ConsumeHandle consume(Consume consume, MessageHandler handler) {
-        throw new UnsupportedOperationException("kvctl takes one by one");
+        throw new UnsupportedOperationException("only take() is supported");
     }
 
     @Override
     public Flow.Publisher<Delivery> publisher(Consume consume) {
-        throw new UnsupportedOperationException("kvctl takes one by one");
+        throw new UnsupportedOperationException("only take() is supported");
     }
 
     @Override
@@ -264,7 +264,7 @@ final class MemoryQueues implements Queues {
             }
 
             @Override
-            public Optional<Delivery> poll(Duration patience) {
+            public Optional<Delivery> poll(Duration timeout) {
                 return Optional.ofNullable(content.ready.poll()).map(message -> new Taken(content, message));
             }
 
@@ -310,12 +310,12 @@ final class MemoryQueues implements Queues {
 
         @Override
         public void commit(Consumer<Transaction> work) {
-            throw new UnsupportedOperationException("kvctl writes nothing beside");
+            throw new UnsupportedOperationException("commit");
         }
 
         @Override
         public AsyncDelivery async() {
-            throw new UnsupportedOperationException("commands of tests end soon");
+            throw new UnsupportedOperationException("async");
         }
     }
 }
