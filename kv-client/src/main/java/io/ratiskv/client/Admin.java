@@ -69,7 +69,7 @@ public interface Admin {
      * acknowledged before the first of these calls.
      *
      * <p>The client's deadline does not apply. The call fails if no data arrives for a minute, if the member needs more
-     * than an hour to prepare its copy, or if the thread is interrupted.
+     * than a day to prepare its copy, or if the thread is interrupted.
      *
      * @param file the target, which must not exist
      * @param progress called several times a second on the calling thread

@@ -1,10 +1,10 @@
 /**
- * What a program needs to use a ratis-kv cluster. Read {@link io.ratiskv.client.KvClient} first.
+ * The Java client API of ratis-kv. Start with {@link io.ratiskv.client.KvClient}.
  *
- * <p>Invariant: no type of another library stands in a public signature; every call ends within its deadline; every
- * failure is a {@link io.ratiskv.client.KvException} that contains what became of the call.
+ * <p>Public signatures use no third-party types. Every call returns within its deadline, and every failure is a
+ * {@link io.ratiskv.client.KvException} that says whether the operation was applied.
  *
- * <p>Never here: sockets and wire messages ({@code connection}).
+ * <p>The packages {@code recipes} and {@code cache} build on this API. All other subpackages are internal.
  */
 @NullMarked
 package io.ratiskv.client;

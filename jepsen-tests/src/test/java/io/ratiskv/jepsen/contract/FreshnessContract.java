@@ -89,7 +89,7 @@ interface FreshnessContract extends Surroundings {
         } catch (StaleReadException refused) {
             assertThat(refused.age()).isGreaterThanOrEqualTo(tight);
         } catch (UnavailableException late) { // On a busy machine the deadline ends while a member is asked.
-            assertThat(late).hasMessageContaining("no answer within the deadline");
+            assertThat(late).hasMessageContaining("no response within the deadline");
         }
     }
 

@@ -26,8 +26,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects to whichever address of a host answers first, as RFC 8305 has it: the next one is tried as soon as one fails or
- * has kept silent for {@link #HEAD_START}. Answered means greeted, for a process that hangs accepts connections, too.
+ * Connects to the address of a host that responds first, as in RFC 8305 (Happy Eyeballs). The next address is tried as
+ * soon as one fails or has been silent for {@link #HEAD_START}. An address wins by responding to the greeting, because
+ * a hung process also accepts connections.
  *
  * <p>Thread: network.
  */
@@ -48,7 +49,7 @@ final class AddressRace implements Greeting.Observer {
     private boolean mayGoBetter;
     private @Nullable ScheduledFuture<?> headStart;
 
-    /** @param open begins to connect to a greeting's address */
+    /** @param open starts connecting to a greeting's address */
     AddressRace(
             Connection connection,
             Hello hello,
@@ -102,7 +103,7 @@ final class AddressRace implements Greeting.Observer {
                     error.getCode() + ": " + error.getMessage(),
                     Errors.ofGreeting(connection.endpoint(), error));
         } else {
-            String reason = "answered the greeting with " + response.getBodyCase();
+            String reason = "rejected the greeting with " + response.getBodyCase();
             failed(greeting, reason, new ProtocolMismatchException(connection.endpoint() + " " + reason));
         }
     }
@@ -132,7 +133,7 @@ final class AddressRace implements Greeting.Observer {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Nobody waits for those that have not answered yet. */
+    /** Closes the attempts that have not responded yet. */
     private void stop() {
         cancelHeadStart();
         List<Channel> channels = new ArrayList<>(running.values());
@@ -141,14 +142,17 @@ final class AddressRace implements Greeting.Observer {
         channels.forEach(AddressRace::reset);
     }
 
-    /** After an orderly close the system would go on to deliver what was written, to a member that has no time for it. */
+    /**
+     * After an orderly close, the operating system would still deliver the written data to a member that is too busy
+     * for it.
+     */
     private static void reset(Channel channel) {
         try {
-            if (channel.isOpen()) { // The system may have connected it before this thread knows.
+            if (channel.isOpen()) { // The operating system may have connected it before this thread knows.
                 channel.config().setOption(ChannelOption.SO_LINGER, 0);
             }
         } catch (ChannelException refused) {
-            // As macOS does once the other side has reset it.
+            // macOS rejects the option once the other side has reset the connection.
             LOG.log(System.Logger.Level.DEBUG, "A connection is closed without a reset", refused);
         }
         channel.close();

@@ -3,30 +3,30 @@ package io.ratiskv.client.connection;
 import io.ratiskv.protocol.Response;
 import java.util.List;
 
-/** Receives what became of a {@link RetryingCall}, once. Thread: network. */
+/** Receives the outcome of a {@link RetryingCall}, once. Thread: network. */
 interface AnswerSink {
-    /** The request is on its way to a member, for the first time or again. */
+    /** Called each time the request is sent to a member. */
     default void sent() {}
 
-    /** The frames of the answer, in order; no error among them. */
+    /** Receives the frames of a successful response, in order. */
     void answered(List<Response> frames);
 
-    /** The whole answer to a read; by default it is handled as any other. */
+    /** Receives the complete response to a read. By default it is handled like any other. */
     default void found(RangeAnswer answer) {
         answered(List.of(answer.message()));
     }
 
     void failed(Failure failure);
 
-    /** Whether a request that has only been refused so far is sent again with so much time left. */
+    /** Returns whether a request that has only been rejected so far should be retried in the remaining time. */
     default boolean isWorthRetrying(long remainingNanos) {
         return true;
     }
 
     /**
-     * The store has no space for the write now, and has certainly not applied it.
+     * Called when the store has no space for the write, and has definitely not applied it.
      *
-     * @return true: the caller takes it back, and this call is over; else it is tried again until its deadline
+     * @return true if the sink resubmits the write later and this call ends; false to retry until the deadline
      */
     default boolean postponed(Failure refusal, long retryAfterMs) {
         return false;

@@ -40,11 +40,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Wire messages as the client's records. */
+/** Converts protocol responses to the client's records. */
 final class Answers {
     private Answers() {}
 
-    /** The answer to a write, whichever it was. */
+    /** Converts the response to any kind of write. */
     static WriteResult write(Response response) {
         return switch (response.getBodyCase()) {
             case PUT -> put(response.getPut());
@@ -136,7 +136,7 @@ final class Answers {
             case SETTLE -> new SettleResult(revision);
             case RESULT_NOT_SET ->
                 throw new ServerFaultException(
-                        "an operation of the transaction has no result that was asked for", Outcome.APPLIED, null);
+                        "the response has no known result for an operation of the transaction", Outcome.APPLIED, null);
         };
     }
 
@@ -226,7 +226,7 @@ final class Answers {
 
     static ServerFaultException unexpected(Response response) {
         return new ServerFaultException(
-                "a member answered with " + response.getBodyCase() + ", which was not asked for",
+                "a member responded with " + response.getBodyCase() + ", which does not match the request",
                 Outcome.UNKNOWN,
                 null);
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A call's request at one member, and what has come of the answer. What follows from it is decided by the call.
+ * One attempt of a call at one member, with the response frames received so far. The call decides what happens next.
  *
  * <p>Thread: network.
  */
@@ -44,23 +44,26 @@ final class Attempt implements Exchange {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNanos);
     }
 
-    /** An answer is due: whether nothing else arrived from the member either. */
+    /** Returns whether nothing at all has arrived from the member while this response was due. */
     boolean isMemberSilent() {
         connection.overdue(askedNanos);
         return connection.isSuspect();
     }
 
-    /** Frames received so far that more will follow, reports of progress included. */
+    /** Returns the number of non-final frames received so far, including progress reports. */
     long parts() {
         return parts;
     }
 
-    /** Whether another copy on this connection would only repeat it: it is yet to be sent, or is being answered. */
+    /**
+     * Returns whether another attempt on this connection would only duplicate this one, which is still queued or is
+     * receiving its response.
+     */
     boolean isUnderWayOn(Connection other) {
         return connection == other && (!written || parts > 0);
     }
 
-    /** Nobody waits for it any more. */
+    /** Withdraws the attempt, whose response is no longer needed. */
     void withdraw() {
         if (call.isScan()) {
             connection.cancel(this, requestId);

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call under way. Completes on the network thread, with a {@code KvException} if it fails: for the shells of this
- * client, which hand results on, never for user code.
+ * A call in flight. It completes on the network thread, with a {@code KvException} if it fails. It is for the client's
+ * API layers, which pass the result on, and must never be given to application code.
  */
 public class Call<T> extends CompletableFuture<T> {
     private volatile Runnable onGiveUp = () -> {};
@@ -14,7 +14,7 @@ public class Call<T> extends CompletableFuture<T> {
     /** Thread: network. */
     private int attempts;
 
-    /** Whoever wants to know of each attempt. Set on the caller's thread, before the first one. */
+    /** The observer of each attempt. Set on the caller's thread, before the first attempt. */
     private ClientObserver.@Nullable Observation observation;
 
     /** Thread: the caller's. */
@@ -25,8 +25,8 @@ public class Call<T> extends CompletableFuture<T> {
     }
 
     /**
-     * Runs {@code action} when it has ended, however. Not {@code whenComplete}: that makes a future of its own, which wraps a
-     * failure in another with a stack, for nobody.
+     * Runs {@code action} when the call has succeeded or failed. It avoids {@code whenComplete}, whose unused future
+     * would wrap a failure in a new exception with a stack trace.
      */
     void onEnd(Runnable action) {
         handle((value, failure) -> {
@@ -35,7 +35,7 @@ public class Call<T> extends CompletableFuture<T> {
         });
     }
 
-    /** The request is on its way to a member, for the first time or again. */
+    /** Counts an attempt. */
     void sent() {
         attempts++;
         if (attempts > 1 && observation != null) {
@@ -57,7 +57,7 @@ public class Call<T> extends CompletableFuture<T> {
         });
     }
 
-    /** Nobody waits any more: ends soon, as if the deadline had passed now. */
+    /** Aborts the call, which then ends soon as if its deadline had passed. */
     public void giveUp() {
         onGiveUp.run();
     }

@@ -9,12 +9,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options that a view has for each of its calls.
+ * The options that a view applies to each of its calls.
  *
- * @param fences go with every write
- * @param mayWait when too many calls are open: the calling thread waits for its turn, instead of being refused
- * @param traceParent asked on the thread that makes the call
- * @param observer null: none
+ * @param fences sent with every write
+ * @param mayWait whether the calling thread waits when too many calls are in flight; otherwise the call is rejected
+ * @param traceParent invoked on the thread that makes the call
+ * @param observer null for none
  */
 public record CallOptions(
         Duration deadline,
@@ -24,10 +24,10 @@ public record CallOptions(
         List<Fence> fences,
         Supplier<@Nullable String> traceParent,
         @Nullable ClientObserver observer) {
-    /** A busy member has answered a write by then. */
+    /** Even a busy member responds to a write within this time. */
     private static final long RETRY_MARGIN_MAX_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** Of calls that nobody observes. */
+    /** Creates options without an observer. */
     public CallOptions(
             Duration deadline,
             Consistency consistency,
@@ -39,8 +39,9 @@ public record CallOptions(
     }
 
     /**
-     * The end of the deadline, in which a refused write is not retried: the answer might come too late, and "not
-     * applied" would become "unknown". A tenth at most, so that calls with short deadlines are retried as well.
+     * Returns the final part of the deadline, in which a rejected write is not retried. The response might arrive too
+     * late, which would turn "not applied" into "unknown". It is at most a tenth, so that calls with short deadlines
+     * are retried too.
      */
     public long retryMarginNanos() {
         return Math.min(RETRY_MARGIN_MAX_NANOS, deadline.toNanos() / 10);
@@ -66,7 +67,7 @@ public record CallOptions(
         return new CallOptions(deadline, consistency, minRevision, mayWait, newFences, traceParent, observer);
     }
 
-    /** With the trace of the calling thread, for calls that are made on its behalf on others. */
+    /** Captures the calling thread's trace context, for calls that other threads make on its behalf. */
     public CallOptions inCallersTrace() {
         String callers = traceParent.get();
         return new CallOptions(deadline, consistency, minRevision, mayWait, fences, () -> callers, observer);

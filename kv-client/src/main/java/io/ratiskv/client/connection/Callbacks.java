@@ -13,13 +13,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The way from the network thread to the client's pool, for what callers chain to futures. Answers arrive many at a time
- * and go over together: handing over each by itself, which wakes a thread, costs more than to read it.
+ * Passes callbacks from the network thread to the client's pool in batches. Responses arrive many at a time, and waking
+ * a thread for each would cost more than reading the response.
  *
- * <p>Thread: {@link #execute} any; the rest network.
+ * <p>Thread: any for {@link #execute}; otherwise network.
  */
 final class Callbacks implements Executor {
-    /** What was handed over together and takes longer than this gets another thread, and again after as long. */
+    /** A batch that takes longer than this gets another thread, and one more after each further interval. */
     static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final EventExecutor network;
@@ -31,11 +31,12 @@ final class Callbacks implements Executor {
     private boolean closing;
 
     Callbacks(EventExecutor network, Executor pool) {
-        // Not the network's own timers: Netty's loop does not sleep for the last half millisecond before one is due.
+        // Avoids the event loop's own timers, because Netty does not sleep during the last half millisecond before one
+        // is due.
         this(network, CompletableFuture.delayedExecutor(PATIENCE_NANOS, TimeUnit.NANOSECONDS, network), pool);
     }
 
-    /** @param later runs on the network thread what it is given, {@link #PATIENCE_NANOS} later */
+    /** @param later runs a task on the network thread after {@link #PATIENCE_NANOS} */
     Callbacks(EventExecutor network, Executor later, Executor pool) {
         this.network = network;
         this.later = later;
@@ -54,7 +55,7 @@ final class Callbacks implements Executor {
         }
     }
 
-    /** From now on each goes by itself: nobody will look after them any more. */
+    /** Stops batching, because the network thread will no longer supervise the batches. */
     void close() {
         closing = true;
         handedOver.forEach(Together::scatter);
@@ -85,7 +86,7 @@ final class Callbacks implements Executor {
         }
     }
 
-    /** A result must reach its caller even if the pool, after its end, takes nothing more. */
+    /** A result must reach its caller even if the pool has shut down. */
     private void runInPool(Runnable task) {
         try {
             pool.execute(task);
@@ -94,7 +95,9 @@ final class Callbacks implements Executor {
         }
     }
 
-    /** Tasks that one thread runs one after the other, or several: one task may wait for another, or take long. */
+    /**
+     * A batch of tasks. One thread runs them in order, and more threads join if a task is slow or waits for another.
+     */
     private final class Together implements Runnable {
         private final List<Runnable> tasks;
         private final AtomicInteger begun = new AtomicInteger();
@@ -104,12 +107,12 @@ final class Callbacks implements Executor {
             this.tasks = tasks;
         }
 
-        /** Whether nothing is left to begin. */
+        /** Returns whether all tasks have started. */
         boolean isBegun() {
             return begun.get() >= tasks.size();
         }
 
-        /** Has one thread more run them, unless one that was called has not come yet. */
+        /** Requests one more thread, unless an earlier request is still pending. */
         void callThread() {
             if (called.compareAndSet(false, true)) {
                 runInPool(this);

@@ -4,8 +4,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * The executor that the caller has chosen for results, kept from doing harm: it may wait until it has space, refuse, or run what it is
- * given on the giver's thread.
+ * Shields the client's threads from the application's executor, which may block, reject tasks, or run them on the
+ * submitting thread.
  *
  * <p>Thread: any.
  */
@@ -14,14 +14,14 @@ final class CallersExecutor implements Executor {
     private final ClientThreads threads;
     private final Executor own;
 
-    /** @param own runs what their executor does not take */
+    /** @param own runs the tasks that the application's executor rejects */
     CallersExecutor(Executor theirs, ClientThreads threads, Executor own) {
         this.theirs = theirs;
         this.threads = threads;
         this.own = own;
     }
 
-    /** The network does not wait for their executor. */
+    /** Never blocks the network thread on the application's executor. */
     @Override
     public void execute(Runnable task) {
         if (!threads.loop().inEventLoop()) {
@@ -35,7 +35,7 @@ final class CallersExecutor implements Executor {
         }
     }
 
-    /** A result must reach its caller even if their executor takes nothing more. */
+    /** A result must reach its caller even if the application's executor rejects tasks. */
     private void give(Runnable task) {
         try {
             theirs.execute(() -> offOurThreads(task));
@@ -44,7 +44,7 @@ final class CallersExecutor implements Executor {
         }
     }
 
-    /** What runs on the giver's thread must not make others wait. */
+    /** A task that the executor runs on the submitting thread must not block the client's own threads. */
     private void offOurThreads(Runnable task) {
         if (threads.loop().inEventLoop() || threads.isHandingOver()) {
             own.execute(task);

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Makes calls of requests: checks and builds on the caller's thread, hands over to the network thread. */
+/** Starts calls. It validates and builds a request on the caller's thread, and passes it to the network thread. */
 final class Calls {
     private final ClientThreads threads;
     private final Gate gate;
@@ -33,7 +33,7 @@ final class Calls {
         this.keeper = keeper;
     }
 
-    /** What a call does: checks and builds on the caller's thread; what it answers is run on the network thread. */
+    /** Prepares a call on the caller's thread, and returns the task that starts it on the network thread. */
     interface Begin<T> {
         Runnable prepare(Call<T> call, long deadlineNanos);
     }
@@ -62,7 +62,7 @@ final class Calls {
             throw wrong;
         } catch (KvException refused) {
             if (options.observer() != null && !call.isObserved()) {
-                // Refused before it was known what it is.
+                // Rejected before its kind was known.
                 begin.prepare(call, deadlineNanos);
             }
             call.completeExceptionally(refused);
@@ -72,12 +72,12 @@ final class Calls {
         return call;
     }
 
-    /** A write, which happens once. */
+    /** Starts a write, which is applied at most once. */
     <T extends WriteResult> Call<T> write(Consumer<Request.Builder> body, Class<T> type, CallOptions options) {
         return write(body, type, options, true);
     }
 
-    /** As {@link #write}, however many calls are open, and when no more are let in. */
+    /** Like {@link #write}, but ignores the limit on calls in flight, and works while the client drains. */
     <T extends WriteResult> Call<T> writeAtOnce(Consumer<Request.Builder> body, Class<T> type, CallOptions options) {
         return write(body, type, options, false);
     }
@@ -97,9 +97,9 @@ final class Calls {
                 } else if (type.isInstance(value)) {
                     call.complete(type.cast(value));
                 } else {
-                    // An answer to another kind of write than was sent.
+                    // The response belongs to a different kind of write.
                     call.completeExceptionally(
-                            new ServerFaultException("a member answered with " + value, Outcome.UNKNOWN, null));
+                            new ServerFaultException("a member responded with " + value, Outcome.UNKNOWN, null));
                 }
                 return call;
             });
@@ -111,7 +111,7 @@ final class Calls {
                 options, writing, throughGate, throughGate ? network.throttles().writes() : null);
     }
 
-    /** Anything that may be repeated. */
+    /** Starts an idempotent request. */
     <T> Call<T> ask(
             Consumer<Request.Builder> body, Route route, Function<List<Response>, T> decode, CallOptions options) {
         return begin(
@@ -122,7 +122,7 @@ final class Calls {
                 null);
     }
 
-    /** A range: as {@link #ask}, and held back while members refuse reads. */
+    /** Like {@link #ask} for a range, and throttled while members reject reads. */
     Call<RangeResult> range(Consumer<Request.Builder> body, Route route, CallOptions options) {
         Begin<RangeResult> reading = (call, deadlineNanos) -> asking(
                 body,
@@ -139,7 +139,7 @@ final class Calls {
         return begin(options, reading, true, network.throttles().reads());
     }
 
-    /** As {@link #ask}, however many calls are open. */
+    /** Like {@link #ask}, but ignores the limit on calls in flight. */
     <T> Call<T> askAtOnce(
             Consumer<Request.Builder> body, Route route, Function<List<Response>, T> decode, CallOptions options) {
         return begin(
@@ -159,11 +159,11 @@ final class Calls {
             CallOptions options) {
         RetryingCall asking = new RetryingCall(
                 network, build(options, body, call, call), route, deadlineNanos, () -> null, answering);
-        call.onGiveUp(() -> runUnlessClosed(threads.loop(), () -> asking.end("given up by the caller", null)));
+        call.onGiveUp(() -> runUnlessClosed(threads.loop(), () -> asking.end("aborted by the caller", null)));
         return asking::start;
     }
 
-    /** Ends the call with the answer. */
+    /** Completes the call with the response. */
     private static class Answering<T> implements AnswerSink {
         private final Function<List<Response>, T> decode;
         private final Call<T> call;
@@ -202,8 +202,8 @@ final class Calls {
     }
 
     /**
-     * @param call that the caller has
-     * @param sending that counts how often it is sent; may be the same
+     * @param call the call that the caller holds
+     * @param sending the call that counts the attempts; may be the same
      */
     private static Request build(CallOptions options, Consumer<Request.Builder> body, Call<?> call, Call<?> sending) {
         Request.Builder request = Request.newBuilder();

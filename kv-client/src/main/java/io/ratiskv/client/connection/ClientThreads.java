@@ -15,34 +15,33 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's threads: one for the network, a pool for what callers chain to futures, some that look hosts up, and one that
- * hands tasks to the caller's own executor. Callers' code runs in the pool alone, or on their own threads: what it holds up
- * is other code of theirs, never a look-up, a deadline or a lease. The pool has no thread until it is used, and adds one for
- * each that waits in it; the last two live while there is work. All are daemons.
+ * Owns the client's threads: the network thread, a pool for callbacks, threads for DNS lookups, and one that submits
+ * tasks to the application's executor. Application code runs only in the pool or on the application's own threads, so
+ * it can delay other application code but never a lookup, a deadline or a lease. The pool starts threads on demand, and
+ * adds one for each that blocks. The last two kinds exist only while they have work. All are daemon threads.
  */
 final class ClientThreads {
-    // A continuation may wait for another call; each that does is made up for by a thread more, but not without end.
+    // A callback may wait for another call. The pool compensates for each with another thread, up to this limit.
     private static final int POOL_MAX = 256;
 
-    // Listeners that work for long are few, and leave threads for results and deadlines, also where processors are few.
+    // Even on few processors, some slow listeners must leave threads free for results and deadlines.
     private static final int POOL_MIN = 16;
 
     private static final int LOOK_UPS_MAX = 8;
 
-    /** What waits for the caller's own executor; beyond that the client's pool serves. */
+    /** The maximum number of tasks that wait for the application's executor. The client's pool runs any beyond that. */
     static final int HAND_OVERS_MAX = 100_000;
 
     static {
-        // Netty's flight recorder events about buffers: loading them takes a sixth of the CPU time of a process with
-        // one call.
-        // Packaged, the client has its own copy of Netty, and this name is relocated with it.
+        // Loading Netty's flight recorder events for buffers takes a sixth of the CPU time of a process that makes one
+        // call. The packaged client has its own copy of Netty, and this name is relocated with it.
         if (System.getProperty("io.netty.jfr.enabled") == null) {
             System.setProperty("io.netty.jfr.enabled", "false");
         }
     }
 
     private final EventLoop loop;
-    // Made by the loop when it gets its first task.
+    // The event loop creates it for its first task.
     private volatile @Nullable Thread network;
     private final ForkJoinPool pool;
     private final ThreadPoolExecutor lookUps;
@@ -53,9 +52,9 @@ final class ClientThreads {
         this(name, Math.max(POOL_MIN, Runtime.getRuntime().availableProcessors()));
     }
 
-    /** @param callbacks that run at a time, unless some wait */
+    /** @param callbacks how many callbacks run concurrently, not counting those that block */
     ClientThreads(String name, int callbacks) {
-        // What callers chain finds the classes that they know themselves, as in a container of several applications.
+        // Callbacks need the application's class loader, for example in a container with several applications.
         ClassLoader callers = Thread.currentThread().getContextClassLoader();
         loop = new SingleThreadIoEventLoop(
                 null,
@@ -87,7 +86,7 @@ final class ClientThreads {
                 TimeUnit.SECONDS);
     }
 
-    /** Threads that end when they have had nothing to do for a while. */
+    /** Creates a pool whose threads end when idle. */
     private static ThreadPoolExecutor threads(String name, int threadsMax, int waitingMax) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 threadsMax, threadsMax, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(waitingMax), task -> {
@@ -99,7 +98,7 @@ final class ClientThreads {
         return threads;
     }
 
-    /** Hands the loop a task that closing makes needless: that has ended every call and connection. */
+    /** Submits a task to the loop, or drops it if the client is closed, which has ended every call and connection. */
     static void runUnlessClosed(EventExecutor loop, Runnable task) {
         try {
             loop.execute(task);
@@ -110,17 +109,20 @@ final class ClientThreads {
         }
     }
 
-    /** Looks hosts up, several at a time: the name of one that is gone may hang for long. */
+    /** Returns the executor for DNS lookups. It runs several at a time, because one lookup may hang for a long time. */
     Executor lookUps() {
         return lookUps;
     }
 
-    /** Gives tasks to an executor that may let its caller wait; takes no more once {@link #HAND_OVERS_MAX} wait. */
+    /**
+     * Returns the executor that submits tasks to an executor that may block. It rejects tasks once
+     * {@link #HAND_OVERS_MAX} are queued.
+     */
     Executor handOver() {
         return handOver;
     }
 
-    /** Runs it again and again until the client is closed, where it may wait for a disk. */
+    /** Runs a task periodically until the client is closed, on a thread that may block on file I/O. */
     void every(Duration period, Runnable task) {
         try {
             loop.schedule(
@@ -131,7 +133,7 @@ final class ClientThreads {
                     period.toNanos(),
                     TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
-            // It was the last time.
+            // The client is closed, so this was the last run.
             return;
         }
     }
@@ -148,7 +150,7 @@ final class ClientThreads {
         return pool;
     }
 
-    /** Lets what is under way on the loop and in the pool run out. */
+    /** Shuts down the loop and the pool after their current tasks. */
     void close() {
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         awaitEnd(Duration.ofSeconds(2));
@@ -158,7 +160,7 @@ final class ClientThreads {
         awaitEnd(Duration.ofSeconds(2));
     }
 
-    /** Does not wait for itself, should it be called from one of its own threads. */
+    /** Waits for the threads to end, except for the calling thread if it is one of them. */
     void awaitEnd(Duration patience) {
         boolean interrupted = Thread.interrupted();
         try {

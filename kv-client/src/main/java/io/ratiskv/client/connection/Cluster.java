@@ -42,7 +42,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** The cluster as the client's shells see it: one method for each thing that can be asked. Thread-safe. */
+/**
+ * The interface between the client's API layers and its connections, with one method for each kind of request.
+ * Thread-safe.
+ */
 public interface Cluster {
     Call<PutResult> put(Put put, CallOptions options);
 
@@ -52,7 +55,7 @@ public interface Cluster {
 
     Call<CommitResult> commit(Commit commit, CallOptions options);
 
-    /** The whole answer. */
+    /** Reads a range, and assembles the whole result. */
     Call<RangeResult> range(Range range, CallOptions options);
 
     Call<CompactResult> compact(long revision, CallOptions options);
@@ -61,37 +64,41 @@ public interface Cluster {
 
     Call<MemberFigures> figures(String endpoint, CallOptions options);
 
-    /** The configuration, with every change of it that was acknowledged before this call. */
+    /** Reads the member list, including every change that was acknowledged before this call. */
     Call<List<Member>> members(CallOptions options);
 
-    /** The configuration as some member knows it, which may be an older one. */
+    /** Reads the member list from any member. It may be stale. */
     Call<List<Member>> knownMembers(CallOptions options);
 
-    /** The cluster's name. */
+    /** Reads the cluster id. */
     Call<String> id(CallOptions options);
 
-    /** Begins a change, or reports how far it is. */
+    /** Starts a membership change, or reports its progress. */
     Call<MembershipProgress> changeMembers(MembershipChange change, CallOptions options);
 
     Call<StateHash> hash(String endpoint, CallOptions options);
 
     Call<Long> snapshot(String endpoint, CallOptions options);
 
-    /** A step of a backup, asked of this member only. */
+    /** Sends one step of a backup to this member only. */
     Call<BackupResponse> backup(String endpoint, BackupRequest request, CallOptions options);
 
-    /** Changes users, roles or the mode. */
+    /** Changes users, roles or the enforcement mode. */
     Call<AccessResult> changeAccess(AccessRequest change, CallOptions options);
 
-    /** @param endpoint of the member to ask; empty: the leader */
+    /**
+     * Queries users, roles or quotas.
+     *
+     * @param endpoint the member to query; empty for the leader
+     */
     Call<AccessQueryResponse> askAccess(String endpoint, AccessQueryRequest question, CallOptions options);
 
-    /** An id of 0: the cluster chooses. */
+    /** Grants a lease. With an id of 0, the cluster chooses the id. */
     Call<GrantResult> grantLease(Duration ttl, long id, CallOptions options);
 
     /**
-     * Each lease's time to live, in the same order; zero if there is none. At most 1,000 at a time. Does not wait for
-     * calls that are open.
+     * Renews up to 1,000 leases, and returns the time to live of each in the same order; zero for one that does not
+     * exist. Ignores the limit on calls in flight.
      */
     Call<List<Duration>> keepLeasesAlive(List<LeaseRef> leases, CallOptions options);
 
@@ -99,50 +106,50 @@ public interface Cluster {
 
     Call<LeaseInfo> leaseTimeToLive(long id, boolean withKeys, CallOptions options);
 
-    /** Every lease: all pages. */
+    /** Lists all leases, reading all pages. */
     Call<List<LeaseInfo>> leases(CallOptions options);
 
-    /** @param remove lift the protection */
+    /** Protects a range, or removes its protection if {@code remove} is set. */
     Call<ProtectResult> protect(KeyRange keys, boolean remove, CallOptions options);
 
     Call<List<ProtectedRange>> protectedRanges(CallOptions options);
 
     Call<QueueChangeResult> changeQueue(QueueChange change, CallOptions options);
 
-    /** Queues after this name. */
+    /** Lists the queues after this name. */
     Call<Page<QueueInfo>> queues(String after, CallOptions options);
 
     Call<QueueDetails> queueDetails(String queue, CallOptions options);
 
-    /** Messages after this id. */
+    /** Lists the messages after this id. */
     Call<List<QueuedMessage>> peek(String queue, long afterId, int limit, CallOptions options);
 
-    /** Topics after this name. */
+    /** Lists the topics after this name. */
     Call<Page<Topic>> topics(String after, CallOptions options);
 
-    /** Registers a consumer, or removes it if its prefetch is 0. Does not wait for calls that are open. */
+    /** Registers a consumer, or removes it if its prefetch is 0. Ignores the limit on calls in flight. */
     Call<QueueChangeResult> changeConsumer(ConsumerRef consumer, CallOptions options);
 
     /**
-     * What a consumer has got and lost, as soon as there is something; nothing if that takes too long. Any member answers. Not one of
-     * the calls in flight.
+     * Long-polls for the deliveries that a consumer has gained and lost; the result is empty if nothing happens in
+     * time. Any member can respond. Does not count as a call in flight.
      *
-     * @param afterToken the last one that was received
-     * @param tokens that the consumer believes to have
+     * @param afterToken the last token that the consumer received
+     * @param tokens the deliveries that the consumer believes it holds
      */
     Call<Taken> take(long consumer, long afterToken, Collection<Long> tokens, CallOptions options);
 
     Call<WatchList> watches(String endpoint, CallOptions options);
 
     /**
-     * A watch, which is not one of the calls in flight.
+     * Opens a watch, which does not count as a call in flight.
      *
-     * @param ready called whenever there may be an item or the end to be taken, mostly on the network thread; must not
-     *     wait
+     * @param ready called whenever the watch may have an item or may have ended, usually on the network thread; must
+     *     not block
      */
     WatchCall watch(Watch watch, CallOptions options, Runnable ready);
 
-    /** How late the slowest open watch is. */
+    /** Returns the lag of the slowest open watch. */
     Duration watchLag();
 
     Call<Resolution> resolve(RequestId requestId, CallOptions options);
@@ -153,22 +160,22 @@ public interface Cluster {
 
     String identity();
 
-    /** Runs {@code task} on the network thread after so long; drops it if the client is closed by then. */
+    /** Runs {@code task} on the network thread after a delay, unless the client is closed by then. */
     void after(long nanos, Runnable task);
 
-    /** Where results go to callers that do not wait. */
+    /** Returns the executor that delivers results to asynchronous callers. */
     Executor callbacks();
 
     void close(Duration drain);
 
     /**
-     * Lets no more calls begin, and waits, but no longer than that, until those that have begun are done.
+     * Rejects new calls, and waits up to the timeout for the calls in flight.
      *
-     * @return whether they are
+     * @return whether they have all ended
      */
     boolean drain(Duration patience);
 
-    /** Revokes a lease after {@link #drain}. */
+    /** Revokes a lease. This works even after {@link #drain}. */
     Call<RevokeResult> giveBackLease(LeaseRef lease, CallOptions options);
 
     static Cluster of(ClientSettings settings) {

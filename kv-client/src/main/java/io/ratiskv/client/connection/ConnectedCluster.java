@@ -59,8 +59,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster over connections: turns each call into a request, hands it to the network thread, and turns the answer
- * back.
+ * Implements {@link Cluster} over network connections. It converts each call to a request, passes that to the network
+ * thread, and converts the response.
  */
 final class ConnectedCluster implements Cluster {
     private final ClientSettings settings;
@@ -87,7 +87,7 @@ final class ConnectedCluster implements Cluster {
     ConnectedCluster(ClientSettings settings, Dialer.HostNames names, Duration certificatesReadEvery) {
         List<Endpoint> endpoints =
                 settings.endpoints().stream().map(Endpoint::parse).distinct().toList();
-        // Before there are threads: it may be refused.
+        // Before any thread is started, because this may throw.
         @Nullable Tls tls = Tls.of(settings);
         this.settings = settings;
         this.identity = settings.identity().orElseGet(() -> "anonymous-" + UUID.randomUUID());
@@ -313,7 +313,7 @@ final class ConnectedCluster implements Cluster {
         return calls.begin(options, (call, deadlineNanos) -> {
             call.onGiveUp(() -> threads.loop()
                     .execute(() -> call.completeExceptionally(new OutcomeUnknownException(
-                            "given up by the caller before it was known", requestId, List.of(), null))));
+                            "aborted by the caller before the outcome was known", requestId, List.of(), null))));
             return () -> resolver.resolve(requestId, deadlineNanos, call);
         });
     }
@@ -323,7 +323,7 @@ final class ConnectedCluster implements Cluster {
         return calls.begin(options, (call, deadlineNanos) -> {
             call.onGiveUp(() -> threads.loop()
                     .execute(() -> call.completeExceptionally(
-                            new UnavailableException("given up by the caller", List.of(), null))));
+                            new UnavailableException("aborted by the caller", List.of(), null))));
             return () -> listUnresolved(call, deadlineNanos);
         });
     }
@@ -356,7 +356,7 @@ final class ConnectedCluster implements Cluster {
         try {
             threads.loop().schedule(task, Math.max(0, nanos), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
-            // Closed meanwhile: the task is dropped, as documented.
+            // The client was closed in the meantime, so the task is dropped, as documented.
             return;
         }
     }

@@ -17,25 +17,25 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to one member, from before it is made until it is closed: then another one is opened. Many requests
- * are under way on it at once; those that the member or the socket cannot take yet wait here, in order. How many there
- * can be is bounded by the client's calls in flight, each of which has at most one exchange on a connection, and by its
- * watches, each of which has one stream and few questions about it.
+ * One connection to a member, from before it is established until it is closed. It is never reopened. It multiplexes
+ * many requests, and queues in order those that the member or the socket cannot accept yet. Their number is bounded by
+ * the client's calls in flight, each with at most one exchange on a connection, and by its watches, each with one
+ * stream and a few control requests.
  *
  * <p>Thread: network.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
-    /** Of the greeting, which went before. */
+    /** The request id of the greeting, which precedes all other requests. */
     static final long HELLO_ID = 1;
 
-    // A process that runs answers a ping at once, however long it works on something else.
+    // A running process responds to a ping immediately, however long its other work takes.
     private static final long PING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    // A member that stands still for a moment, collecting garbage, keeps its connections.
+    // A member keeps its connections during a short pause, such as a garbage collection.
     private static final long SILENCE_MAX_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** What the pool of connections wants to know. */
+    /** Receives the events of a connection on behalf of the connection pool. */
     interface Observer {
-        /** Why the member must not be asked anything, after its welcome; null: it may be asked. */
+        /** Returns why the member must not be used, judging by its welcome; null if it may be used. */
         @Nullable
         KvException objection(Connection connection, Welcome welcome);
 
@@ -43,9 +43,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         void welcomed(Connection connection, Response response);
 
         /**
-         * It is over; called once. The exchanges have ended already.
+         * Called once when the connection is closed, after its exchanges have ended.
          *
-         * @param fatal if another try would end the same way
+         * @param fatal set if another attempt would fail in the same way
          */
         void closed(Connection connection, String reason, @Nullable KvException fatal);
     }
@@ -65,7 +65,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean closed;
     private int streams;
     private long receivedNanos = System.nanoTime();
-    /** Answers come many at a time: the clock is read for the first of them. */
+    /** Responses arrive in batches, and the clock is read only for the first of each. */
     private boolean reading;
 
     private boolean suspect;
@@ -77,7 +77,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.observer = observer;
     }
 
-    /** @param stop called if the connection is closed before it is made */
+    /** @param stop called if the connection is closed before it is established */
     void dialledBy(Runnable stop) {
         stopDialling = stop;
     }
@@ -94,23 +94,23 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return ready;
     }
 
-    /** Whether the member waits for this process, which hashes a password. */
+    /** Returns whether the member is waiting for this process to hash a password. */
     boolean isLoggingIn() {
         return loggingIn;
     }
 
     void loggingIn(boolean now) {
         loggingIn = now;
-        // The time that this process takes is no silence of the member.
+        // Time spent in this process does not count as silence of the member.
         receivedNanos = System.nanoTime();
     }
 
-    /** The member has answered the handshake, and is yet to greet. */
+    /** Records that the TLS handshake is complete and the welcome is pending. */
     void secured() {
         receivedNanos = System.nanoTime();
     }
 
-    /** Takes the exchange; its end is reported later, never from within this call. */
+    /** Queues an exchange. Its outcome is reported later, never from within this call. */
     void send(Exchange exchange) {
         if (exchange.isUrgent()) {
             waiting.addFirst(exchange);
@@ -122,18 +122,20 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Nobody waits for it any more. If the answer comes, it is dropped. */
+    /** Stops waiting for an exchange. A late response is dropped. */
     void forget(Exchange exchange) {
         if (!waiting.remove(exchange) && open.remove(exchange)) {
             ended(exchange);
         }
     }
 
-    /** As {@link #forget}, and asks the member to stop reading if it has the request and accepts cancellations. */
+    /**
+     * Like {@link #forget}, and also tells the member to stop reading if it has the request and supports cancellation.
+     */
     void cancel(Exchange read, long requestId) {
         FrameWriter writer = frames;
         if (cancelsReads && writer != null && open.get(requestId) == read) {
-            // Its response is dropped like any other that nobody waits for.
+            // The response to this is dropped, like any response without an open exchange.
             writer.write(Outgoing.of(
                     open.nextId(),
                     Request.newBuilder()
@@ -144,8 +146,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * An answer is overdue: if nothing at all arrived since, the member may hang. Then it is sent a ping: a member
-     * that works on a long answer responds, a host that is gone does not.
+     * Handles an overdue response. If nothing at all has arrived since it became due, the member may be hung, so it is
+     * pinged. A member that is busy with a long response replies, and a host that is gone does not.
      */
     void overdue(long dueSinceNanos) {
         if (suspect || (ready && receivedNanos - dueSinceNanos >= 0)) {
@@ -159,7 +161,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** It did not answer the ping, and is better asked over a new connection: another address is tried at once. */
+    /**
+     * Returns whether the ping went unanswered. A new connection is then better, because it tries another address
+     * immediately.
+     */
     boolean isGone() {
         return suspect
                 && asking
@@ -167,7 +172,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 && (hasOtherAddresses || silentNanos() > SILENCE_MAX_NANOS);
     }
 
-    /** The answer does not matter: that there is one is enough. */
+    /** A request whose response matters only as a sign of life. */
     private final class Ping implements Exchange {
         @Override
         public Outgoing request(long requestId) {
@@ -199,7 +204,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Was sent a ping and has not answered; cleared by anything that arrives. */
+    /** Returns whether a ping is outstanding. Any incoming data clears this. */
     boolean isSuspect() {
         return suspect;
     }
@@ -208,7 +213,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return System.nanoTime() - receivedNanos;
     }
 
-    /** Closes it, and ends everything that waits on it. */
+    /** Closes the connection and fails all its exchanges. */
     void close(String reason, @Nullable KvException fatal) {
         if (closed) {
             return;
@@ -227,7 +232,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         unsent.forEach(exchange -> exchange.lost(reason, false));
     }
 
-    /** Why the greeted member must not be asked anything; null: it may be asked. */
+    /** Returns why the member must not be used, judging by its welcome; null if it may be used. */
     @Nullable
     KvException objection(Welcome welcome) {
         return observer.objection(this, welcome);
@@ -239,7 +244,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         frames = new FrameWriter(newContext);
     }
 
-    /** The member has greeted, and the channel is this connection's now. */
+    /** Takes over the channel after the member's welcome. */
     void made(Response welcome, boolean otherAddresses) {
         hasOtherAddresses = otherAddresses;
         receivedNanos = System.nanoTime();
@@ -305,7 +310,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             Outgoing request = exchange.request(id);
             KvException broken = limits.brokenBy(request);
             if (broken != null) {
-                // Off this call's stack: send() promises so.
+                // Deferred, because send() promises not to call back directly.
                 to.executor().execute(() -> exchange.refused(broken));
                 continue;
             }

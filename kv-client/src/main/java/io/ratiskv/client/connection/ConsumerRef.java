@@ -1,16 +1,16 @@
 package io.ratiskv.client.connection;
 
 /**
- * A consumer as members know it.
+ * The registration of a consumer.
  *
- * @param id chosen by the client, by chance
- * @param lease with which it ends
- * @param prefetch how many messages it has at a time
- * @param workers how many of them it works on at a time
- * @param name for operators
+ * @param id a random id that the client chooses
+ * @param lease the lease whose end removes the consumer
+ * @param prefetch the maximum number of messages that it holds
+ * @param workers how many of them it processes concurrently
+ * @param name the name shown to operators
  */
 public record ConsumerRef(long id, String queue, long lease, int prefetch, int workers, String name) {
-    /** A consumer that is to be removed. */
+    /** Returns the request that removes a consumer. */
     public static ConsumerRef leaving(long id, String queue) {
         return new ConsumerRef(id, queue, 0, 0, 0, "");
     }

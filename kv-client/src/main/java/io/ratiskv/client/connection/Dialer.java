@@ -29,11 +29,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections. Host names are looked up anew each time, and not on the network thread, for a look-up may hang. Several
- * addresses are tried in a random order, which spreads clients over the members behind one name.
+ * Opens connections. It resolves host names for every connection, and off the network thread because a lookup may hang.
+ * It tries multiple addresses in random order, which spreads clients over the members behind one name.
  */
 final class Dialer {
-    /** Looks a host name up; may take long. */
+    /** Resolves a host name. May block for a long time. */
     interface HostNames {
         InetAddress[] addresses(String host) throws UnknownHostException;
     }
@@ -45,7 +45,7 @@ final class Dialer {
     private final Duration timeout;
     private final @Nullable Tls tls;
 
-    /** @param tls null: connections are not encrypted */
+    /** @param tls null for unencrypted connections */
     Dialer(EventLoop loop, Executor lookUps, HostNames names, Hello hello, Duration timeout, @Nullable Tls tls) {
         this.loop = loop;
         this.lookUps = lookUps;
@@ -55,10 +55,12 @@ final class Dialer {
         this.tls = tls;
     }
 
-    /** A connection that is being made; usable at once, and closed if it is not established in time. */
+    /**
+     * Starts connecting. The connection accepts exchanges immediately, and is closed if it is not established in time.
+     */
     Connection dial(Endpoint endpoint, Connection.Observer observer) {
         Connection connection = new Connection(endpoint, observer);
-        // One limit for look-up, connect and greeting together; it begins anew after a handshake.
+        // One timeout covers lookup, connect and greeting. It restarts after a TLS handshake.
         loop.schedule(() -> giveUp(connection), timeout.toNanos(), TimeUnit.NANOSECONDS);
         byte @Nullable [] literal = NetUtil.createByteArrayFromIpAddressString(endpoint.host());
         if (literal != null) {
@@ -75,10 +77,10 @@ final class Dialer {
         }
         long leftNanos = timeout.toNanos() - connection.silentNanos();
         if (connection.isLoggingIn()) {
-            // It is this process that takes long, and the member has its own limit.
+            // The delay is in this process, and the member has its own timeout.
             loop.schedule(() -> giveUp(connection), timeout.toNanos(), TimeUnit.NANOSECONDS);
         } else if (leftNanos > 0) {
-            // The member has done what costs it most. If thousands left now and began again, none would get through.
+            // The member has done the expensive part. If thousands of clients reconnected now, none would get through.
             loop.schedule(() -> giveUp(connection), leftNanos, TimeUnit.NANOSECONDS);
         } else {
             connection.close("no greeting within " + timeout.toMillis() + " ms", null);
@@ -114,7 +116,7 @@ final class Dialer {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
-                // Addresses are looked up already; Netty's resolver would leave a thread behind for a second.
+                // The addresses are already resolved, and Netty's resolver would leave a thread behind for a second.
                 .disableResolver()
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
                 .option(ChannelOption.TCP_NODELAY, true)
@@ -135,7 +137,7 @@ final class Dialer {
         ChannelFuture connected = bootstrap.connect(greeting.address());
         connected.addListener((ChannelFuture made) -> {
             if (!made.isSuccess()) {
-                // A channel that could not even be opened reports that at once, and on another thread.
+                // A channel that could not even be opened reports that immediately, and on another thread.
                 runUnlessClosed(loop, () -> greeting.notConnected("cannot connect: " + reasonOf(made.cause())));
             }
         });

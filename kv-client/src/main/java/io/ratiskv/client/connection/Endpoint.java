@@ -3,13 +3,13 @@ package io.ratiskv.client.connection;
 import io.ratiskv.client.InvalidArgumentException;
 import org.jspecify.annotations.Nullable;
 
-/** Where a member listens for clients. The host is looked up anew at every connect. */
+/** The address at which a member accepts clients. The host is resolved for every connection. */
 record Endpoint(String host, int port) {
 
     /**
-     * Reads {@code host:port} or {@code [v6 address]:port}.
+     * Parses {@code host:port} or {@code [v6 address]:port}.
      *
-     * @throws InvalidArgumentException if it is neither
+     * @throws InvalidArgumentException if the text has neither form
      */
     static Endpoint parse(String text) {
         int colon = text.lastIndexOf(':');
@@ -38,8 +38,8 @@ record Endpoint(String host, int port) {
         return new InvalidArgumentException("endpoints", "expected host:port, got \"" + text + "\"");
     }
 
-    // Written out, as equals is: those that Java makes for a record are slow to load, which a process's first call
-    // waits for.
+    // Written by hand, like equals, because the generated methods of a record are slow to link, which would delay the
+    // first call of a process.
     @Override
     public int hashCode() {
         return 31 * host.hashCode() + port;

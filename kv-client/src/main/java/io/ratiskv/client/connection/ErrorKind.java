@@ -2,15 +2,15 @@ package io.ratiskv.client.connection;
 
 import io.ratiskv.protocol.ErrorCode;
 
-/** What a member's error means for the call: retry, or report it to the caller. */
+/** Classifies a member's error, which determines whether the call is retried or fails. */
 enum ErrorKind {
-    /** The request did not enter the log, and will not elsewhere. */
+    /** The request did not enter the log, and no other member would accept it. */
     REFUSED,
-    /** The replicated state has decided; every retry gets the same. */
+    /** The state machine rejected the request; every retry gets the same result. */
     REJECTED,
-    /** Not here, or not now; it did not enter the log. */
+    /** The request did not enter the log, but may succeed elsewhere or later. */
     NOT_DONE,
-    /** It may have entered the log. */
+    /** The request may have entered the log. */
     UNKNOWN;
 
     static ErrorKind of(ErrorCode code) {
@@ -34,7 +34,8 @@ enum ErrorKind {
                     OUT_OF_SPACE,
                     UNAVAILABLE,
                     TOO_MANY_WATCHES -> NOT_DONE;
-            // The state could not keep the answer, so it did not decide; there is space once others are confirmed.
+            // The state machine had no space for the response, and did not run the command. Confirming other responses
+            // frees space.
             case SESSION_WINDOW_FULL -> NOT_DONE;
             case COMPACTED,
                     FUTURE_REVISION,
@@ -61,7 +62,7 @@ enum ErrorKind {
                     PERMISSION_DENIED,
                     ACCESS_REFUSED,
                     RESULT_TOO_LARGE -> REJECTED;
-            // The code of a newer server means nothing that this build can rely on.
+            // This version cannot interpret the error code of a newer server.
             case OUTCOME_UNKNOWN, INTERNAL, ERROR_UNSPECIFIED, UNRECOGNIZED -> UNKNOWN;
         };
     }

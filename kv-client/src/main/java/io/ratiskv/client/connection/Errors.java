@@ -48,16 +48,16 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Failures as exceptions of the public API. */
+/** Converts failures to the exceptions of the public API. */
 final class Errors {
     private Errors() {}
 
-    /** How a read, or anything else that changes nothing, ends. */
+    /** Converts the failure of a read, or of any other request without effects. */
     static KvException ofRead(Failure failure) {
         return toException(failure, null);
     }
 
-    /** How a write that was given an id ends; whoever throws it has seen to the sequence. */
+    /** Converts the failure of a write that has a request id. The caller handles the write's sequence number. */
     static KvException ofWrite(Failure failure, RequestId id) {
         if (failure.own() instanceof ClientClosedException closed) {
             return new ClientClosedException(
@@ -68,9 +68,9 @@ final class Errors {
         Error error = failure.error();
         boolean decided = failure.isFinal() && error != null && ErrorKind.of(error.getCode()) == ErrorKind.REJECTED;
         if (failure.maybeApplied() && !decided) {
-            String last = error == null ? "" : "; last answer: " + sentence(error);
+            String last = error == null ? "" : "; last response: " + sentence(error);
             return new OutcomeUnknownException(
-                    "the write " + id + " was sent, and its outcome could not be found out: " + failure.reason() + last
+                    "the write " + id + " was sent, and its outcome could not be determined: " + failure.reason() + last
                             + listTried(failure.tried()),
                     id,
                     failure.tried(),
@@ -91,7 +91,7 @@ final class Errors {
     }
 
     private static KvException ranOut(Failure failure, Error error, @Nullable RequestId id) {
-        String message = failure.reason() + "; last answer: " + sentence(error) + listTried(failure.tried());
+        String message = failure.reason() + "; last response: " + sentence(error) + listTried(failure.tried());
         Duration retryAfter = Duration.ofMillis(error.getRetryAfterMs());
         if (QuotaErrors.isRate(error.getCode(), error.getField())) {
             return new RateLimitedException(error.getMessage(), error.getLimit(), retryAfter, failure.tried(), id);
@@ -150,7 +150,7 @@ final class Errors {
             case PERMISSION_DENIED, UNAUTHENTICATED -> new PermissionDeniedException(message, id);
             case TOO_MANY_SESSIONS ->
                 new OverloadedException(message, Duration.ofMillis(error.getRetryAfterMs()), List.of(), id);
-            // Applied once, long ago as the server sees it; what it answered is lost.
+            // The write was applied long ago, as the server sees it, and its response was discarded.
             case RESULT_DISCARDED ->
                 new ServerFaultException(message, id == null ? Outcome.NOT_APPLIED : Outcome.UNKNOWN, id);
             case ACCESS_REFUSED ->
@@ -164,7 +164,7 @@ final class Errors {
         };
     }
 
-    /** The reason that is spelt so; {@code other} for one that this client does not know. */
+    /** Returns the constant with this name, or {@code other} if this client does not know it. */
     private static <R extends Enum<R>> R reason(R other, String word) {
         String name = word.replace('-', '_').toUpperCase(Locale.ROOT);
         return Arrays.stream(other.getDeclaringClass().getEnumConstants())
@@ -173,9 +173,9 @@ final class Errors {
                 .orElse(other);
     }
 
-    /** What makes an endpoint useless for good; null if another try may go better. */
+    /** Returns the exception for an error that makes an endpoint permanently unusable; null if a retry may succeed. */
     static @Nullable KvException ofGreeting(Endpoint endpoint, Error error) {
-        String message = endpoint + " answered the greeting with " + sentence(error);
+        String message = endpoint + " rejected the greeting with " + sentence(error);
         return switch (error.getCode()) {
             case WRONG_CLUSTER -> new WrongClusterException(message);
             case UNSUPPORTED_VERSION, MALFORMED_FRAME -> new ProtocolMismatchException(message);
@@ -188,7 +188,7 @@ final class Errors {
         return error.getMessage().isEmpty() ? error.getCode().name() : error.getCode() + ": " + error.getMessage();
     }
 
-    /** The list of those tried as the end of a sentence. */
+    /** Formats the endpoints that were tried, for the end of a message. */
     static String listTried(List<Tried> tried) {
         return tried.isEmpty()
                 ? ""
@@ -197,9 +197,9 @@ final class Errors {
                         .collect(Collectors.joining("; ", " [", "]"));
     }
 
-    /** Of a range, whose frames the client puts together. */
+    /** Returns the exception for a range whose frames together exceed the client's limit. */
     static KvException answerTooLarge(long bytes, long max) {
         return new TooLargeException(
-                "range", max, bytes, "range: the answer is larger than " + max + " bytes; read it in pages");
+                "range", max, bytes, "range: the result is larger than " + max + " bytes; read it in pages");
     }
 }

@@ -3,35 +3,37 @@ package io.ratiskv.client.connection;
 import io.ratiskv.client.KvException;
 import io.ratiskv.protocol.Response;
 
-/** One request on one connection, and who waits for its answer. All on the network thread. */
+/** One request on one connection, and the receiver of its response. Thread: network. */
 interface Exchange {
-    /** Made when it is about to be written, so that it contains the time that is left then. */
+    /** Builds the request just before it is written, so that it contains the time remaining then. */
     Outgoing request(long requestId);
 
-    /** Goes before those that wait for a place on the connection. */
+    /** Returns whether it overtakes the exchanges that are queued on the connection. */
     default boolean isUrgent() {
         return false;
     }
 
-    /** A frame of the answer; the last one unless it {@code continues}. */
+    /** Receives a frame of the response, which is the last unless it {@code continues}. */
     void response(Response response);
 
-    /** The whole answer, if it is that to a read; who expects something else takes it as any other. */
+    /** Receives the complete response to a read. By default it is handled like any other response. */
     default void found(RangeAnswer answer) {
         response(answer.message());
     }
 
-    /** The request breaks a limit that the member has stated; it was not sent. */
+    /** Called instead of sending a request that exceeds a limit of the member. */
     void refused(KvException reason);
 
     /**
-     * There will be no answer.
+     * Called when no response will arrive.
      *
-     * @param sent the request may have arrived
+     * @param sent whether the member may have received the request
      */
     void lost(String reason, boolean sent);
 
-    /** Its answer has no end: it takes no place among the member's requests in flight. */
+    /**
+     * Returns whether the response is an endless stream, which does not count against the member's requests in flight.
+     */
     default boolean isStream() {
         return false;
     }

@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a call ended without an answer that it wanted.
+ * Describes why a call failed.
  *
- * @param reason a sentence for people
+ * @param reason a human-readable reason
  * @param error the member's last error, if there was one
- * @param isFinal the error is the answer; else time ran out
- * @param maybeApplied an attempt was sent whose outcome is unknown
- * @param own what the client itself found wrong, if it did
+ * @param isFinal whether the error is definitive; otherwise the call ran out of time
+ * @param maybeApplied whether an attempt with an unknown outcome was sent
+ * @param own the error that the client itself detected, if any
  */
 record Failure(
         String reason,
@@ -22,7 +22,7 @@ record Failure(
         boolean maybeApplied,
         List<Tried> tried,
         @Nullable KvException own) {
-    /** The same of a call that changes nothing, whether it arrived or not. */
+    /** Returns the same failure for a call that changes nothing, so that its outcome is never unknown. */
     Failure withoutEffect() {
         return new Failure(reason, error, isFinal, false, tried, own);
     }

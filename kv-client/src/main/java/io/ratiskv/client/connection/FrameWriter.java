@@ -9,8 +9,8 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests to bytes. What is written while the network thread goes through its tasks leaves in one buffer, by one system
- * call: that costs more than all the rest of a small request.
+ * Encodes requests and batches their writes. Everything written during one pass of the network thread over its tasks is
+ * sent in one buffer with one system call, which costs more than all other work for a small request.
  *
  * <p>Thread: network.
  */
@@ -33,7 +33,7 @@ final class FrameWriter {
         try {
             request.writeTo(stream);
         } catch (IOException e) {
-            throw new UncheckedIOException("a request of " + size + " bytes does not fit its size", e);
+            throw new UncheckedIOException("a request does not match its computed size of " + size + " bytes", e);
         }
         out.writerIndex(out.writerIndex() + size);
     }
@@ -46,7 +46,7 @@ final class FrameWriter {
         if (out == null) {
             out = to.alloc().heapBuffer(Math.max(bytes, CHUNK_BYTES));
             gathered = out;
-            // After the tasks that wait now: they have more to send.
+            // Flush after the tasks that are already queued, which may have more to send.
             to.executor().execute(this::flush);
         }
         return out;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Lets so many calls in at a time, and none any more once it is shut. Any thread. */
+/** Limits the number of calls in flight, and rejects all calls once it is shut. Thread-safe. */
 final class Gate {
     private final int max;
     private final Semaphore permits;
@@ -21,10 +21,10 @@ final class Gate {
     }
 
     /**
-     * Whether there is no use in preparing to enter. Takes nothing.
+     * Fails early if {@link #enter} would fail, without taking a permit.
      *
-     * @param mayWait somebody may leave by then
-     * @throws OverloadedException if it is full
+     * @param mayWait whether the caller would wait for a permit
+     * @throws OverloadedException if the limit is reached
      * @throws ClientClosedException if it is shut
      */
     void lookAhead(boolean mayWait) {
@@ -35,8 +35,10 @@ final class Gate {
     }
 
     /**
-     * @param mayWait until the deadline, for somebody to leave
-     * @throws OverloadedException if it is full
+     * Takes a permit.
+     *
+     * @param mayWait whether to wait for one until the deadline
+     * @throws OverloadedException if the limit is reached
      * @throws ClientClosedException if it is shut
      */
     void enter(long deadlineNanos, boolean mayWait) {
@@ -64,7 +66,7 @@ final class Gate {
         permits.release();
     }
 
-    /** Waits, but not for ever, until those who are in have left; answers whether they have. */
+    /** Rejects new calls, waits up to the timeout for those in flight, and returns whether they have ended. */
     boolean shut(Duration patience) {
         shut = true;
         try {

@@ -16,16 +16,16 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first exchange over a new channel: identifies this client, and hands on what the member answers.
+ * Performs the first exchange on a new channel: it identifies this client, and passes on the member's response.
  *
  * <p>Thread: network.
  */
 final class Greeting extends ChannelInboundHandlerAdapter {
     interface Observer {
-        /** The first answer. */
+        /** Receives the first response. */
         void answered(Greeting greeting, Response response);
 
-        /** @param fatal if another try would end the same way */
+        /** @param fatal set if another attempt would fail in the same way */
         void failed(Greeting greeting, String reason, @Nullable KvException fatal);
     }
 
@@ -34,7 +34,7 @@ final class Greeting extends ChannelInboundHandlerAdapter {
     private final Hello hello;
     private final Observer observer;
 
-    /** @param address one of those that the member's host has */
+    /** @param address one of the addresses of the member's host */
     Greeting(Endpoint member, InetSocketAddress address, Hello hello, Observer observer) {
         this.member = member;
         this.address = address;
@@ -74,7 +74,7 @@ final class Greeting extends ChannelInboundHandlerAdapter {
         if (message instanceof Response response) {
             observer.answered(this, response);
         } else {
-            mismatched("answered the greeting with something else");
+            mismatched("sent an unexpected response to the greeting");
         }
     }
 
@@ -82,7 +82,8 @@ final class Greeting extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext context) {
         observer.failed(
                 this,
-                "connection closed before the greeting was answered: the member ends, or this is not its port for clients",
+                "connection closed before the response to the greeting: the member is stopping, or this"
+                        + " is not its port for clients",
                 null);
     }
 
@@ -98,7 +99,7 @@ final class Greeting extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         TlsFailure ofTls = TlsFailure.in(cause);
         if (ofTls != null) {
-            // For this side the handshake was done: a member checks certificates last.
+            // The handshake was complete on this side, but a member checks certificates last.
             notSecured(context, ofTls);
         } else if (cause instanceof DecoderException) {
             mismatched(

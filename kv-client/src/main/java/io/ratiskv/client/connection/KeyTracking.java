@@ -8,18 +8,21 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The keys that a watch has delivered as existing: what a reset needs in order to find out which of them are gone.
+ * Tracks the keys that a watch has delivered as existing, so that a reset can report which of them were deleted.
  *
  * <p>Thread: network.
  */
 final class KeyTracking {
-    /** Most keys of a watch that are remembered; beyond it nothing is known until the next reset. About 1 MiB: a program may have thousands of watches. */
+    /**
+     * The maximum number of tracked keys; beyond it nothing is known until the next reset. This is about 1 MiB, because
+     * an application may have thousands of watches.
+     */
     static final int KEYS_MAX = 10_000;
 
     private final int keysMax;
     private Set<Bytes> delivered = new HashSet<>();
     private boolean known = true;
-    // The keys of the reset that is under way.
+    // The keys of the reset in progress.
     private Set<Bytes> anew = new HashSet<>();
     private boolean anewKnown = true;
 
@@ -46,7 +49,7 @@ final class KeyTracking {
         anewKnown = true;
     }
 
-    /** A part of a reset: delivered from now on, whether or not the reset comes to its end. */
+    /** Records a part of a reset. Its keys count as delivered even if the reset never completes. */
     void resetPart(List<KeyValue> entries) {
         exist(entries);
         entries.forEach(entry -> anew.add(entry.key()));
@@ -60,7 +63,7 @@ final class KeyTracking {
         return known && anewKnown;
     }
 
-    /** The reset is complete: the keys that are gone, if {@link #isKnown} is true before. */
+    /** Completes the reset and returns the deleted keys, provided that {@link #isKnown} was true before. */
     List<Bytes> resetEnds() {
         List<Bytes> removed = isKnown()
                 ? delivered.stream().filter(key -> !anew.contains(key)).sorted().toList()

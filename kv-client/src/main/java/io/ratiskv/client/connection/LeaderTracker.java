@@ -4,7 +4,7 @@ import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.protocol.LeaderHint;
 import org.jspecify.annotations.Nullable;
 
-/** Who leads, as far as any member has reported. Thread: network. */
+/** Tracks the current leader from the members' hints and responses. Thread: network. */
 final class LeaderTracker {
     private @Nullable Endpoint leader;
 
@@ -13,7 +13,7 @@ final class LeaderTracker {
         return leader;
     }
 
-    /** The leader in a new member's welcome: taken if nobody is known, for it may be out of date. */
+    /** Uses the hint in a member's welcome only if no leader is known, because it may be stale. */
     @Nullable
     Endpoint greeted(LeaderHint hint) {
         Endpoint hinted = endpointOf(hint);
@@ -23,7 +23,7 @@ final class LeaderTracker {
         return hinted;
     }
 
-    /** {@code refuser} does not lead, and may have named the leader. */
+    /** Records that {@code refuser} is not the leader, and follows its hint if it has one. */
     @Nullable
     Endpoint refused(Endpoint refuser, LeaderHint hint) {
         Endpoint hinted = endpointOf(hint);
@@ -35,12 +35,12 @@ final class LeaderTracker {
         return leader;
     }
 
-    /** It has just answered what only a leader does. */
+    /** Records that the member has just served a request that only the leader can serve. */
     void proven(Endpoint endpoint) {
         leader = endpoint;
     }
 
-    /** It is gone, or silent. */
+    /** Records that the member is unreachable or unresponsive. */
     void lost(Endpoint endpoint) {
         if (endpoint.equals(leader)) {
             leader = null;
@@ -54,7 +54,7 @@ final class LeaderTracker {
         try {
             return Endpoint.parse(hint.getClientAddress());
         } catch (InvalidArgumentException e) {
-            // A hint that cannot be read is no hint.
+            // An unreadable hint is ignored.
             return null;
         }
     }

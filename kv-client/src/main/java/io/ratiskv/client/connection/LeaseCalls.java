@@ -28,7 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Leases and protected ranges as requests and answers. */
+/** Builds the requests for leases and protected ranges, and converts their responses. */
 final class LeaseCalls {
     private final Calls calls;
     private final Network network;
@@ -46,7 +46,7 @@ final class LeaseCalls {
                 options);
     }
 
-    /** Past the gate: leases must not end because a program has many calls open. */
+    /** Ignores the limit on calls in flight: leases must not expire because the application is busy. */
     Call<List<Duration>> keepAlive(List<LeaseRef> leases, CallOptions options) {
         return calls.askAtOnce(
                 request -> request.setLeaseKeepAlive(keepAlive(leases)),
@@ -57,7 +57,7 @@ final class LeaseCalls {
                             .getTtlMsList();
                     if (ttls.size() != leases.size()) {
                         throw new ServerFaultException(
-                                "a member answered for " + ttls.size() + " of " + leases.size() + " leases",
+                                "a member responded for " + ttls.size() + " of " + leases.size() + " leases",
                                 Outcome.UNKNOWN,
                                 null);
                     }
@@ -66,7 +66,7 @@ final class LeaseCalls {
                 options);
     }
 
-    /** Grants are named only if the cluster has numbered one: members of older versions refuse what they do not know. */
+    /** Grant numbers are sent only if the cluster has assigned one, because older members reject unknown fields. */
     private static LeaseKeepAliveRequest.Builder keepAlive(List<LeaseRef> leases) {
         LeaseKeepAliveRequest.Builder request = LeaseKeepAliveRequest.newBuilder();
         leases.forEach(lease -> request.addIds(lease.id()));
@@ -84,7 +84,7 @@ final class LeaseCalls {
         return LeaseRevokeRequest.newBuilder().setId(lease.id()).setGrant(lease.grant());
     }
 
-    /** As {@link #revoke}, when the client lets no more calls begin. */
+    /** Like {@link #revoke}, but works while the client drains. */
     Call<RevokeResult> giveBack(LeaseRef lease, CallOptions options) {
         return calls.writeAtOnce(request -> request.setLeaseRevoke(revoke(lease)), RevokeResult.class, options);
     }
@@ -121,7 +121,7 @@ final class LeaseCalls {
         });
     }
 
-    /** Page after page; all within one deadline. Thread: network. */
+    /** Reads all pages within one deadline. Thread: network. */
     private final class Listing implements AnswerSink {
         private final Call<List<LeaseInfo>> call;
         private final long deadlineNanos;
@@ -144,7 +144,7 @@ final class LeaseCalls {
 
         void giveUp() {
             if (page != null) {
-                page.end("given up by the caller", null);
+                page.end("aborted by the caller", null);
             }
         }
 

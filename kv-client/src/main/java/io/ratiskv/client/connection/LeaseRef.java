@@ -3,16 +3,16 @@ package io.ratiskv.client.connection;
 import io.ratiskv.client.GrantResult;
 
 /**
- * Which lease is meant.
+ * Identifies a lease.
  *
- * @param grant number of its grant: a lease that was granted the same id since is not meant; {@link #ANY} = whichever has
- *     the id
+ * @param grant the number of its grant, which excludes later leases with the same id; {@link #ANY} for whichever lease
+ *     has the id
  */
 public record LeaseRef(long id, long grant) {
-    /** No grant has this number. Clusters with a log format below 4 number none. */
+    /** No grant has this number. Clusters with a log format below 4 do not number grants. */
     public static final long ANY = 0;
 
-    /** The lease that has this id now. */
+    /** Refers to the lease that currently has this id. */
     public static LeaseRef any(long id) {
         return new LeaseRef(id, ANY);
     }
@@ -21,7 +21,7 @@ public record LeaseRef(long id, long grant) {
         return new LeaseRef(granted.id(), granted.grant());
     }
 
-    /** Whether it can never mean a lease that was granted later. */
+    /** Returns whether it can never refer to a lease that was granted later. */
     public boolean isExact() {
         return grant != ANY;
     }

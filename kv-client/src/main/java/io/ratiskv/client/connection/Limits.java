@@ -12,7 +12,9 @@ import io.ratiskv.protocol.Welcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a member announces that it takes; 0 = it did not. Lets the client refuse early and by name. */
+/**
+ * The limits that a member announces, with 0 for none. They let the client reject a request early and name the field.
+ */
 record Limits(int frameBytesMax, int keyBytesMax, int txnOperationsMax, int inFlightMax) {
     static final Limits UNKNOWN = new Limits(Protocol.FRAME_BYTES_MAX, 0, 0, 0);
 
@@ -25,14 +27,17 @@ record Limits(int frameBytesMax, int keyBytesMax, int txnOperationsMax, int inFl
                 welcome.getInFlightMax());
     }
 
-    /** The first limit that the request breaks, if it breaks one. */
+    /** Returns the exception for the first limit that the request exceeds, if any. */
     @Nullable
     KvException brokenBy(Outgoing outgoing) {
         int size = outgoing.bytes();
         Request request = outgoing.rest();
         if (size > frameBytesMax) {
             return new TooLargeException(
-                    "request", frameBytesMax, size, "request: " + size + " bytes, the member takes " + frameBytesMax);
+                    "request",
+                    frameBytesMax,
+                    size,
+                    "request: " + size + " bytes, the member's limit is " + frameBytesMax);
         }
         return switch (request.getBodyCase()) {
             case PUT -> key("put.key", request.getPut().getKey());
@@ -41,7 +46,7 @@ record Limits(int frameBytesMax, int keyBytesMax, int txnOperationsMax, int inFl
                 key("delete_range.key", request.getDeleteRange().getKey());
             case TXN -> txn("txn", request.getTxn());
             case WATCH -> key("watch.key", request.getWatch().getKey());
-            // The welcome does not contain how many operations a commit may have; the member refuses by itself.
+            // The welcome does not include the limit on a commit's operations, so the member checks it.
             case COMMIT -> keys("commit.writes", request.getCommit().getWritesList());
             default -> null;
         };
@@ -90,7 +95,7 @@ record Limits(int frameBytesMax, int keyBytesMax, int txnOperationsMax, int inFl
                 field,
                 txnOperationsMax,
                 operations,
-                field + ": " + operations + " operations, the member takes " + txnOperationsMax);
+                field + ": " + operations + " operations, the member's limit is " + txnOperationsMax);
     }
 
     private @Nullable KvException key(String field, ByteString key) {

@@ -9,13 +9,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls under way, and the one timer that wakes them. Nearly all are answered long before they have to be woken, so
- * that a timer for each, set and cancelled, would cost more than to look through all now and then.
+ * Holds the calls in flight and the single timer that wakes them. Nearly all calls complete long before their timeout,
+ * so an occasional scan is cheaper than setting and cancelling a timer for each.
  *
  * <p>Thread: network.
  */
 final class LiveCalls {
-    /** After a look at all calls the next one comes no sooner: many silent calls are woken together, up to so much late. */
+    /** The minimum time between two scans. Calls that time out together are woken together, up to this much late. */
     static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final EventLoop loop;
@@ -49,7 +49,7 @@ final class LiveCalls {
         call.place = -1;
     }
 
-    /** The call is to be woken at {@link RetryingCall#wakeNanos}. */
+    /** Schedules a wake-up at {@link RetryingCall#wakeNanos}. */
     void wakes(RetryingCall call) {
         if (timer == null || call.wakeNanos - timerNanos < 0) {
             setTimer(call.wakeNanos, System.nanoTime());
@@ -83,7 +83,7 @@ final class LiveCalls {
         due.forEach(RetryingCall::wake);
     }
 
-    /** Those still open end with {@code reason}, and so do later ones. */
+    /** Fails all current and future calls with {@code reason}. */
     void endAll(KvException reason) {
         over = reason;
         List.copyOf(live).forEach(call -> call.end(String.valueOf(reason.getMessage()), reason));

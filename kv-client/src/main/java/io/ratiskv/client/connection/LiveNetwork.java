@@ -2,7 +2,7 @@ package io.ratiskv.client.connection;
 
 import io.netty.channel.EventLoop;
 
-/** The network of one client. Thread: network. */
+/** Holds the network state of one client. Thread: network. */
 final class LiveNetwork implements Network {
     private final EventLoop loop;
     private final Members members;

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Who is in the cluster, and what one of them alone can answer, as requests and answers. */
+/** Builds the requests for membership and for the state of a single member, and converts their responses. */
 final class MemberCalls {
     private final Calls calls;
 
@@ -50,7 +50,7 @@ final class MemberCalls {
                 options);
     }
 
-    /** @param fresh as the leader has them; else as any member knows them */
+    /** @param fresh whether to read from the leader; otherwise any member responds */
     Call<List<Member>> list(boolean fresh, CallOptions options) {
         return calls.ask(
                 request -> request.setStatus(StatusRequest.newBuilder().setFresh(fresh)),
@@ -68,7 +68,7 @@ final class MemberCalls {
                 options);
     }
 
-    /** How far the change is: asked again and again until it is done. */
+    /** Returns the progress of the change. The caller repeats this until the change is complete. */
     Call<MembershipProgress> change(MembershipChange change, CallOptions options) {
         return calls.ask(
                 request -> request.setMembership(Requests.membership(change)),
@@ -121,7 +121,7 @@ final class MemberCalls {
                 options);
     }
 
-    /** Nobody else could answer for it. */
+    /** Sends a request that only this member can serve. */
     private <T> Call<T> askOne(
             String endpoint,
             Consumer<Request.Builder> body,

@@ -8,8 +8,8 @@ import io.ratiskv.protocol.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a new connection of a member be that of a user, between the welcome and the rest: holds the welcome back until the other member has
- * agreed. For the {@link Greeting} behind it a refusal is one of the greeting.
+ * Makes a new connection with a member's certificate act on behalf of a user. It holds back the welcome until the other
+ * member has agreed. The {@link Greeting} behind it sees a rejection as a rejected greeting.
  *
  * <p>Thread: network.
  */
@@ -18,7 +18,7 @@ final class MemberLogin extends ChannelInboundHandlerAdapter {
     private final LoginRequest origin;
     private @Nullable Response welcome;
 
-    /** @param origin has the address that the login is made for, if any */
+    /** @param origin contains the forwarded address, if any */
     MemberLogin(String user, LoginRequest origin) {
         this.user = user;
         this.origin = origin;
@@ -31,7 +31,7 @@ final class MemberLogin extends ChannelInboundHandlerAdapter {
             Request request = Request.newBuilder()
                     .setLogin(origin.toBuilder().setOnBehalfOf(user))
                     .build();
-            // The greeting is answered, so its number is free again.
+            // The greeting has its response, so its request id is free again.
             new FrameWriter(context).write(Outgoing.of(Connection.HELLO_ID, request));
         } else if (message instanceof Response response && response.hasLogin() && welcome != null) {
             context.pipeline().remove(this);

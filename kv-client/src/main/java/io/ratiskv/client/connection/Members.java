@@ -16,13 +16,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everybody that can be asked: the endpoints configured and those learnt from members, each with its connection, if
- * there is one, and how it went last. Decides who is asked next.
+ * Tracks the configured and discovered endpoints, each with its connection and its last failure, and chooses the member
+ * for the next attempt.
  *
  * <p>Thread: network.
  */
 final class Members implements Connection.Observer {
-    /** Most endpoints remembered; a hint beyond it is not followed. */
+    /** The maximum number of known endpoints. Hints beyond it are ignored. */
     static final int KNOWN_MAX = 64;
 
     private static final long COOL_FIRST_NANOS = Duration.ofMillis(25).toNanos();
@@ -32,7 +32,7 @@ final class Members implements Connection.Observer {
         @Nullable
         Connection connection;
 
-        /** Since a member last answered there. */
+        /** The failures since a member last responded at this endpoint. */
         int failures;
 
         long coolUntilNanos = System.nanoTime();
@@ -47,7 +47,7 @@ final class Members implements Connection.Observer {
             return connection == null && System.nanoTime() - coolUntilNanos >= 0;
         }
 
-        /** The last time nobody answered there, and nobody has since. */
+        /** Returns whether the last attempt got no response, and none has arrived since. */
         boolean isDoubtful() {
             return failures > 0 && (connection == null || !connection.wasWelcomed());
         }
@@ -57,7 +57,7 @@ final class Members implements Connection.Observer {
     private final Dialer dialer;
     private final LeaderTracker leader = new LeaderTracker();
     private int turn;
-    /** Of the cluster that this client belongs to, since the first welcome; empty before. */
+    /** The id of this client's cluster, from the first welcome; empty before. */
     private String clusterId = "";
 
     Members(List<Endpoint> configured, Dialer dialer) {
@@ -69,7 +69,7 @@ final class Members implements Connection.Observer {
         return leader;
     }
 
-    /** The connection to the endpoint; a new one if there is none. */
+    /** Returns the connection to the endpoint, opening one if necessary. */
     Connection connection(Endpoint endpoint) {
         Remote remote = known.computeIfAbsent(endpoint, e -> new Remote());
         Connection connection = remote.connection;
@@ -80,7 +80,10 @@ final class Members implements Connection.Observer {
         return connection;
     }
 
-    /** The next one to ask, the leader first if wanted; null if all worth asking were asked in this round. */
+    /**
+     * Returns the next endpoint to try, the leader first if the route wants it; null if this round has tried all
+     * candidates.
+     */
     @Nullable
     Endpoint choose(Route route, Set<Endpoint> asked) {
         if (route.only() != null) {
@@ -95,11 +98,14 @@ final class Members implements Connection.Observer {
             return leading;
         }
         Endpoint found = inTurn(asked);
-        // All that are left have kept silent or were just lost: ask one of them, rather than nobody.
+        // All remaining endpoints were unresponsive or just lost. Trying one of them is better than trying none.
         return found != null ? found : inTurnOfDoubtful(asked);
     }
 
-    /** One of those not asked yet, by chance: members share the watches of many clients. Null if nobody is known to be well. */
+    /**
+     * Returns a random endpoint that was not tried yet, which spreads watches over the members; null if none is known
+     * to be healthy.
+     */
     @Nullable
     Endpoint draw(Set<Endpoint> asked) {
         List<Endpoint> well = new ArrayList<>();
@@ -111,7 +117,7 @@ final class Members implements Connection.Observer {
         return well.isEmpty() ? null : well.get(ThreadLocalRandom.current().nextInt(well.size()));
     }
 
-    /** How many there are to ask. */
+    /** Returns the number of known endpoints. */
     int count() {
         return known.size();
     }
@@ -140,8 +146,8 @@ final class Members implements Connection.Observer {
     }
 
     /**
-     * Whether a call can expect an answer there. Who was lost is connected to meanwhile, so that it is found again without a
-     * call that waits for it.
+     * Returns whether a call can expect a response there. It reconnects to a lost member in the background, so that no
+     * call has to wait to find it again.
      */
     private boolean isWell(Endpoint endpoint) {
         Remote remote = known.get(endpoint);
@@ -164,16 +170,20 @@ final class Members implements Connection.Observer {
         return connection == null ? remote.mayDial() : !connection.isSuspect();
     }
 
-    /** A host that dies closes no connection, and its member may long be back at another address. */
+    /** A host that crashes closes no connections, and its member may already be back at another address. */
     private static void giveUpIfGone(@Nullable Remote remote) {
         Connection connection = remote == null ? null : remote.connection;
         if (connection != null && connection.isGone()) {
             connection.close(
-                    "no word for " + Duration.ofNanos(connection.silentNanos()).toMillis() + " ms", null);
+                    "no data received for "
+                            + Duration.ofNanos(connection.silentNanos()).toMillis() + " ms",
+                    null);
         }
     }
 
-    /** Why asking on makes no sense: every endpoint that may be asked is of the wrong kind. Null if it does. */
+    /**
+     * Returns why retrying is pointless: every permitted endpoint has a permanent error. Null if a retry may succeed.
+     */
     @Nullable
     KvException hopeless(Route route) {
         KvException reason = null;
@@ -188,7 +198,7 @@ final class Members implements Connection.Observer {
         return reason;
     }
 
-    /** The last failure of each endpoint that may be asked and has not answered since. */
+    /** Returns the last failure of each permitted endpoint that has not responded since. */
     Map<Endpoint, String> lastFailures(Route route) {
         Map<Endpoint, String> reasons = new LinkedHashMap<>();
         known.forEach((endpoint, remote) -> {
@@ -196,16 +206,15 @@ final class Members implements Connection.Observer {
             if (meant && !remote.lastFailure.isEmpty()) {
                 long millis =
                         Duration.ofNanos(System.nanoTime() - remote.failedNanos).toMillis();
-                reasons.put(endpoint, remote.lastFailure + ", " + millis + " ms ago; no word since");
+                reasons.put(endpoint, remote.lastFailure + ", " + millis + " ms ago; no response since");
             }
         });
         return reasons;
     }
 
     /**
-     * Sessions, revisions and leases of one cluster mean nothing to another, so that a client stays with the cluster
-     * that it found first, whether one was configured or not. A cluster that was restored under a new name is another
-     * one.
+     * Sessions, revisions and leases are meaningless in another cluster, so a client stays with the cluster that it
+     * found first, even if none was configured. A cluster that was restored under a new id counts as another cluster.
      */
     @Override
     public @Nullable KvException objection(Connection connection, Welcome welcome) {
@@ -215,12 +224,16 @@ final class Members implements Connection.Observer {
         }
         return itsClusterId.equals(clusterId) || itsClusterId.isEmpty()
                 ? null
-                : new WrongClusterException(connection.endpoint() + " is of cluster '" + itsClusterId
-                        + "', but this client has worked with cluster '" + clusterId
-                        + "': check the endpoints; if the cluster was restored under the new name, make a new client");
+                : new WrongClusterException(
+                        connection.endpoint() + " belongs to cluster '" + itsClusterId
+                                + "', but this client has worked with cluster '" + clusterId
+                                + "': check the endpoints; if the cluster was restored under the new name, create a new client");
     }
 
-    /** Somebody was found to be of another cluster, and nobody is known to be of this client's. Null if not so. */
+    /**
+     * Returns an exception if an endpoint belongs to another cluster and none is known to belong to this client's;
+     * otherwise null.
+     */
     @Nullable
     KvException onlyWrongClusters(Route route) {
         KvException wrong = null;
@@ -251,7 +264,7 @@ final class Members implements Connection.Observer {
         }
     }
 
-    /** {@code refuser} does not lead, and may have named the leader. */
+    /** Records that {@code refuser} is not the leader, and follows its hint if it has one. */
     void notLeader(Endpoint refuser, LeaderHint hint) {
         Endpoint leading = leader.refused(refuser, hint);
         if (leading != null) {
@@ -259,7 +272,7 @@ final class Members implements Connection.Observer {
         }
     }
 
-    /** Somebody has named it; it may be asked from now on. */
+    /** Adds an endpoint that a member has named. */
     void learn(Endpoint endpoint) {
         if (known.size() < KNOWN_MAX) {
             known.putIfAbsent(endpoint, new Remote());

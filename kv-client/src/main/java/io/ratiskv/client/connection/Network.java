@@ -2,7 +2,7 @@ package io.ratiskv.client.connection;
 
 import io.netty.channel.EventLoop;
 
-/** What every call needs of the client it belongs to. */
+/** The shared state of a client that every call needs. */
 interface Network {
     EventLoop loop();
 
@@ -15,7 +15,7 @@ interface Network {
     /** Any thread. */
     Throttles throttles();
 
-    /** Most bytes of an answer of several frames. */
+    /** Returns the maximum size of a response that spans several frames. */
     long answerBytesMax();
 
     LiveCalls calls();

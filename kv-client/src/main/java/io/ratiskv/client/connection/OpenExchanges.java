@@ -5,22 +5,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exchanges that wait for answers on one connection, by their ids. Ids count up and pass over those
- * whose place is still taken, so that finding and ending an exchange is a look at one place, however many are open.
+ * Maps request ids to the open exchanges of one connection. Ids increase and skip those whose array slot is occupied,
+ * so finding or ending an exchange reads one slot, however many are open.
  *
  * <p>Thread: network.
  */
 final class OpenExchanges {
     private static final int PLACES_FIRST = 64;
 
-    /** By id, modulo the length, which is a power of two. At most half of the places are taken. */
+    /** Indexed by id modulo the length, which is a power of two. At most half of the slots are occupied. */
     private @Nullable Exchange[] places = new Exchange[PLACES_FIRST];
 
     private long[] ids = new long[PLACES_FIRST];
     private long lastId;
     private int size;
 
-    /** @param lastId the last id that is taken by something else */
+    /** @param lastId the last id that is reserved for another use */
     OpenExchanges(long lastId) {
         this.lastId = lastId;
     }
@@ -29,7 +29,7 @@ final class OpenExchanges {
         return size;
     }
 
-    /** An id that no other exchange had or will have, whether or not it is used. */
+    /** Returns an id that is never returned again, whether or not it is used. */
     long nextId() {
         do {
             lastId++;
@@ -47,7 +47,7 @@ final class OpenExchanges {
         }
     }
 
-    /** Null if it is not open: ended, forgotten, or never asked. */
+    /** Returns the exchange; null if it has ended, was forgotten or never existed. */
     @Nullable
     Exchange get(long id) {
         return ids[place(id)] == id ? places[place(id)] : null;
@@ -63,7 +63,7 @@ final class OpenExchanges {
         return exchange;
     }
 
-    /** Whether it was open. */
+    /** Removes the exchange, and returns whether it was open. */
     boolean remove(Exchange exchange) {
         for (int i = 0; i < places.length; i++) {
             if (places[i] == exchange) {
@@ -73,7 +73,7 @@ final class OpenExchanges {
         return false;
     }
 
-    /** All of them, which are not open any more. */
+    /** Removes and returns all exchanges. */
     List<Exchange> removeAll() {
         List<Exchange> all = new ArrayList<>(size);
         for (int i = 0; i < places.length; i++) {

@@ -1,6 +1,6 @@
 package io.ratiskv.client.connection;
 
-/** A member sent something that cannot come now: its stream cannot be trusted, another one may be. */
+/** Thrown when a member sends a frame out of order. Its stream cannot be trusted, but another member's may be. */
 final class OutOfOrderException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -7,11 +7,11 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request as it is sent once: what is fresh each time, and the rest, which is built once for all attempts. Its bytes are
- * those of the whole message.
+ * The request of one attempt: the fields that change with each attempt, and the rest, which is built once. It encodes
+ * to the same bytes as the complete message.
  *
- * @param deadlineMs 0: the member's default
- * @param rest has none of the other fields
+ * @param deadlineMs 0 for the member's default
+ * @param rest contains none of the other fields
  */
 record Outgoing(long requestId, int deadlineMs, @Nullable WriteId writeId, Request rest) {
     static Outgoing of(long requestId, Request rest) {

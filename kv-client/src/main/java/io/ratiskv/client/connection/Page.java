@@ -2,5 +2,5 @@ package io.ratiskv.client.connection;
 
 import java.util.List;
 
-/** Some queues or topics, ascending by name, and whether there are more behind them. */
+/** One page of queues or topics, sorted by name, and whether more follow. */
 public record Page<T>(List<T> items, boolean more) {}

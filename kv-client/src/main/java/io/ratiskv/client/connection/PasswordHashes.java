@@ -13,17 +13,17 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * What passwords are hashed to, which takes a fraction of a second: once for all clients and connections of a process.
+ * Caches password hashes for all clients and connections of a process, because hashing takes a fraction of a second.
  *
- * <p>Thread: any that may wait.
+ * <p>Thread: any that may block.
  */
 final class PasswordHashes {
     static final PasswordHashes OF_PROCESS = new PasswordHashes();
 
-    /** More than a process has users. */
+    /** More than the number of users that a process has. */
     private static final int KEPT_MAX = 16;
 
-    /** @param digest stands for the password, which no dump of this process's memory shall have because of this */
+    /** @param digest replaces the password, so that this cache does not expose it in a heap dump */
     private record Hashed(String digest, PasswordSalt salt) {}
 
     private final Mac digests = keyed();
@@ -31,7 +31,7 @@ final class PasswordHashes {
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<Hashed, PasswordKeys> kept = new LinkedHashMap<>(KEPT_MAX, 0.75f, true);
 
-    /** @throws IllegalArgumentException if this cannot be a password */
+    /** @throws IllegalArgumentException if the password is invalid */
     PasswordKeys keys(String password, PasswordSalt salt) {
         lock.lock();
         try {
@@ -54,11 +54,11 @@ final class PasswordHashes {
             mac.init(new SecretKeySpec(key, "HmacSHA256"));
             return mac;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has HmacSHA256", e);
+            throw new IllegalStateException("HmacSHA256 is missing, although every JDK must provide it", e);
         }
     }
 
-    /** Holds the lock. */
+    /** The caller holds the lock. */
     private String digest(String password) {
         return HexFormat.of().formatHex(digests.doFinal(password.getBytes(StandardCharsets.UTF_8)));
     }

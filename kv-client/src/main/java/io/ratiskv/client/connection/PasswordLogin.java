@@ -23,10 +23,10 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs in over a new connection, between the member's welcome and the rest: holds the welcome back until the member has accepted
- * the password. For the {@link Greeting} behind it a refusal is one of the greeting.
+ * Logs in with a password on a new connection. It holds back the welcome until the member has accepted the password.
+ * The {@link Greeting} behind it sees a rejection as a rejected greeting.
  *
- * <p>Thread: network, but for the slow hash.
+ * <p>Thread: network, except for the slow hashing.
  */
 final class PasswordLogin extends ChannelInboundHandlerAdapter {
     private final String user;
@@ -39,10 +39,10 @@ final class PasswordLogin extends ChannelInboundHandlerAdapter {
     private ScramClient.@Nullable Proof proof;
 
     /**
-     * @param origin has the address that the login is made for, if any
-     * @param password asked for at each login
-     * @param mayWait where the password is asked for and hashed
-     * @param hashing notified when that begins and when it is over
+     * @param origin contains the forwarded address, if any
+     * @param password called for each login
+     * @param mayWait the executor that fetches and hashes the password
+     * @param hashing notified when hashing starts and ends
      */
     PasswordLogin(
             String user, LoginRequest origin, Supplier<String> password, Executor mayWait, Consumer<Boolean> hashing) {
@@ -89,7 +89,7 @@ final class PasswordLogin extends ChannelInboundHandlerAdapter {
                 try {
                     keys = PasswordHashes.OF_PROCESS.keys(password.get(), challenge.salt());
                 } catch (RuntimeException e) {
-                    // Of the caller's own code, or about the password that it gave.
+                    // Thrown by the application's supplier, or because its password is invalid.
                     runUnlessClosed(
                             context.executor(), () -> refuse(context, "no password to log in with: " + e.getMessage()));
                     return;
@@ -107,7 +107,7 @@ final class PasswordLogin extends ChannelInboundHandlerAdapter {
 
     private static void send(ChannelHandlerContext context, LoginRequest.Builder step) {
         Request request = Request.newBuilder().setLogin(step).build();
-        // The greeting is answered, so its number is free again.
+        // The greeting has its response, so its request id is free again.
         new FrameWriter(context).write(Outgoing.of(Connection.HELLO_ID, request));
     }
 

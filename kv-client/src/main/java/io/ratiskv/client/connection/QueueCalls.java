@@ -16,9 +16,12 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 
-/** Queues and consumers as requests and answers. Messages are sent and settled by transactions. */
+/**
+ * Builds the requests for queues and consumers, and converts their responses. Messages are sent and settled through
+ * transactions.
+ */
 final class QueueCalls {
-    /** A member answers a consumer for which there is nothing after so long; one that does not is asked no more. */
+    /** How long a member holds a long poll that has no result. A member that does not respond by then is given up. */
     private static final Duration TAKE_WAIT = Duration.ofSeconds(5);
 
     private final Calls calls;
@@ -86,7 +89,10 @@ final class QueueCalls {
                 options);
     }
 
-    /** Past the gate, as leases are kept: consumers come back however many calls a program has open, and leave while it closes. */
+    /**
+     * Like keep-alives, this ignores the limit on calls in flight: consumers must register again when the application
+     * is busy, and unregister while the client closes.
+     */
     Call<QueueChangeResult> consumer(ConsumerRef consumer, CallOptions options) {
         return calls.writeAtOnce(
                 request -> request.setConsumer(QueueMessages.consumer(consumer)), QueueChangeResult.class, options);

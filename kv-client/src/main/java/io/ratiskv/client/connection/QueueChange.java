@@ -4,28 +4,28 @@ import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.QueueSpec;
 
 /**
- * What is to become of a queue.
+ * A requested change to a queue.
  *
- * @param queue of which only the name counts, except to define it
- * @param topic to bind it to, or not any more
- * @param pattern of the binding; empty: none is named
- * @param firstId of those messages that are meant; 0 = all
- * @param lastId of them; 0 = all
+ * @param queue the queue; only its name is used, except when it is defined
+ * @param topic the topic to bind or unbind
+ * @param pattern the pattern of the binding; empty for none
+ * @param firstId the first affected message; 0 for all
+ * @param lastId the last affected message; 0 for all
  */
 public record QueueChange(Kind kind, QueueSpec queue, String topic, String pattern, long firstId, long lastId) {
-    /** See {@link QueueChange}. */
+    /** The kinds of change. */
     public enum Kind {
         DEFINE,
         /** Defines it unless it exists. */
         DECLARE,
         PAUSE,
         RESUME,
-        /** Deletes messages that no consumer has, so many at a time. */
+        /** Deletes a batch of the messages that no consumer holds. */
         PURGE,
-        /** Sends dead letters back to where they came from, so many at a time. */
+        /** Moves a batch of dead letters back to their original queues. */
         REDRIVE,
         DELETE,
-        /** Deletes messages, so many at a time, and then the queue. */
+        /** Deletes a batch of messages, and the queue once it is empty. */
         DELETE_WITH_MESSAGES,
         BIND,
         UNBIND
@@ -51,7 +51,7 @@ public record QueueChange(Kind kind, QueueSpec queue, String topic, String patte
         return new QueueChange(kind, queue, topic, newPattern, firstId, lastId);
     }
 
-    /** Of one message. */
+    /** Restricts the change to one message. */
     public QueueChange message(long id) {
         if (id < 1) {
             // To members, 0 means every message.
@@ -60,7 +60,7 @@ public record QueueChange(Kind kind, QueueSpec queue, String topic, String patte
         return new QueueChange(kind, queue, topic, pattern, id, id);
     }
 
-    /** What is left to do. */
+    /** Returns the remainder of the change, from this message id on. */
     public QueueChange from(long nextId) {
         return new QueueChange(kind, queue, topic, pattern, nextId, lastId);
     }

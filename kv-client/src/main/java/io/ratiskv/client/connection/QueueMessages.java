@@ -33,7 +33,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Queues and their messages as wire messages, and back. */
+/** Converts queues and messages to and from protocol messages. */
 final class QueueMessages {
     private QueueMessages() {}
 
@@ -70,7 +70,7 @@ final class QueueMessages {
                 .build();
     }
 
-    /** Rounded up: nothing is early, and no time is not for ever. */
+    /** Rounds up, so that nothing happens early and a short time does not become 0, which means unlimited. */
     private static long millis(Duration time) {
         long millis = time.toMillis();
         return Duration.ofMillis(millis).compareTo(time) < 0 ? millis + 1 : millis;

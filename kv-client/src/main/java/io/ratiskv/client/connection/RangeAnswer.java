@@ -19,11 +19,11 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range's whole answer in one frame, read straight into what the caller gets: answers to reads are so many and so short
- * that protobuf's messages on the way cost more than all else about them.
+ * Decodes a single-frame range response directly into the result. These responses are so frequent and short that
+ * intermediate protobuf messages would cost more than all other work on them.
  */
 final class RangeAnswer {
-    // Tags: which field, and how it is written.
+    // A tag combines a field number and a wire type.
     private static final int NUMBER = WireFormat.WIRETYPE_VARINT;
     private static final int BYTES = WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final int REQUEST_ID = Response.REQUEST_ID_FIELD_NUMBER << 3 | NUMBER;
@@ -51,7 +51,10 @@ final class RangeAnswer {
         this.body = body;
     }
 
-    /** Null if the frame is anything else, or is not written as members write it: then protobuf has to read it. */
+    /**
+     * Returns null if the frame is another response or is not encoded as members encode it. Protobuf must then decode
+     * it.
+     */
     static @Nullable RangeAnswer read(byte[] body) {
         CodedInputStream in = CodedInputStream.newInstance(body);
         try {
@@ -65,7 +68,7 @@ final class RangeAnswer {
             RangeResult result = range(in, body);
             return result == null ? null : new RangeAnswer(requestId, result, body);
         } catch (InvalidProtocolBufferException e) {
-            // Protobuf finds the same, and reports it to whoever can do something about it.
+            // Protobuf finds the same error, and reports it properly.
             return null;
         } catch (IOException e) {
             throw new UncheckedIOException("an array cannot be read", e);
@@ -109,7 +112,7 @@ final class RangeAnswer {
                 ageMs == 0 ? Duration.ZERO : Duration.ofMillis(ageMs));
     }
 
-    /** The first one makes a list that cannot grow: mostly there is no other. */
+    /** The first entry creates an immutable list, because it is usually the only one. */
     private static List<KeyValue> with(List<KeyValue> entries, KeyValue entry) {
         if (entries.isEmpty()) {
             return List.of(entry);
@@ -165,7 +168,7 @@ final class RangeAnswer {
         return body.length;
     }
 
-    /** The same as a message, for who expects something else. */
+    /** Returns the response as a protobuf message, for receivers that expect another kind. */
     Response message() {
         try {
             return Response.parseFrom(body);

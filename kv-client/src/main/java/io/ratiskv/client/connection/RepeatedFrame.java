@@ -7,13 +7,13 @@ import io.ratiskv.protocol.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last frame of a watch. Watches of one client for the same keys are sent the same, one after the
- * other, in frames that differ by the request id alone: the first one is decoded for all of them.
+ * Caches the last watch frame of a connection. A client's watches on the same keys receive consecutive frames that
+ * differ only in the request id, so the first is decoded for all of them.
  *
  * <p>Thread: network.
  */
 final class RepeatedFrame {
-    /** Larger frames are not kept: each connection has one of these. */
+    /** Larger frames are not cached, because each connection has its own cache. */
     static final int BYTES_MAX = 64 * 1024;
 
     private static final int REQUEST_ID = Response.REQUEST_ID_FIELD_NUMBER << 3;
@@ -23,10 +23,10 @@ final class RepeatedFrame {
     private ByteBuf last = Unpooled.EMPTY_BUFFER;
     private @Nullable Response response;
 
-    /** An answer to one request whose message equals that to another, except for the request id. */
+    /** A response that equals the previous one except for its request id. */
     record Repeat(long requestId, Response response) {}
 
-    /** The frame was decoded as this response. */
+    /** Caches a frame with its decoded response. */
     void decoded(byte[] body, Response decoded) {
         if (decoded.hasWatch() && body.length <= BYTES_MAX) {
             ByteBuf frame = Unpooled.wrappedBuffer(body);
@@ -35,7 +35,7 @@ final class RepeatedFrame {
         }
     }
 
-    /** Null if it differs from the last one, or is of no request. Leaves the buffer as it is. */
+    /** Returns null if the frame differs from the last one or has no request id. Does not change the buffer. */
     @Nullable
     Repeat again(ByteBuf in, int offset, int length) {
         int expected = last.readableBytes();
@@ -47,7 +47,7 @@ final class RepeatedFrame {
         return requestId != 0 && ByteBufUtil.equals(frame, last) ? new Repeat(requestId, response) : null;
     }
 
-    /** 0: it does not begin with one. */
+    /** Returns 0 if the frame does not start with a request id. */
     private static long skipRequestId(ByteBuf frame) {
         if (!frame.isReadable() || frame.readByte() != REQUEST_ID) {
             return 0;

@@ -28,7 +28,10 @@ import io.ratiskv.protocol.SortTarget;
 import io.ratiskv.protocol.TxnRequest;
 import java.util.stream.Stream;
 
-/** The client's records as wire messages. Refuses what is wrong whatever the members' limits are. */
+/**
+ * Converts the client's records to protocol requests, and rejects those that are invalid regardless of the members'
+ * limits.
+ */
 final class Requests {
     private Requests() {}
 
@@ -51,7 +54,7 @@ final class Requests {
                 .build();
     }
 
-    /** As part of a transaction: without what makes it a read of its own. */
+    /** Converts a range inside a transaction, without the fields that only a standalone read has. */
     private static RangeRequest.Builder plainRange(Range range) {
         boolean byKey = range.order().equals(Range.Order.BY_KEY);
         return RangeRequest.newBuilder()
@@ -97,7 +100,7 @@ final class Requests {
         return request.build();
     }
 
-    /** Whether the request is a transaction that leaves the store as it is, whatever it finds. */
+    /** Returns whether the request is a transaction that writes in neither branch. */
     static boolean readsOnly(Request request) {
         return request.hasTxn() && readsOnly(request.getTxn());
     }

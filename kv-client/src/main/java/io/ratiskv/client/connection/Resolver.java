@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out what became of writes, without making any of them happen: a write that was not applied so far is made
- * impossible by a new incarnation, and then asked about once more.
+ * Determines the outcome of writes without causing any to be applied. If a write was not applied yet, it starts a new
+ * incarnation of the session, which makes that final, and then queries the write again.
  *
  * <p>Thread: network.
  */
@@ -31,9 +31,7 @@ final class Resolver {
     private final long ownDeadlineNanos;
     private boolean settling;
 
-    /**
-     * @param ownDeadlineNanos time for a resolution that nobody but the client itself has asked for
-     */
+    /** @param ownDeadlineNanos the timeout of a resolution that the client starts by itself */
     Resolver(Network network, String identity, SessionKeeper keeper, Unresolved unresolved, long ownDeadlineNanos) {
         this.network = network;
         this.identity = identity;
@@ -42,11 +40,12 @@ final class Resolver {
         this.ownDeadlineNanos = ownDeadlineNanos;
     }
 
-    /** The caller has the outcome, and the cluster may forget it. */
+    /** Resolves a write. Once the caller has the outcome, the cluster may discard it. */
     void resolve(RequestId id, long deadlineNanos, Call<Resolution> call) {
         if (!id.identity().equals(identity)) {
             call.completeExceptionally(new InvalidArgumentException(
-                    "requestId", "is of \"" + id.identity() + "\", this client is \"" + identity + "\""));
+                    "requestId",
+                    "belongs to identity \"" + id.identity() + "\", but this client is \"" + identity + "\""));
             return;
         }
         Resolution before = unresolved.foundBefore(id);
@@ -65,8 +64,8 @@ final class Resolver {
     }
 
     /**
-     * Half of the window is taken by answers that are kept for writes nobody has resolved: find out about the oldest,
-     * keep that here, and let the cluster forget it.
+     * Called when unresolved writes occupy half of the session's window. Resolves the oldest, keeps the result in
+     * memory, and lets the cluster discard it.
      */
     void settleOldest() {
         Session session = keeper.session();
@@ -104,7 +103,7 @@ final class Resolver {
         void begin() {
             long nanos = Math.max(0, deadlineNanos - System.nanoTime());
             var timer =
-                    network.loop().schedule(() -> fail("no answer within the deadline"), nanos, TimeUnit.NANOSECONDS);
+                    network.loop().schedule(() -> fail("no response within the deadline"), nanos, TimeUnit.NANOSECONDS);
             call.whenComplete((resolution, failure) -> timer.cancel(false));
             if (keeper.isFenced()) {
                 ask();
@@ -122,7 +121,7 @@ final class Resolver {
                     && id.sessionId() == session.id()
                     && id.incarnation() < session.incarnation()
                     && id.sequence() >= session.unusedFrom()) {
-                // Known since the session was opened. The cluster would take it for confirmed by now.
+                // This has been known since the session was opened. The cluster would now report it as confirmed.
                 done(Outcome.NOT_APPLIED);
                 return;
             }
@@ -152,10 +151,10 @@ final class Resolver {
         private void resolved(ResolveResponse response) {
             switch (response.getState()) {
                 case ANSWERED -> answered(response);
-                // The cluster may forget what lies below the oldest unanswered write, applied or not.
+                // The cluster may discard everything below the oldest outstanding write, whether or not it was applied.
                 case CONFIRMED -> done(Outcome.UNKNOWN);
                 case NOT_FOUND -> notFound();
-                case UNRECOGNIZED -> fail("a member answered with a state that this client does not know");
+                case UNRECOGNIZED -> fail("a member responded with a state that this client does not know");
             }
         }
 
@@ -170,7 +169,7 @@ final class Resolver {
                             new Resolution(id, Outcome.APPLIED, Optional.of(Answers.write(answer)), Optional.empty()));
                 }
             } catch (InvalidProtocolBufferException e) {
-                fail("the answer that was kept cannot be read: " + e.getMessage());
+                fail("the stored response cannot be read: " + e.getMessage());
             } catch (KvException e) {
                 call.completeExceptionally(e);
             }
@@ -178,12 +177,12 @@ final class Resolver {
 
         private void notFound() {
             Session session = keeper.session();
-            // The newest incarnation, of this client or another, has ended the older ones.
+            // The latest incarnation, of this client or another, has fenced the older ones.
             long present = session != null && id.sessionId() == session.id() ? session.incarnation() : -1;
             if (keeper.isFenced() || id.incarnation() < present) {
                 done(Outcome.NOT_APPLIED);
             } else if (id.incarnation() > present || incarnationRenewed) {
-                fail("the cluster does not know it, and it is not of this client's session");
+                fail("the cluster does not know it, and it does not belong to this client's session");
             } else {
                 incarnationRenewed = true;
                 keeper.withNewIncarnation(deadlineNanos, renewed -> ask(), this::fail);
@@ -199,7 +198,7 @@ final class Resolver {
                 call.completeExceptionally(closed);
             } else {
                 call.completeExceptionally(new OutcomeUnknownException(
-                        "the outcome of " + id + " could not be found out: " + failure.reason()
+                        "the outcome of " + id + " could not be determined: " + failure.reason()
                                 + Errors.listTried(failure.tried()),
                         id,
                         failure.tried(),
@@ -209,7 +208,7 @@ final class Resolver {
 
         private void fail(String reason) {
             call.completeExceptionally(new OutcomeUnknownException(
-                    "the outcome of " + id + " could not be found out: " + reason, id, List.of(), null));
+                    "the outcome of " + id + " could not be determined: " + reason, id, List.of(), null));
         }
     }
 }

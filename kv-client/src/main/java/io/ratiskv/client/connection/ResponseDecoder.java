@@ -11,9 +11,12 @@ import io.ratiskv.protocol.Response;
 import java.io.IOException;
 import java.util.List;
 
-/** Bytes to {@link RangeAnswer}s, {@link RepeatedFrame.Repeat} and other responses. A frame that is too long, or no response, ends the connection. */
+/**
+ * Decodes frames into {@link RangeAnswer}s, {@link RepeatedFrame.Repeat}s and other responses. A frame that is too long
+ * or is not a response closes the connection.
+ */
 final class ResponseDecoder extends ByteToMessageDecoder {
-    /** The first bytes of how a server that knows nothing but TLS answers a plain frame. */
+    /** The first bytes of the alert with which a TLS-only server responds to a plaintext frame. */
     private static final int TLS_ALERT = 0x1503;
 
     private final RepeatedFrame repeated = new RepeatedFrame();

@@ -21,14 +21,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch for as long as its consumer wants it: at whichever member, from member to member as they come and go, each time
- * from where it was. Only a final refusal, the consumer, or the client's end ends it.
+ * Keeps a watch open across member failures, resuming it on another member at its last position. Only a permanent
+ * error, the application, or closing the client ends it.
  *
- * <p>It looks for another member when the connection breaks, when the watch is refused for now, when the member does
- * not answer at all for three times the time between progress marks, leaves a request about the watch unanswered for
- * twice that, or answers but sends nothing of the watch for twelve times that. It does not continue before what was
- * delivered has been taken: a consumer that hangs costs one window, however often it is reconnected, and no member
- * anything.
+ * <p>It moves to another member when the connection breaks or the watch is rejected temporarily. It also moves when the
+ * member sends nothing at all for three progress intervals, does not respond to a control request for twice that time,
+ * or sends nothing for this watch for twelve times that time. It does not resume until the delivered items have been
+ * taken, so a hung application costs one window however often it is reconnected, and costs the members nothing.
  *
  * <p>Thread: network, except where noted.
  */
@@ -38,9 +37,10 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
     private static final int PING_AFTER_PROGRESSES = 2;
     private static final int STUCK_AFTER_PROGRESSES = 12;
     private static final int WINDOW_BYTES_MAX = 64 * 1024;
-    // Members of this client's cluster may all be away for a while; not for ever, when another is found in their place.
+    // All members of this client's cluster may be down for a while, but the watch does not wait forever once it finds
+    // another cluster in their place.
     private static final int WRONG_CLUSTER_ROUNDS = 20;
-    // Consumed bytes are reported at a quarter of the window, or when nothing arrived for so long.
+    // Consumed bytes are reported at a quarter of the window, or after this time without incoming data.
     private static final long CREDIT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Network network;
@@ -56,11 +56,11 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
     private @Nullable WatchAttempt current;
     private @Nullable ScheduledFuture<?> timer;
     private @Nullable Error tooMany;
-    // A member was asked in this round that did not answer that it has too many: it may take the watch later.
+    // A member failed in this round for a reason other than its watch limit, so it may accept the watch later.
     private boolean refusedOtherwise;
     private boolean wasThere;
     private boolean advanced;
-    // It has just begun, or was there and is to go on.
+    // Whether the watch is starting, or resuming after it was open.
     private boolean anew = true;
     private boolean progressWanted;
     private int silences;
@@ -83,7 +83,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
         open();
     }
 
-    /** Ends it; nothing is delivered any more. */
+    /** Ends the watch; nothing more is delivered. */
     void end(KvException reason) {
         finish();
         call.endNow(reason);
@@ -115,7 +115,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
             endpoint = network.members().choose(Route.ANY, askedThisRound);
         }
         if (endpoint == null && anew) {
-            // Nobody else that can be asked: anybody, the one that was lost included.
+            // No untried member is left, so all are eligible again, including the one that was lost.
             askedThisRound.clear();
             endpoint = network.members().choose(Route.ANY, askedThisRound);
         }
@@ -143,7 +143,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
         if (hopeless == null && rounds >= WRONG_CLUSTER_ROUNDS) {
             hopeless = network.members().onlyWrongClusters(Route.ANY);
         }
-        // Certificates that expire are replaced: a watch that was there outlives that, as it does an outage.
+        // Expired certificates get replaced, so an established watch retries as it does during an outage.
         boolean mended = hopeless instanceof TlsException && wasThere;
         if (hopeless != null && !mended) {
             refuse(hopeless);
@@ -201,7 +201,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
         for (int i = 0; i < items.size(); i++) {
             boolean last = i == items.size() - 1;
             advanced |= !(items.get(i) instanceof WatchItem.Progress);
-            // The last item stands for the frame.
+            // The last item accounts for the frame's bytes.
             long now = call.offer(items.get(i), last ? bytes : 0, attempt);
             if (now > 0) {
                 consumed(attempt, now);
@@ -225,7 +225,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
         wakeIn(progressNanos * PING_AFTER_PROGRESSES, () -> watchOver(attempt));
     }
 
-    /** Is the member still there? */
+    /** Checks that the member is still responsive. */
     private void watchOver(WatchAttempt attempt) {
         if (attempt != current) {
             return;
@@ -246,7 +246,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
         }
     }
 
-    /** Behind a request that is not answered nothing consumed is reported: progress marks would be all that comes. */
+    /** While a control request is outstanding, no consumed bytes are reported, so only progress marks would arrive. */
     private boolean isStuck(WatchAttempt attempt) {
         long answerNanosMax =
                 Math.max(progressNanos * PING_AFTER_PROGRESSES, network.policy().attemptNanos(0));
@@ -304,7 +304,9 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
         }
     }
 
-    /** It was there, and is no more: elsewhere, a moment later, so that not all of a lost member's watches come at once. */
+    /**
+     * Resumes on another member after a short delay, so that the watches of a lost member do not all arrive together.
+     */
     private void broken(WatchAttempt attempt) {
         current = null;
         cancelTimer();
@@ -349,7 +351,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
         network.loop().schedule(this::returnCreditIfPaused, CREDIT_PAUSE_NANOS, TimeUnit.NANOSECONDS);
     }
 
-    /** A member whose window is smaller than it should be waits for this, while the quarter is never reached. */
+    /** A member with a smaller window than expected waits for this credit, because the quarter is never reached. */
     private void returnCreditIfPaused() {
         WatchAttempt attempt = current;
         if (attempt != null && attempt.idleNanos() < CREDIT_PAUSE_NANOS) {

@@ -1,18 +1,17 @@
 package io.ratiskv.client.connection;
 
 /**
- * Bounds what a client adds to the load of members that are slow or refuse for overload: of what it sends again to members
- * that are well but busy, there is at most one copy for ten calls, and a hundred saved up. Without it each call is sent
- * several times just when members can do the least, and they are kept busy with copies. Calls to members that are gone,
- * or do not lead, are not counted: those have to be sent elsewhere.
+ * Limits the load that retries add to slow or overloaded members. It allows one retry for every ten calls, and saves up
+ * to a hundred. Without it, each call would be sent several times just when the members have the least capacity.
+ * Retries after a member is unreachable or is not the leader do not count, because those calls must go elsewhere.
  *
  * <p>Thread: network.
  */
 final class RetryBudget {
-    /** What each call adds. */
+    /** The budget that each call adds. */
     static final double SHARE = 0.1;
 
-    /** Most that is saved up: a client that has done little may still retry what it does. */
+    /** The maximum budget. It lets a client with little traffic retry its calls. */
     static final int SAVED_MAX = 100;
 
     /** What a call adds that succeeds after a rate quota has refused it. */
@@ -20,12 +19,12 @@ final class RetryBudget {
 
     private double saved = SAVED_MAX;
 
-    /** A call begins. */
+    /** Records a new call. */
     void called() {
         saved = Math.min(SAVED_MAX, saved + SHARE);
     }
 
-    /** Whether one more copy may be sent; if so, it counts. */
+    /** Spends one retry, and returns false if the budget is exhausted. */
     boolean take() {
         if (saved < 1) {
             return false;

@@ -4,12 +4,17 @@ import io.ratiskv.client.internal.support.Backoff;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** How long to wait for an answer, and between attempts. Jittered, so that clients do not come back all at once. */
+/**
+ * Computes attempt timeouts and the backoff between attempts. The backoff has jitter, so that clients do not all retry
+ * together.
+ */
 final class RetryPolicy {
     static final Backoff BACKOFF = new Backoff(Duration.ofMillis(10), Duration.ofMillis(250));
-    /** Without a bound, a call that has lost some answers would wait for seconds while everybody is well again. */
+    /**
+     * Without a bound, a call that has lost several responses would wait for seconds after the cluster has recovered.
+     */
     static final int ATTEMPT_GROWTH_MAX = 8;
-    /** A healthy member answers sooner, so that calls with short deadlines are not sent twice for nothing. */
+    /** A healthy member responds within this time, so calls with short deadlines are not duplicated needlessly. */
     static final Duration PATIENCE_MIN = Duration.ofMillis(50);
 
     /** Two reports of progress may be late before a member counts as silent. */
@@ -27,8 +32,8 @@ final class RetryPolicy {
     }
 
     /**
-     * Nanoseconds to wait for an answer before asking elsewhere too, after so many waits in vain: doubles with each, up to
-     * {@link #ATTEMPT_GROWTH_MAX}-fold. Refusals do not count: who answers is not overloaded.
+     * Returns how long to wait for a response before also trying another member. It doubles with each timeout, up to
+     * {@link #ATTEMPT_GROWTH_MAX} times the setting. Rejections do not count, because the member did respond.
      */
     long attemptNanos(int silences) {
         return Math.min(attemptNanos * ATTEMPT_GROWTH_MAX, attemptNanos << Math.min(silences, 10));
@@ -41,8 +46,8 @@ final class RetryPolicy {
     }
 
     /**
-     * As {@link #attemptNanos}, but at most half of the time that is left: a call whose deadline is short gets to ask
-     * another member, too.
+     * Like {@link #attemptNanos}, but at most half of the remaining time, so that a call with a short deadline can also
+     * try another member.
      */
     long patienceNanos(int silences, long leftNanos) {
         return Math.min(attemptNanos(silences), Math.max(PATIENCE_MIN.toNanos(), leftNanos / 2));

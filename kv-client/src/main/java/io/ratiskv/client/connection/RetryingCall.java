@@ -17,10 +17,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call, from member to member until one answers or the deadline passes. A member that keeps silent is not given up:
- * another is asked as well, or the leader again if it answers other calls, and the first answer counts. Between rounds
- * in which everybody worth asking was asked, it waits a little. Of the copies of a scan, only the one that is furthest
- * ahead is kept; the others are cancelled.
+ * Sends one call to member after member until one responds or the deadline passes. An attempt that times out stays open
+ * while the call also tries another member, or the leader again if it responds to other calls, and the first response
+ * wins. The call backs off after each round over all candidates. Of several attempts of a scan, only the one that is
+ * furthest ahead is kept, and the others are cancelled.
  *
  * <p>Thread: network.
  */
@@ -33,7 +33,7 @@ final class RetryingCall {
     private final AnswerSink sink;
     private final @Nullable Throttle throttle;
 
-    /** Kept by {@link LiveCalls}: where this call is among them; negative = it is not. */
+    /** The index of this call in {@link LiveCalls}, which maintains it; negative if it is not there. */
     int place = -1;
     /** When {@link #wake} is due. */
     long wakeNanos;
@@ -50,9 +50,7 @@ final class RetryingCall {
     private boolean over;
     private boolean askedAfterLoss;
 
-    /**
-     * @param writeId asked anew for each copy that is sent
-     */
+    /** @param writeId called for each attempt */
     RetryingCall(
             Network network,
             Request template,
@@ -73,7 +71,9 @@ final class RetryingCall {
         startAfter(null);
     }
 
-    /** @param refusal what an earlier call for the same request got; it is reported unless a later answer comes */
+    /**
+     * @param refusal the error of an earlier call for the same request; it is reported unless a later response arrives
+     */
     void startAfter(@Nullable Error refusal) {
         lastError = refusal;
         network.calls().add(this);
@@ -82,18 +82,18 @@ final class RetryingCall {
     }
 
     /**
-     * Each endpoint that was tried, or that others had tried in vain before and this call had no time to, with its last
-     * failure.
+     * Returns the last failure of each endpoint that this call tried, or that failed for earlier calls and that this
+     * call had no time to try.
      */
     List<Tried> tried() {
         TriedMembers all = tried.copy();
         network.members().lastFailures(route).forEach(all::failedIfUnknown);
         open.forEach(attempt ->
-                all.failedIfUnknown(attempt.endpoint(), "asked " + attempt.ageMillis() + " ms ago, no answer yet"));
+                all.failedIfUnknown(attempt.endpoint(), "sent " + attempt.ageMillis() + " ms ago, no response yet"));
         return all.all();
     }
 
-    /** Ends it now, with what is known by now. */
+    /** Ends the call now, with the outcome known so far. */
     void end(String reason, @Nullable KvException own) {
         if (!over) {
             boolean unsure = isUnsure();
@@ -104,7 +104,7 @@ final class RetryingCall {
         }
     }
 
-    /** Only what a caller sees: what was sent again and taken then needed no restraint. */
+    /** Counts only rejections that reach the caller: a call that succeeded on retry needed no throttling. */
     private void countIfOverloaded(boolean unsure, @Nullable KvException own) {
         Error error = lastError;
         // Not for a rate quota: the throttle would hold back deletes and acknowledgements too, which members accept.
@@ -124,11 +124,11 @@ final class RetryingCall {
         }
         long now = System.nanoTime();
         if (deadlineNanos - now <= 0) {
-            end("no answer within the deadline", network.members().onlyWrongClusters(route));
+            end("no response within the deadline", network.members().onlyWrongClusters(route));
             return;
         }
         if (lastError != null && !isUnsure() && !sink.isWorthRetrying(deadlineNanos - now)) {
-            end("the deadline leaves no time to ask again", null);
+            end("the deadline leaves no time to retry", null);
             return;
         }
         Endpoint endpoint = network.members().choose(route, askedThisRound);
@@ -162,10 +162,10 @@ final class RetryingCall {
     private void noneLeft() {
         KvException hopeless = network.members().hopeless(route);
         if (hopeless != null && open.isEmpty()) {
-            end("no endpoint can serve", hopeless);
+            end("no endpoint can serve the request", hopeless);
         } else if (route.only() != null && open.isEmpty()) {
-            // The caller wants this member and no other: its refusal is the answer.
-            end("the member cannot serve", null);
+            // The caller wants only this member, so its rejection is final.
+            end("the member cannot serve the request", null);
         } else {
             backOff(comeBackAfterMs);
         }
@@ -174,7 +174,7 @@ final class RetryingCall {
     private void backOff(long retryAfterMs) {
         long nanos = network.policy().backOffNanos(rounds++, retryAfterMs);
         if (retryAfterMs > 0 && nanos > remainingNanos() && open.isEmpty()) {
-            end("the member asks to come back after the deadline", null);
+            end("the member asks for a retry after the deadline", null);
             return;
         }
         askedThisRound.clear();
@@ -185,7 +185,7 @@ final class RetryingCall {
 
     private void refusedForOverload() {
         if (open.isEmpty()) {
-            end("the member is overloaded, and this client has asked again for as many others as it may", null);
+            end("the member is overloaded, and this client has used up its retry budget", null);
         } else {
             wakeIn(patienceNanos());
         }
@@ -195,10 +195,10 @@ final class RetryingCall {
         return deadlineNanos - System.nanoTime();
     }
 
-    /** How long to wait for an answer before another member is asked as well. */
+    /** Returns how long to wait for a response before also trying another member. */
     private long patienceNanos() {
         boolean othersLeft = route.only() == null && network.members().count() > askedThisRound.size();
-        // A member may wait itself before it answers.
+        // A member may hold a long poll before it responds.
         long waits = TimeUnit.MILLISECONDS.toNanos(template.getTake().getWaitMs());
         return waits + network.policy().patienceNanos(silences, othersLeft ? remainingNanos() : Long.MAX_VALUE);
     }
@@ -212,7 +212,7 @@ final class RetryingCall {
         network.calls().wakes(this);
     }
 
-    /** It is {@link #wakeNanos}: nobody has answered, or it has waited long enough to ask again. */
+    /** Called at {@link #wakeNanos}, when an attempt has timed out or the backoff has ended. */
     void wake() {
         if (over) {
             return;
@@ -230,7 +230,7 @@ final class RetryingCall {
         next();
     }
 
-    /** The member answers other requests, and no other member could serve this one. */
+    /** The member responds to other requests, and no other member could serve this one. */
     private boolean isOnlySlow(Attempt attempt) {
         return !attempt.isMemberSilent()
                 && attempt.endpoint().equals(network.members().leader().leader());
@@ -238,12 +238,12 @@ final class RetryingCall {
 
     private void overdue(Attempt attempt) {
         if (isOnlySlow(attempt)) {
-            // Our answer was lost, or is slow.
+            // The response was lost, or is slow.
             askedThisRound.remove(attempt.endpoint());
         } else if (attempt.isMemberSilent()) {
             network.members().leader().lost(attempt.endpoint());
         }
-        tried.failed(attempt.endpoint(), "no answer within " + attempt.ageMillis() + " ms");
+        tried.failed(attempt.endpoint(), "no response within " + attempt.ageMillis() + " ms");
     }
 
     private void failFinally(@Nullable Error error, @Nullable KvException own) {
@@ -272,19 +272,19 @@ final class RetryingCall {
         return !template.getRange().getRangeEnd().isEmpty();
     }
 
-    /** Goes before others on its connection. */
+    /** Returns whether it overtakes other requests on its connection. */
     boolean isUrgent() {
         return template.hasLeaseKeepAlive();
     }
 
-    /** The request as it is written now, with the time that is left. */
+    /** Returns the request for one attempt, with the remaining time. */
     Outgoing copy(long requestId) {
         long millis = TimeUnit.NANOSECONDS.toMillis(remainingNanos());
         int deadlineMs = (int) Math.max(1, Math.min(millis, Integer.MAX_VALUE));
         return new Outgoing(requestId, deadlineMs, writeId.get(), template);
     }
 
-    /** Another part of the answer came: silence counts anew. */
+    /** Records another part of the response, which restarts the attempt timeout. */
     void continued(Attempt attempt, long bytes) {
         if (bytes > network.answerBytesMax()) {
             failFinally(null, Errors.answerTooLarge(bytes, network.answerBytesMax()));
@@ -298,7 +298,9 @@ final class RetryingCall {
         }
     }
 
-    /** A copy that has stalled further ahead stays open until this one overtakes it: it may yet continue. */
+    /**
+     * An attempt that has stalled further ahead stays open until this one overtakes it, because it may still continue.
+     */
     private void withdrawThoseBehind(Attempt ahead) {
         for (Attempt other : List.copyOf(open)) {
             if (other.parts() < ahead.parts()) {
@@ -324,7 +326,7 @@ final class RetryingCall {
         sink.answered(frames);
     }
 
-    /** Whether the answer can be handed on as it is; else it goes the way of others. */
+    /** Returns whether the response could be passed on directly. Otherwise it is handled like any other. */
     boolean found(Attempt attempt, RangeAnswer answer) {
         if (over || !template.hasRange() || answer.bytes() > network.answerBytesMax()) {
             return false;
@@ -351,7 +353,7 @@ final class RetryingCall {
                 };
     }
 
-    /** A member has answered with an error: the result, or a reason to ask elsewhere or later. */
+    /** Handles a member's error, which is either final or a reason to retry elsewhere or later. */
     void refused(Attempt attempt, Error error) {
         open.remove(attempt);
         ErrorKind kind = ErrorKind.of(error.getCode());
@@ -417,7 +419,7 @@ final class RetryingCall {
 
     private void askAfter(Error error) {
         ErrorCode code = error.getCode();
-        // The others may well serve now: only when all have been asked its advice to come back later counts.
+        // Other members may be able to serve now, so its retry delay applies only after all have been tried.
         boolean ofThisMemberAlone = code == ErrorCode.SHUTTING_DOWN || code == ErrorCode.UNAVAILABLE;
         if (code == ErrorCode.OVERLOADED && !isUrgent() && !network.retries().take()) {
             refusedForOverload();
@@ -431,7 +433,7 @@ final class RetryingCall {
         }
     }
 
-    /** The request breaks a limit that the member has stated, and was not sent. */
+    /** Fails a request that exceeds a limit of the member, and so was not sent. */
     void unsendable(Attempt attempt, KvException reason) {
         open.remove(attempt);
         if (!over) {
@@ -439,7 +441,7 @@ final class RetryingCall {
         }
     }
 
-    /** @param sent the request may have arrived */
+    /** @param sent whether the member may have received the request */
     void lost(Attempt attempt, String reason, boolean sent) {
         open.remove(attempt);
         if (over) {
@@ -450,7 +452,7 @@ final class RetryingCall {
         if (current == attempt) {
             current = null;
             if (route.only() != null && attempt.wasWelcomed() && !askedAfterLoss) {
-                // The member that it leads to may long have been started again.
+                // The member behind this connection may have restarted long ago.
                 askedAfterLoss = true;
                 askedThisRound.remove(attempt.endpoint());
             }

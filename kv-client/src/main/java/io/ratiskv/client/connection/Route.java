@@ -3,10 +3,10 @@ package io.ratiskv.client.connection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may be asked.
+ * Specifies which members may serve a call.
  *
- * @param leaderFirst prefer the leader, if one is known
- * @param only nobody else than this one
+ * @param leaderFirst whether to prefer the leader, if one is known
+ * @param only the only permitted member; null for any
  */
 record Route(boolean leaderFirst, @Nullable Endpoint only) {
     static final Route LEADER = new Route(true, null);

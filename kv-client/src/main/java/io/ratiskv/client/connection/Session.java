@@ -5,15 +5,15 @@ import io.ratiskv.protocol.WriteId;
 /**
  * A session that the cluster has opened for this client.
  *
- * @param window most answers that the cluster remembers for it
- * @param unusedFrom no earlier incarnation has got this sequence, or a later one, applied, nor ever will
+ * @param window the maximum number of responses that the cluster stores for it
+ * @param unusedFrom no write of an earlier incarnation with this or a later sequence was applied, or ever will be
  */
 record Session(long id, long incarnation, int window, long unusedFrom, UnansweredWindow sequences) {
-    /** Window of a cluster that states none. */
+    /** The window of a cluster that does not announce one. */
     static final int WINDOW_DEFAULT = 256;
 
-    // Incarnations must not share sequences: what an earlier one sent and nobody applied could else be taken for a
-    // write of a later one that uses the same number.
+    // Incarnations must not share sequences. Otherwise an unapplied write of an earlier one could be mistaken for a
+    // write of a later one with the same number.
     private static final int SEQUENCE_BITS = 32;
 
     static long firstSequence(long incarnation, long nextSequence) {

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes the session of a client that is closed for good, so that the cluster can forget it now. Retention would end the
- * session, too; so this is tried once and waited for briefly.
+ * Closes the session of a client with a random identity, so that the cluster can discard it now. The session would also
+ * expire, so this makes one attempt and waits only briefly.
  */
 final class SessionCloser {
     private static final Duration PATIENCE_MAX = Duration.ofMillis(500);
 
-    // The call ends by itself at its deadline; this only has to be later.
+    // The call ends at its own deadline; this timeout only has to be later.
     private static final Duration LATE_MAX = Duration.ofMillis(50);
 
     private final Network network;
@@ -26,11 +26,11 @@ final class SessionCloser {
     }
 
     /**
-     * Returns when the cluster has closed the session, when there is none, or when the time is over.
+     * Returns when the cluster has closed the session, when there is none, or when the time has run out.
      *
-     * <p>Thread: any but the network's.
+     * <p>Thread: any except the network thread.
      *
-     * @param left time there is for it; negative: none
+     * @param left the available time; negative for none
      */
     void close(Duration left) {
         long nanos = Math.min(PATIENCE_MAX.toNanos(), Math.max(0, left.toNanos()));

@@ -22,11 +22,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives every write the id that makes it happen once, and sees to it that the cluster keeps what is needed for that:
- * opens the session with the first write, keeps writes back while the session's window is full, and never lets the
- * cluster forget an answer that the caller has not had.
+ * Assigns each write the request id that makes its retries idempotent, and maintains the session that this requires. It
+ * opens the session with the first write, queues writes while the session's window is full, and never lets the cluster
+ * discard a response that the caller has not received.
  *
- * <p>A write that waits here is bounded by the client's calls in flight, and by its own deadline.
+ * <p>The queue is bounded by the client's calls in flight, and each write waits at most until its deadline.
  *
  * <p>Thread: network.
  */
@@ -36,7 +36,7 @@ final class SessionKeeper {
     private final Unresolved unresolved;
     private final Runnable windowTight;
     private final Deque<Write> waiting = new ArrayDeque<>();
-    /** They wait until the store has space, and hold nobody up meanwhile. */
+    /** Writes that wait for storage space, without blocking other writes. */
     private final Set<Write> postponed = new LinkedHashSet<>();
 
     private final List<Visitor> visitors = new ArrayList<>();
@@ -45,18 +45,16 @@ final class SessionKeeper {
     private @Nullable Failure ended;
     private boolean fenced;
     private boolean takeover;
-    // The new incarnation was asked for. From then on the old one may be fenced, whether or not an answer came.
+    // A new incarnation was requested. From then on the old one may be fenced, whether or not a response arrives.
     private boolean renewed;
     private int inFlight;
     private boolean pumping;
     private boolean pumpAgain;
 
-    /** Something that needs an open session, other than a write. */
+    /** An operation other than a write that needs an open session. */
     private record Visitor(long deadlineNanos, Consumer<Session> action, Consumer<Failure> failed) {}
 
-    /**
-     * @param windowTight called when half of the window is held by a write whose outcome nobody knows
-     */
+    /** @param windowTight called when a write with an unknown outcome holds half of the window */
     SessionKeeper(String identity, SessionOpener opener, Unresolved unresolved, Runnable windowTight) {
         this.identity = identity;
         this.opener = opener;
@@ -69,7 +67,7 @@ final class SessionKeeper {
         return session;
     }
 
-    /** Somebody else has taken the session over. */
+    /** Returns whether another client has taken over the session. */
     boolean isFenced() {
         return fenced;
     }
@@ -81,8 +79,8 @@ final class SessionKeeper {
     }
 
     /**
-     * The store has no space for the write and has not applied it. Its place in the window is free for others, such as
-     * deletes that free space; it comes back as a new write.
+     * Handles a write that was not applied for lack of space. It frees its slot in the window for other writes, such as
+     * deletes that free space, and is later resubmitted as a new write.
      */
     void postponed(Write write, Session through, RequestId id) {
         inFlight--;
@@ -91,7 +89,7 @@ final class SessionKeeper {
         pump();
     }
 
-    /** A postponed write is to be tried again. */
+    /** Resubmits a postponed write. */
     void resume(Write write) {
         if (postponed.remove(write)) {
             submit(write);
@@ -105,21 +103,21 @@ final class SessionKeeper {
     }
 
     /**
-     * As {@link #withSession}, but with a new incarnation: what the present one has sent and has not got applied by
-     * then never will be. Writes under way are waited for, later ones wait.
+     * Like {@link #withSession}, but with a new incarnation, after which unapplied writes of the current one can never
+     * be applied. It waits for writes in flight, and later writes wait for it.
      */
     void withNewIncarnation(long deadlineNanos, Consumer<Session> action, Consumer<Failure> failed) {
         takeover = true;
         withSession(deadlineNanos, action, failed);
     }
 
-    /** Nobody needs to know about it any more: the cluster may forget it. */
+    /** Stops tracking a write whose outcome is no longer needed, so that the cluster may discard it. */
     void settled(RequestId id) {
         unresolved.remove(id);
         forgettable(id);
     }
 
-    /** The cluster may forget its answer. */
+    /** Lets the cluster discard the write's response. */
     void forgettable(RequestId id) {
         if (session != null && session.id() == id.sessionId()) {
             session.sequences().answered(id.sequence());
@@ -136,7 +134,10 @@ final class SessionKeeper {
         }
     }
 
-    /** Writes that fail at once, as many do whose time is over, come by here again: in turn, not one within the other. */
+    /**
+     * Writes that fail immediately, as many expired ones do, re-enter this method. It handles them in a loop instead of
+     * recursively.
+     */
     private void pump() {
         pumpAgain = true;
         if (pumping) {
@@ -190,7 +191,7 @@ final class SessionKeeper {
                 write.send(through, new RequestId(identity, through.id(), through.incarnation(), sequence));
             }
         }
-        // Half is left for the writes that go on while the oldest one is settled.
+        // The other half remains for the writes that continue while the oldest one is resolved.
         if (through.sequences().retained() >= through.window() / 2
                 && unresolved.oldestHeld(through).isPresent()) {
             windowTight.run();
@@ -202,7 +203,7 @@ final class SessionKeeper {
     }
 
     private void open() {
-        // First: it comes by here for every write, and thousands may wait.
+        // Checked first, because this runs for every write and thousands may be waiting.
         if (opener.isAsking()) {
             return;
         }
@@ -232,7 +233,7 @@ final class SessionKeeper {
         Session before = session;
         long first = Session.firstSequence(response.getIncarnation(), response.getNextSequence());
         if (before == null) {
-            // What an earlier run has left: applied, and its answer seen by nobody.
+            // These writes of an earlier run were applied, but their responses were never confirmed.
             for (long sequence : response.getUnconfirmedList()) {
                 remember(new RequestId(identity, response.getSessionId(), Session.incarnationOf(sequence), sequence));
             }
@@ -253,7 +254,7 @@ final class SessionKeeper {
     private void notOpened(Failure failure) {
         boolean hopeless = failure.isFinal() || failure.own() != null;
         long now = System.nanoTime();
-        // Those whose time is over end with this failure; others may have joined since, with more time.
+        // Only expired operations fail. Others may have joined since, with later deadlines.
         List<Visitor> ended = visitors.stream()
                 .filter(visitor -> hopeless || visitor.deadlineNanos() - now <= 0)
                 .toList();
@@ -266,7 +267,7 @@ final class SessionKeeper {
         pump();
     }
 
-    /** The write's time is over, and it was never sent. */
+    /** Fails a write whose deadline expired before it was sent. */
     void expired(Write write) {
         if (postponed.remove(write)) {
             write.failWithRefusal();
@@ -277,10 +278,10 @@ final class SessionKeeper {
         }
         if (session != null && !takeover) {
             write.fail(new OverloadedException(
-                    "the session's window of " + session.window() + " unanswered writes is full"
+                    "the session's window of " + session.window() + " outstanding writes is full"
                             + unresolved
                                     .oldest()
-                                    .map(id -> "; the oldest outcome not known is that of " + id)
+                                    .map(id -> "; the oldest write with an unknown outcome is " + id)
                                     .orElse(""),
                     Duration.ZERO,
                     List.of(),
@@ -323,7 +324,7 @@ final class SessionKeeper {
                 through.sequences().answered(id.sequence());
             }
             if (failure.error() != null && failure.error().getCode() == ErrorCode.SESSION_WINDOW_FULL) {
-                // Full of bytes, before it was full of answers.
+                // The window reached its limit in bytes before its limit in responses.
                 windowTight.run();
             }
             write.fail(reason);
@@ -339,8 +340,8 @@ final class SessionKeeper {
             remember(id);
             write.fail(Errors.ofWrite(failure, id));
         } else {
-            // Refused and never applied, nor can it be with an id of a session that is gone; or it does nothing but
-            // read.
+            // Safe to resubmit: the write is read-only, or it was rejected and can never be applied under an ended
+            // session.
             waiting.addFirst(write);
             write.await();
         }

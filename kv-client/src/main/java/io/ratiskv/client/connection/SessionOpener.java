@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a session, or takes over the one there is. The instance number distinguishes a repeated question, which gets
- * the same incarnation, from a takeover.
+ * Opens a session, or takes over the existing one. The instance number distinguishes a retry, which gets the same
+ * incarnation, from a takeover.
  *
  * <p>Thread: network.
  */
@@ -35,12 +35,14 @@ final class SessionOpener {
         return asking != null;
     }
 
-    /** The next answer shall be a new incarnation: what older ones have not got applied never will be. */
+    /**
+     * Makes the next request start a new incarnation, after which unapplied writes of older ones can never be applied.
+     */
     void renew() {
         instance = ThreadLocalRandom.current().nextLong();
     }
 
-    /** The members that were asked by the question that is under way, or by the last one, with their failures. */
+    /** Returns the members that the current or last request tried, with their failures. */
     List<Tried> tried() {
         return asking == null ? lastTried : asking.tried();
     }

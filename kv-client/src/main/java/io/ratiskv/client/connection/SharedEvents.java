@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of a frame, the same objects for all watches that receive it ({@link RepeatedFrame}).
+ * Converts the events of a frame once, and shares them between all watches that receive it ({@link RepeatedFrame}).
  *
  * <p>Thread: network.
  */
@@ -14,12 +14,12 @@ final class SharedEvents {
     private @Nullable WatchResponse last;
     private List<Event> events = List.of();
 
-    /** @throws OutOfOrderException if one of them cannot be */
+    /** @throws OutOfOrderException if an event is invalid */
     @SuppressWarnings("ReferenceEquality") // comparing them would take as long as decoding
     List<Event> of(WatchResponse frame) {
         if (frame != last) {
             events = frame.getEventsList().stream().map(WatchMessages::event).toList();
-            // What is large is sent to few, and not kept for them.
+            // Large frames go to few watches, and are not worth caching.
             last = frame.getSerializedSize() <= RepeatedFrame.BYTES_MAX ? frame : null;
         }
         return events;

@@ -8,7 +8,10 @@ import io.ratiskv.protocol.tls.KeyStoreContent;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads an application's key stores, again only when it supplies another object: decrypting a key is slow. One thread at a time. */
+/**
+ * Reads an application's key stores. It rereads them only when the supplier returns a different object, because
+ * decrypting a key is slow. Not thread-safe.
+ */
 final class SuppliedKeyStores implements KeyStoreContent.Source {
     private record Read(KeyStores stores, KeyStoreContent content) {}
 

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a consumer has got and lost since it last asked.
+ * The deliveries that a consumer has gained and lost since its last request.
  *
- * @param messages that are new to it, in the order of their tokens
- * @param gone tokens that it believed to have: taken back, or settled
- * @param isUnknown the member that was asked knows no such consumer, or not yet
- * @param handlerTime of the queue; zero if there are no messages, or if the member does not report it
+ * @param messages the new deliveries, in token order
+ * @param gone the tokens that it believed it held, but that were revoked or settled
+ * @param isUnknown whether the responding member does not know the consumer, or not yet
+ * @param handlerTime the queue's handler time; zero if there are no messages, or if the member does not report it
  */
 public record Taken(List<ReceivedMessage> messages, List<Long> gone, boolean isUnknown, Duration handlerTime) {}

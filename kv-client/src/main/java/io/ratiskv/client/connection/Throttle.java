@@ -10,27 +10,27 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which calls of one kind are not sent, because members would refuse them: client-side throttling as in "Handling
- * Overload" of Google's book on site reliability. Of the calls of the last window, {@code multiplier} times as many are
- * let through as members took, and a few more; the rest is refused here, at random.
+ * Rejects calls of one kind locally when members would reject them. This is the client-side throttling from the chapter
+ * "Handling Overload" of Google's Site Reliability Engineering book. It admits {@code multiplier} times as many calls
+ * as members accepted in the last window, plus a few, and rejects the rest at random.
  *
- * <p>Taken is whatever was not held back and did not end with {@code OVERLOADED}: silence is no refusal, so that a disk that
- * stalls holds nothing back here, nor is a refusal after which the call was sent again and taken. Unlike in the book, all are
- * let through as soon as members have refused nothing for a fifth of the window: growing by the multiplier, from window to
- * window, takes seconds.
+ * <p>A call counts as accepted unless it was throttled or ended with {@code OVERLOADED}. A timeout is therefore not a
+ * rejection, so a stalled disk throttles nothing, and neither is a rejection that a retry overcame. Unlike in the book,
+ * throttling stops as soon as members have rejected nothing for a fifth of the window, because growing by the
+ * multiplier in each window would take seconds.
  *
  * <p>Thread: any.
  */
 final class Throttle {
     static final int SLICES = 10;
 
-    /** Of these, the running one included, one must have a refusal for anything to be held back. */
+    /** Calls are throttled only if one of this many slices, including the current one, contains a rejection. */
     static final int RECENT_SLICES = 3;
 
-    /** So many calls in a window are let through beyond all shares: who asks little is left alone. */
+    /** This many extra calls are admitted in each window, so that a client with little traffic is never throttled. */
     static final int FREE = 10;
 
-    /** At least one in twenty is let through, however many are refused: how else would members be seen to take them? */
+    /** At least one call in twenty is admitted, so that the client notices when members recover. */
     static final double HELD_MAX = 0.95;
 
     private final @Nullable Throttling settings;
@@ -44,7 +44,7 @@ final class Throttle {
     private long slice;
     private volatile long retryAfterMs;
 
-    /** Calls in a slice of time, or in all of them. */
+    /** The call counts of one time slice, or of all slices. */
     private static final class Counts {
         private long asked;
         private long held;
@@ -64,8 +64,8 @@ final class Throttle {
     }
 
     /**
-     * @param settings null: nothing is ever held back
-     * @param random need not be safe for threads
+     * @param settings null to disable throttling
+     * @param random need not be thread-safe
      */
     Throttle(@Nullable Throttling settings, LongSupplier nanoTime, RandomGenerator random) {
         this.settings = settings;
@@ -79,14 +79,14 @@ final class Throttle {
     }
 
     /**
-     * A call wants to be sent.
+     * Admits or rejects a call.
      *
-     * @throws OverloadedException if it must not be
+     * @throws OverloadedException if the call is throttled
      */
     void enter() {
         if (settings != null && isHeld(settings.multiplier())) {
             throw new OverloadedException(
-                    "members refuse calls for overload, so this client sends only as many as they take, and not this one",
+                    "members are overloaded, so this client throttles its calls and did not send this one",
                     Duration.ofMillis(retryAfterMs),
                     List.of(),
                     null);
@@ -127,7 +127,7 @@ final class Throttle {
         return Math.min(HELD_MAX, (wanted - multiplier * taken - FREE) / wanted);
     }
 
-    /** A call has ended with a member's {@code OVERLOADED}, and the time to come back; 0: without one. */
+    /** Records that a call ended with {@code OVERLOADED}, with the member's retry delay or 0 for none. */
     void refused(long newRetryAfterMs) {
         lock.lock();
         try {

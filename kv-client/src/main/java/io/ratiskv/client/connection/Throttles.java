@@ -7,8 +7,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of a client is throttled: writes, and reads, each by itself, since members refuse the one while they have time for the
- * other. Never keep-alives, sessions, questions about members and watches.
+ * The throttles of a client. Writes and reads have separate ones, because members may reject one kind while they have
+ * capacity for the other. Keep-alives, sessions, member queries and watches are never throttled.
  */
 record Throttles(Throttle writes, Throttle reads) {
     static Throttles of(Optional<Throttling> settings) {
@@ -19,7 +19,7 @@ record Throttles(Throttle writes, Throttle reads) {
         return new Throttle(settings, System::nanoTime, new SplittableRandom());
     }
 
-    /** Whose calls a request belongs to; null: nobody's. */
+    /** Returns the throttle for a kind of request; null if it is not throttled. */
     @Nullable
     Throttle of(Request.BodyCase body) {
         return switch (body) {

@@ -16,10 +16,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts the client's connections with the certificates of a directory or of key stores. Those that were replaced are used for the
- * connections made after the next {@link #renew}.
+ * Encrypts the client's connections with certificates from a directory or from key stores. Replaced certificates apply
+ * to connections that are opened after the next {@link #renew}.
  *
- * <p>Thread: {@link #renew} any, but one at a time, for it reads files; the rest network.
+ * <p>Thread: {@link #renew} reads files, and may run on any one thread at a time; otherwise network.
  */
 final class Tls {
 
@@ -34,9 +34,9 @@ final class Tls {
     }
 
     /**
-     * Null if the client does not use TLS.
+     * Returns null if the client does not use TLS.
      *
-     * @throws InvalidArgumentException if its certificates cannot be used; names the reason
+     * @throws InvalidArgumentException if its certificates cannot be used; the message gives the reason
      */
     static @Nullable Tls of(ClientSettings settings) {
         try {
@@ -54,14 +54,14 @@ final class Tls {
     }
 
     /**
-     * First in the pipeline of a connection to this member, whose certificate must be for its host.
+     * Returns the first handler for the pipeline of a connection to this member, whose certificate must match its host.
      *
-     * @param secured runs when this side's part of the handshake is done
+     * @param secured runs when this side has completed the handshake
      */
     SslHandler handler(Endpoint member, Runnable secured) {
         SslHandler handler = new SslHandler(certificates.engineTo(member.host(), member.port()));
         handler.setCumulator(Tls::gatherOnHeap);
-        // Whoever dials has a limit of its own.
+        // The dialer has its own timeout.
         handler.setHandshakeTimeout(0, TimeUnit.MILLISECONDS);
         handler.handshakeFuture().addListener(done -> {
             if (done.isSuccess()) {
@@ -71,7 +71,7 @@ final class Tls {
         return handler;
     }
 
-    /** Java decrypts an array at once, but a direct buffer in small pieces, which it copies. */
+    /** The JDK decrypts an array in one step, but copies a direct buffer in small pieces. */
     private static ByteBuf gatherOnHeap(ByteBufAllocator buffers, ByteBuf before, ByteBuf received) {
         try {
             if (before.isReadable()) {
@@ -89,13 +89,14 @@ final class Tls {
         return login;
     }
 
-    /** Takes files that were replaced; if they cannot be used, those before stay in use. */
+    /** Loads replaced certificates. If they cannot be used, the previous ones stay in use. */
     void renew() {
         certificates.look(
                 renewed -> LOG.log(System.Logger.Level.INFO, "The certificates in {0} were replaced.", place),
                 problem -> LOG.log(
                         System.Logger.Level.WARNING,
-                        "The certificates in {0} were replaced by others that cannot be used; those before stay in use. {1}",
+                        "The certificates in {0} were replaced by others that cannot be used; the previous ones"
+                                + " stay in use. {1}",
                         place,
                         problem));
     }

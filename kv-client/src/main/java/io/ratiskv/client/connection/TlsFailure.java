@@ -16,29 +16,29 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a connection could not be encrypted.
+ * Explains why a TLS connection failed.
  *
- * @param reason what is wrong and how it is mended, with the member as its subject
- * @param kind whose part it is to mend it; {@link Kind#PASSING}: another try may go better
+ * @param reason the problem and its remedy, phrased with the member as the subject
+ * @param kind which side must be corrected; {@link Kind#PASSING} if a retry may succeed
  */
 record TlsFailure(String reason, Kind kind) {
     enum Kind {
-        /** The member is not who it should be, or has no TLS. */
+        /** The member's certificate is not acceptable, or the member has no TLS. */
         MEMBER,
         /** The member does not accept this client. */
         CLIENT,
-        /** Nor would any other, until this client has another certificate. */
+        /** No member will accept this client until it has another certificate. */
         ENDED,
         PASSING
     }
 
-    /** Java reports what the other side has found wrong by this sentence alone. */
+    /** The JDK reports the other side's alert only in this message. */
     private static final Pattern ALERT = Pattern.compile("Received fatal alert: ([a-z_]+)");
 
     private static final Pattern OF_CERTIFICATE =
             Pattern.compile("certificate_[a-z_]+|bad_certificate|unsupported_certificate|unknown_ca|access_denied");
 
-    /** What a connection broke of; null: it has nothing to do with TLS. */
+    /** Classifies the failure of a connection; null if it is unrelated to TLS. */
     static @Nullable TlsFailure in(Throwable cause) {
         SSLException own = find(cause, SSLException.class);
         return own == null ? null : of(own);
@@ -97,9 +97,10 @@ record TlsFailure(String reason, Kind kind) {
     }
 
     /**
-     * Members do not say why they refuse a certificate. If it has ended, that is why, and it passes once the files are replaced.
+     * Refines a rejection, for which members give no reason. If the client's certificate has expired, that is the
+     * cause, and replacing the files resolves it.
      *
-     * @param own what this client has shown; null or empty: nothing
+     * @param own the chain that this client presented; null or empty for none
      */
     TlsFailure knowing(Certificate @Nullable [] own) {
         if (kind != Kind.CLIENT || own == null) {
@@ -117,7 +118,7 @@ record TlsFailure(String reason, Kind kind) {
         return this;
     }
 
-    /** The exception for callers; null if another try may go better. */
+    /** Returns the exception for callers; null if a retry may succeed. */
     @Nullable
     KvException toException(Endpoint member) {
         String message = member + " " + reason;

@@ -9,13 +9,13 @@ import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.TxnRequest;
 import java.util.List;
 
-/** Lets messages carry the trace of the call that sends them, for whoever works on them. */
+/** Adds the trace context of a call to the messages that it sends, so that their consumers can continue the trace. */
 final class TraceHeaders {
     private static final String NAME = "traceparent";
 
     private TraceHeaders() {}
 
-    /** Messages that have such a header already, or no room for a further one, stay as they are. */
+    /** Skips messages that already have the header, or have no space for it. */
     static void add(Request.Builder request, String trace) {
         MessageHeader header =
                 MessageHeader.newBuilder().setName(NAME).setValue(trace).build();

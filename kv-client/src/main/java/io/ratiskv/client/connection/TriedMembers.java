@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Members that were tried, in that order, each with one failure.
+ * Records the members that a call tried, in order, each with one failure.
  *
  * <p>Thread: network.
  */
 final class TriedMembers {
     private final Map<String, Tried> failures = new LinkedHashMap<>();
 
-    /** Its newest failure takes the place of the one before. */
+    /** Records a failure, replacing the member's previous one. */
     void failed(Endpoint endpoint, String failure) {
         failures.put(endpoint.toString(), new Tried(endpoint.toString(), failure));
     }
 
-    /** As {@link #failed}, unless another failure of the member is known. */
+    /** Like {@link #failed}, unless the member already has a failure. */
     void failedIfUnknown(Endpoint endpoint, String failure) {
         failures.putIfAbsent(endpoint.toString(), new Tried(endpoint.toString(), failure));
     }

@@ -4,21 +4,21 @@ import java.util.Collection;
 import java.util.TreeSet;
 
 /**
- * Which sequences of a session the client still needs the members to remember. A sequence is open from when it is
- * allocated until its answer has been received, or nobody wants it any more; the members may forget everything below
- * the oldest open one.
+ * Tracks the sequences of a session whose responses the members must still store. A sequence is open from its
+ * allocation until its response is received or no longer wanted. The members may discard everything below the oldest
+ * open sequence.
  *
  * <p>Thread: network.
  */
 final class UnansweredWindow {
     private final TreeSet<Long> open;
-    // Answered, but not below the oldest open one: the members still remember these.
+    // Completed sequences above the oldest open one, which the members still store.
     private final TreeSet<Long> answered = new TreeSet<>();
     private long next;
 
     /**
-     * @param first first sequence to allocate
-     * @param open older sequences that must not be forgotten
+     * @param first the first sequence to allocate
+     * @param open older sequences that must not be discarded
      */
     UnansweredWindow(long first, Collection<Long> open) {
         this.next = first;
@@ -31,7 +31,9 @@ final class UnansweredWindow {
         return sequence;
     }
 
-    /** Its answer is here, or not wanted. Unknown sequences and repeats do no harm. */
+    /**
+     * Closes a sequence whose response has arrived or is not wanted. Unknown sequences and repeated calls are ignored.
+     */
     void answered(long sequence) {
         if (open.remove(sequence)) {
             answered.add(sequence);
@@ -39,12 +41,12 @@ final class UnansweredWindow {
         }
     }
 
-    /** Everything below may be forgotten. */
+    /** Returns the sequence below which the members may discard everything. */
     long oldest() {
         return open.isEmpty() ? next : open.first();
     }
 
-    /** How many answers the members may be remembering, once all open sequences are answered. */
+    /** Returns how many responses the members may be storing once all open sequences are applied. */
     int retained() {
         return open.size() + answered.size();
     }

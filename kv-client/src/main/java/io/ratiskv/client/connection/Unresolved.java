@@ -12,19 +12,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes whose outcome was not reported to anybody, oldest first, and what was found out about some of them without
- * having been asked.
+ * Tracks the writes whose outcome was never reported to the application, oldest first, and the outcomes that the client
+ * has resolved by itself.
  *
  * <p>Thread: network.
  */
 final class Unresolved {
-    /** Most of each that are remembered; then the oldest go. */
+    /** The maximum number of each. Beyond it the oldest are dropped. */
     static final int REMEMBERED_MAX = 4_096;
 
     private final Set<RequestId> ids = new LinkedHashSet<>();
     private final Map<RequestId, Resolution> found = new LinkedHashMap<>();
 
-    /** Answers the oldest one, if it had to go for this one: nobody will ask about it, so the cluster may forget it. */
+    /** Adds a write. Returns the oldest one if it was dropped to make room, so that the cluster may discard it. */
     Optional<RequestId> add(RequestId id) {
         Optional<RequestId> dropped = ids.size() < REMEMBERED_MAX ? Optional.empty() : oldest();
         dropped.ifPresent(this::remove);
@@ -37,7 +37,7 @@ final class Unresolved {
         found.remove(id);
     }
 
-    /** Its answer is kept here from now on, so that the cluster need not. */
+    /** Keeps a resolution in memory, so that the cluster no longer has to. */
     void found(Resolution resolution) {
         if (found.size() >= REMEMBERED_MAX) {
             found.remove(found.keySet().iterator().next());
@@ -58,14 +58,14 @@ final class Unresolved {
         return ids.stream().findFirst();
     }
 
-    /** The oldest one for which the session has to remember the answer. */
+    /** Returns the oldest write whose response the session must still store. */
     Optional<RequestId> oldestHeld(Session session) {
         return ids.stream()
                 .filter(id -> id.sessionId() == session.id() && !found.containsKey(id))
                 .findFirst();
     }
 
-    /** Their sequences in a session, those aside whose answers are kept here. */
+    /** Returns their sequences in a session, except for those whose resolutions are kept here. */
     Collection<Long> sequencesOf(long sessionId) {
         return ids.stream()
                 .filter(id -> id.sessionId() == sessionId && !found.containsKey(id))

@@ -12,11 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a watch has received so far, from whichever members: assembles items from frames, and makes the request that
- * resumes where the last stream broke off. Refuses frames that would repeat or go back.
+ * Assembles the items of a watch from the frames of successive members, and builds the request that resumes where the
+ * last stream ended. It rejects frames that would repeat changes or go back in time.
  *
- * <p>A revision in fragments is gathered until its last one is here. That is bounded by what the store allows for one
- * revision: 100,000 events, and 64 MiB of previous states.
+ * <p>It buffers the fragments of a revision until the last one arrives. The store's limits for one revision bound that
+ * buffer: 100,000 events, and 64 MiB of previous states.
  *
  * <p>Thread: network.
  */
@@ -30,7 +30,7 @@ final class WatchAssembler {
     private long delivered = NONE;
     private List<Event> fragment = new ArrayList<>();
     private long fragmentRevision = NONE;
-    // Of the snapshot or reset that is under way, or was when the stream broke.
+    // The revision of the snapshot or reset that is in progress, or was when the stream broke.
     private long stateRevision = NONE;
     private @Nullable Bytes stateKey;
     private boolean resetting;
@@ -42,12 +42,12 @@ final class WatchAssembler {
         this.events = events;
     }
 
-    /** The watch as it was asked for, or what is left of it. */
+    /** Returns the request for the watch, or for its remainder. */
     WatchRequest request() {
         WatchRequest.Builder request = WatchMessages.request(watch).toBuilder();
         if (resetting) {
-            // The part of the state that was delivered must not be followed by older changes, as another member may
-            // still have them.
+            // Part of the state was already delivered, so older changes that another member may still have must not
+            // follow it.
             request.setStartRevision(0).setSnapshot(true);
         } else if (delivered != NONE) {
             request.setStartRevision(delivered + 1).setSnapshot(false);
@@ -55,7 +55,7 @@ final class WatchAssembler {
         return request.build();
     }
 
-    /** The stream has broken: the next one will send the fragments anew. */
+    /** Discards an incomplete revision after the stream broke. The next stream sends its fragments again. */
     void cut() {
         dropFragment();
         if (resetting) {
@@ -69,9 +69,9 @@ final class WatchAssembler {
     }
 
     /**
-     * The items that this frame completes.
+     * Returns the items that this frame completes.
      *
-     * @throws OutOfOrderException if it cannot come now
+     * @throws OutOfOrderException if the frame is out of order
      */
     List<WatchItem> items(WatchResponse frame) {
         long before = delivered;
@@ -171,13 +171,13 @@ final class WatchAssembler {
         }
         // The rest of the revision was compacted away before it was sent.
         dropFragment();
-        // A state of another revision begins anew: keys of the parts before it may be gone.
+        // A state of another revision restarts the reset, because keys of the earlier parts may have been deleted.
         if (!resetting || frame.getRevision() > stateRevision) {
             resetting = true;
             tracking.resetBegins();
         }
         compactRevision = Math.max(compactRevision, frame.getCompactRevision());
-        // The keys of parts that arrive for the second time belong to the reset all the same.
+        // The keys of repeated parts still belong to the reset.
         List<KeyValue> all = frame.getKvsList().stream().map(Answers::keyValue).toList();
         List<KeyValue> entries = part(frame);
         track(() -> tracking.resetPart(all));
@@ -195,7 +195,9 @@ final class WatchAssembler {
         return List.of(last);
     }
 
-    /** What of the part was not delivered yet: a state that begins anew at the same revision is the same state. */
+    /**
+     * Returns the entries that were not delivered yet. A state that restarts at the same revision is the same state.
+     */
     private List<KeyValue> part(WatchResponse frame) {
         if (frame.getRevision() < stateRevision) {
             throw new OutOfOrderException("sent the state of " + frame.getRevision() + " after " + stateRevision);
@@ -222,7 +224,7 @@ final class WatchAssembler {
     }
 
     private void track(Runnable action) {
-        // Without resets nobody will ask.
+        // Only resets need the tracked keys.
         if (watch.resets()) {
             action.run();
         }

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch at one member, over one connection, and the requests about it: consumed bytes, progress, cancelling. At
- * most one of these is open at a time, cancelling aside.
+ * The stream of a watch from one member over one connection, with its control requests: consumed bytes, progress and
+ * cancellation. Apart from cancellation, at most one control request is in flight.
  *
  * <p>Thread: network, except where noted.
  */
@@ -24,7 +24,7 @@ final class WatchAttempt implements Exchange {
 
         void refused(WatchAttempt attempt, Error error);
 
-        /** The client itself finds it wrong. */
+        /** Called when the client itself rejects the request. */
         void refused(WatchAttempt attempt, KvException reason);
 
         void lost(WatchAttempt attempt, String reason);
@@ -40,7 +40,7 @@ final class WatchAttempt implements Exchange {
     private boolean created;
     private boolean over;
     private @Nullable Question asking;
-    // There is something to send as soon as that is possible.
+    // Whether another control request must follow the current one.
     private boolean moreToSend;
     private boolean progressWanted;
     private long receivedNanos = askedNanos;
@@ -88,12 +88,12 @@ final class WatchAttempt implements Exchange {
         return System.nanoTime() - receivedNanos;
     }
 
-    /** Since the watch itself sent something, whatever else the member sends. */
+    /** Returns the time since the last frame of this watch, regardless of other traffic from the member. */
     long idleNanos() {
         return System.nanoTime() - deliveredNanos;
     }
 
-    /** How long the open request about the watch has waited for its answer; 0 if there is none. */
+    /** Returns how long the control request in flight has waited for its response; 0 if there is none. */
     long unansweredNanos() {
         return asking == null ? 0 : System.nanoTime() - asking.madeNanos;
     }
@@ -109,12 +109,12 @@ final class WatchAttempt implements Exchange {
         requestProgress();
     }
 
-    /** An answer is due, and has not come. */
+    /** Reports that a response is overdue. */
     void overdue() {
         connection.overdue(created ? pingedNanos : askedNanos);
     }
 
-    /** Nobody listens any more. */
+    /** Stops the attempt; its observer is not called again. */
     void abandon() {
         if (over) {
             return;
@@ -130,7 +130,7 @@ final class WatchAttempt implements Exchange {
             if (created) {
                 connection.forget(this);
             }
-            // Else the member may not know the watch yet: it is cancelled again when it does.
+            // Otherwise the member may not know the watch yet, and it is cancelled again when it does.
         }
     }
 
@@ -212,7 +212,7 @@ final class WatchAttempt implements Exchange {
         connection.send(new Question(requestId));
     }
 
-    /** A request about the watch. */
+    /** A control request for the watch. */
     private final class Question implements Exchange {
         private final WatchControlRequest message;
         private final long madeNanos = System.nanoTime();
@@ -253,13 +253,13 @@ final class WatchAttempt implements Exchange {
             if (response.hasWatchControl() && !response.getWatchControl().getFound()) {
                 over = true;
                 connection.forget(WatchAttempt.this);
-                observer.lost(WatchAttempt.this, "the member does not know the watch any more");
+                observer.lost(WatchAttempt.this, "the member no longer knows the watch");
             } else if (response.hasWatchControl()) {
                 if (moreToSend) {
                     sendControl();
                 }
             } else {
-                // Refused for now: sent again with what is consumed next, or with the next request for progress.
+                // Rejected temporarily. The bytes are reported with the next credit or progress request.
                 consumed.addAndGet(message.getConsumedBytes());
                 progressWanted |= message.getProgress();
             }

@@ -11,13 +11,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch under way, as its consumers see it. Items wait here until they are taken; only then may members
- * send more, so that what waits is bounded by the watch's window and one frame. Thread-safe.
+ * Buffers the items of an open watch until the application takes them. Members may send more only after that, so the
+ * buffer is bounded by the watch's window plus one frame. Thread-safe.
  */
 public final class WatchCall {
-    /** Where items come from; called on the thread of whoever takes them. */
+    /** The source of the items. It is called on the thread that takes them. */
     interface Source {
-        /** So many bytes of what {@code from} has delivered were consumed. */
+        /** Reports that the application has consumed this many of the bytes that {@code from} delivered. */
         void consumed(WatchAttempt from, long bytes);
 
         void requestProgress();
@@ -33,20 +33,21 @@ public final class WatchCall {
     private volatile @Nullable Source source;
     private volatile @Nullable KvException end;
     private volatile long revision;
-    /** When the progress mark was asked for that measures the lag, while it is on its way. */
+    /** When the progress mark that measures the lag was requested, while it is outstanding. */
     private long measuredSinceNanos;
 
     private boolean measuring;
     private long lagNanos;
 
     /**
-     * @param ready called, on the network thread mostly, whenever there may be an item, or the end; must not wait
+     * @param ready called whenever the watch may have an item or may have ended, usually on the network thread; must
+     *     not block
      */
     WatchCall(Runnable ready) {
         this.ready = ready;
     }
 
-    /** The next item, if there is one now. */
+    /** Returns the next item without blocking, if there is one. */
     public Optional<WatchItem> poll() {
         Waiting next;
         lock.lock();
@@ -70,7 +71,7 @@ public final class WatchCall {
         return Optional.of(next.item());
     }
 
-    /** Why no further item comes; empty as long as there may be one. */
+    /** Returns why the watch has ended; empty while it may deliver more items. */
     public Optional<KvException> end() {
         KvException reason = end;
         lock.lock();
@@ -81,7 +82,7 @@ public final class WatchCall {
         }
     }
 
-    /** The items that were taken hold everything up to this revision; 0 before the first. */
+    /** Returns the revision up to which the items taken so far contain all changes; 0 before the first item. */
     public long revision() {
         return revision;
     }
@@ -94,8 +95,8 @@ public final class WatchCall {
     }
 
     /**
-     * How long it takes until everything is taken that a member has applied: as measured the last time, or as long as the
-     * present measurement lasts, if that is longer. Begins the next one.
+     * Returns how long the application needs to take everything that a member has applied: the last measurement, or the
+     * duration of the current one if that is longer. Starts the next measurement.
      */
     long lagNanos() {
         long nowNanos = System.nanoTime();
@@ -115,7 +116,7 @@ public final class WatchCall {
         return lastNanos;
     }
 
-    /** Ends it; what waits is dropped. */
+    /** Closes the watch and drops its buffered items. */
     public void close() {
         endNow(new ClientClosedException("the watch was closed", Outcome.NOT_APPLIED, null));
         Source to = source;
@@ -128,7 +129,7 @@ public final class WatchCall {
         source = newSource;
     }
 
-    /** Returns how many bytes need not wait: those of a progress mark that a newer one replaces. */
+    /** Buffers an item. Returns the bytes that it frees, which are those of a progress mark that it replaces. */
     long offer(WatchItem item, long bytes, WatchAttempt from) {
         long replaced = 0;
         lock.lock();
@@ -158,7 +159,7 @@ public final class WatchCall {
         }
     }
 
-    /** Items that wait can still be taken. */
+    /** Ends the watch after its buffered items have been taken. */
     void endAfterwards(KvException reason) {
         end(reason, false);
     }

@@ -11,7 +11,7 @@ import io.ratiskv.protocol.WatchListResponse;
 import io.ratiskv.protocol.WatchRequest;
 import java.util.Optional;
 
-/** Watches as wire messages, and back. */
+/** Converts watches to and from protocol messages. */
 final class WatchMessages {
     private WatchMessages() {}
 
@@ -33,7 +33,7 @@ final class WatchMessages {
                 .build();
     }
 
-    /** Refuses what no member takes. */
+    /** Rejects a watch that no member would accept. */
     static void check(Watch watch) {
         KeyRange keys = watch.keys();
         if (keys.start().isEmpty()) {

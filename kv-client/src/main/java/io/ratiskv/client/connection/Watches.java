@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** The watches of a client. Thread: network, except where noted. */
+/** Holds the open watches of a client. Thread: network, except where noted. */
 final class Watches {
     private final Network network;
     private final Set<ResumingWatch> live = ConcurrentHashMap.newKeySet();
@@ -23,9 +23,9 @@ final class Watches {
     }
 
     /**
-     * Any thread.
+     * Opens a watch. Thread: any.
      *
-     * @param minRevision of the view that opens it
+     * @param minRevision the minimum revision of the view that opens it
      */
     WatchCall open(Watch asked, long minRevision, Runnable ready) {
         Watch watch = asked.minRevision(Math.max(asked.minRevision(), minRevision));
@@ -51,13 +51,13 @@ final class Watches {
         }
     }
 
-    /** Any thread. That of the slowest one; see {@link WatchCall#lagNanos}. */
+    /** Returns the lag of the slowest watch; see {@link WatchCall#lagNanos}. Thread: any. */
     Duration lag() {
         return Duration.ofNanos(
                 live.stream().mapToLong(ResumingWatch::lagNanos).max().orElse(0));
     }
 
-    /** Any thread. Those that are open end with {@code reason}, and so do later ones. */
+    /** Ends all current and future watches with {@code reason}. Thread: any. */
     void endAll(KvException reason) {
         network.loop().execute(() -> {
             over = reason;

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write, from when it is submitted: waits for a place in the session's window, then is sent under its id until it is
- * answered or its deadline passes.
+ * A submitted write. It waits for a slot in the session's window, and is then sent with its request id until a response
+ * arrives or its deadline passes.
  *
  * <p>Thread: network.
  */
@@ -49,7 +49,7 @@ final class Write implements AnswerSink {
         return deadlineNanos;
     }
 
-    /** Whether it has no effect, though it is sent as a write is: then no outcome of it is unknown. */
+    /** Returns whether it is sent as a write but has no effect, so that its outcome is never unknown. */
     boolean readsOnly() {
         return Requests.readsOnly(template);
     }
@@ -58,14 +58,14 @@ final class Write implements AnswerSink {
         return call.isDone();
     }
 
-    /** As {@link #await}, if it is neither on its way yet nor over. */
+    /** Like {@link #await}, unless the write was already sent or has ended. */
     void awaitUnlessSent() {
         if (sending == null && !isOver()) {
             await();
         }
     }
 
-    /** Until it is sent, its deadline is watched here. */
+    /** Starts the timer that enforces its deadline until it is sent. */
     void await() {
         long nanos = Math.max(0, deadlineNanos - System.nanoTime());
         waitTimer = network.loop().schedule(() -> keeper.expired(this), nanos, TimeUnit.NANOSECONDS);
@@ -82,10 +82,10 @@ final class Write implements AnswerSink {
         sending.startAfter(refusal == null ? null : refusal.error());
     }
 
-    /** Nobody waits any more. */
+    /** Aborts the write. */
     void giveUp() {
         if (sending != null) {
-            sending.end("given up by the caller", null);
+            sending.end("aborted by the caller", null);
         } else if (!isOver()) {
             keeper.expired(this);
         }
@@ -109,12 +109,12 @@ final class Write implements AnswerSink {
         return true;
     }
 
-    /** Nobody waits any more for the store to have space. */
+    /** Stops waiting for storage space, and fails the write with the rejection. */
     void failWithRefusal() {
         fail(Errors.ofRead(java.util.Objects.requireNonNull(refusal)));
     }
 
-    /** Ends it before it was sent. */
+    /** Fails a write that was not sent. */
     void fail(KvException failure) {
         if (waitTimer != null) {
             waitTimer.cancel(false);

@@ -1,12 +1,12 @@
 /**
- * The way to the members and back: connections, retries, the leader, the session. Read {@link
- * io.ratiskv.client.connection.Cluster} first. Internal: only {@code io.ratiskv.client} may call it.
+ * Communicates with the members: connections, retries, leader discovery and the session. Start with
+ * {@link io.ratiskv.client.connection.Cluster}. This package is internal to the client.
  *
- * <p>Invariant: everything behind {@code Cluster} happens on the client's one network thread; a call ends exactly once,
- * at its deadline at the latest; a write's id is sent for no other write; a watch delivers each revision once, in
+ * <p>Invariant: everything behind {@code Cluster} runs on the client's single network thread. A call ends exactly once,
+ * no later than its deadline. A request id is never used for another write. A watch delivers each revision once, in
  * order.
  *
- * <p>Never here: waiting, and code of the caller.
+ * <p>Not here: blocking, and application code.
  */
 @NullMarked
 package io.ratiskv.client.connection;

@@ -48,7 +48,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The client that does not wait: hands what the network thread completes to the callers' executor. */
+/** Implements the asynchronous API. It passes results from the network thread to the callback executor. */
 final class AsyncClient implements AsyncKvClient {
     private final Cluster cluster;
     private final CallOptions options;
@@ -94,7 +94,7 @@ final class AsyncClient implements AsyncKvClient {
         Call<RangeResult> call = cluster.range(range, options);
         CompletableFuture<RangeResult> result = handedOver(call);
         if (!range.keys().isSingleKey()) {
-            // The caller may cancel the future, or complete it by a timeout: the member then stops reading.
+            // If the caller cancels the future or times it out, the member stops reading.
             result.handle((value, failure) -> {
                 if (!call.isDone()) {
                     call.giveUp();
@@ -167,7 +167,7 @@ final class AsyncClient implements AsyncKvClient {
         return handedOver(call, unwanted -> {});
     }
 
-    /** @param late takes what is answered after the caller has cancelled, or completed, the future */
+    /** @param late receives a result that arrives after the caller has cancelled or completed the future */
     private <R, T extends R> CompletableFuture<R> handedOver(CompletableFuture<T> call, Consumer<T> late) {
         return AsyncCalls.<T, R>completeOn(cluster.callbacks(), call, value -> value, late);
     }
@@ -230,7 +230,7 @@ final class AsyncClient implements AsyncKvClient {
             return handedOver(leases.grantLater(ttl, options), this::drop);
         }
 
-        /** Revokes a lease that no caller received. Should this fail, it ends by itself. */
+        /** Revokes a lease that no caller received. If this fails, the lease expires. */
         private void drop(KeptLease unwanted) {
             unwanted.abandon();
             cluster.giveBackLease(unwanted.ref(), options);

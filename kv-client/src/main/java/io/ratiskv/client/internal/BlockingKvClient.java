@@ -46,7 +46,10 @@ import java.util.List;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
-/** The client that waits: a thin shell over the cluster. */
+/**
+ * Implements {@link KvClient} as a thin blocking layer over the {@link Cluster}, and creates and closes the client's
+ * other parts.
+ */
 public final class BlockingKvClient extends BlockingKv implements KvClient {
     private final ClientLeases leases;
     private final ClientQueues queues;
@@ -148,7 +151,8 @@ public final class BlockingKvClient extends BlockingKv implements KvClient {
         long endNanos = System.nanoTime() + drain.toNanos();
         // Consumers first: their handlers make calls.
         queues.close(drain);
-        // Leases last: what was begun under a lock must be done, or known to be lost, before the next holder has it.
+        // Leases last: a write that was started under a lock must complete, or be known to be lost, before the next
+        // holder acquires the lock.
         boolean done = cluster.drain(left(endNanos));
         leases.close(done ? left(endNanos) : Duration.ZERO);
         cluster.close(left(endNanos));

@@ -13,11 +13,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for one change again and again until it is done: the cluster answers each time how far it is, whoever leads by
- * then. The first answers may be lost, and "done" be the first that comes: the members before the change show whether
- * there was something to do.
+ * Repeats the request for a membership change until the change is complete. The current leader responds to each request
+ * with the progress. Early responses may be lost, so that the first to arrive already says "done"; the member list from
+ * before the change then shows whether anything changed.
  *
- * <p>Thread: callbacks.
+ * <p>Thread: the callback executor.
  */
 final class MembershipChangeDriver {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -27,7 +27,7 @@ final class MembershipChangeDriver {
     private final MembershipChange change;
     private final Consumer<MembershipProgress> progress;
     private final CompletableFuture<Boolean> changed = new CompletableFuture<>();
-    // It was seen under way, or was not so before.
+    // Whether the change was seen in progress, or differs from the earlier member list.
     private boolean begun;
 
     private MembershipChangeDriver(
@@ -38,7 +38,9 @@ final class MembershipChangeDriver {
         this.progress = progress;
     }
 
-    /** Completes with whether there was something to do. Cancelling stops asking; what was begun goes on. */
+    /**
+     * Completes with whether anything changed. Cancelling stops the requests, but a change that has started continues.
+     */
     static CompletableFuture<Boolean> take(
             Cluster cluster, CallOptions options, MembershipChange change, Consumer<MembershipProgress> progress) {
         MembershipChangeDriver steps = new MembershipChangeDriver(cluster, options.inCallersTrace(), change, progress);
@@ -46,7 +48,7 @@ final class MembershipChangeDriver {
         return steps.changed;
     }
 
-    /** Without an answer nothing is known of before, and the change itself may still get through. */
+    /** If the member list could not be read, the earlier state is unknown, but the change itself may still succeed. */
     private void begin(@Nullable List<Member> members, @Nullable Throwable failure) {
         try {
             begun = members != null && isNews(members);
@@ -66,12 +68,14 @@ final class MembershipChangeDriver {
                                 && each.clientAddress().equals(wanted.clientAddress()))
                         .isEmpty();
             case REMOVE -> known.isPresent();
-            // Who leads is not in the configuration.
+            // The member list does not show the leader.
             case MOVE_LEADER -> false;
         };
     }
 
-    /** Nobody above it on its thread sees what it throws: a malformed change, a client that was closed. */
+    /**
+     * Catches failures such as an invalid change or a closed client, because no caller on this thread would see them.
+     */
     private void ask() {
         if (changed.isDone()) {
             return;

@@ -39,8 +39,8 @@ class RetryingCallTest {
         assertThat(failures).hasSize(1);
         List<Tried> tried = failures.get(0).tried();
         assertThat(tried).extracting(Tried::endpoint).containsExactly(ONE.toString(), TWO.toString());
-        assertThat(tried.get(0).failure()).contains("Connection refused", "ms ago; no word since");
-        assertThat(tried.get(1).failure()).contains("no such host: two.example", "ms ago; no word since");
+        assertThat(tried.get(0).failure()).contains("Connection refused", "ms ago; no response since");
+        assertThat(tried.get(1).failure()).contains("no such host: two.example", "ms ago; no response since");
     }
 
     @Test
@@ -68,7 +68,7 @@ class RetryingCallTest {
 
         assertThat(call.tried()).singleElement().satisfies(tried -> {
             assertThat(tried.endpoint()).isEqualTo(ONE.toString());
-            assertThat(tried.failure()).contains("no answer yet");
+            assertThat(tried.failure()).contains("no response yet");
         });
     }
 

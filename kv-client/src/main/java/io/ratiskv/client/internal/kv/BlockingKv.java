@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 
-/** A view of the cluster whose calls wait. Holds nothing but their options. */
+/** Implements {@link Kv} with blocking calls. A view holds only the options of its calls. */
 public class BlockingKv implements Kv {
     protected final Cluster cluster;
     protected final CallOptions options;

@@ -30,13 +30,13 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt: what was read, at which revision, and what shall be written, by key. */
+/** Buffers one attempt of a transaction: the ranges that it read, their revision, and its writes by key. */
 public final class BufferedTransaction implements Transaction {
     private final Function<Range, RangeResult> reader;
     private final Set<KeyRange> reads = new LinkedHashSet<>();
-    // Empty value: the key shall be deleted. The last write of a key is the one that counts.
+    // An empty value means a delete. The last write of a key wins.
     private final NavigableMap<Bytes, Optional<Bytes>> writes = new TreeMap<>();
-    /** Of those written, the keys that stay on their lease. */
+    /** The written keys that stay attached to their leases. */
     private final Set<Bytes> keepingLease = new HashSet<>();
 
     private final List<Message> messages = new ArrayList<>();
@@ -69,7 +69,7 @@ public final class BufferedTransaction implements Transaction {
                     "range", "in a transaction only keys, limit and keysOnly may be set, got " + range);
         }
         NavigableMap<Bytes, Optional<Bytes>> own = writesIn(range.keys());
-        // Own deletes may take away as many of the entries found; ask for so many more.
+        // Each buffered delete may hide one of the entries, so read that many more.
         long limit = range.limit() == 0 ? 0 : range.limit() + own.size();
         RangeResult found = read(range.limit(limit));
         KeyRange covered = found.nextKey()
@@ -137,7 +137,10 @@ public final class BufferedTransaction implements Transaction {
         return snapshot == 0 ? OptionalLong.empty() : OptionalLong.of(snapshot);
     }
 
-    /** What is to be committed; empty if nothing shall happen. Without reads there is nothing to validate, and no revision for it. */
+    /**
+     * Returns the commit request; empty if the transaction has no effect. Without reads there is nothing to validate,
+     * and the read revision is 0.
+     */
     public Optional<Commit> commit() {
         List<Op> shallHappen = writes();
         return shallHappen.isEmpty()
@@ -145,7 +148,9 @@ public final class BufferedTransaction implements Transaction {
                 : Optional.of(new Commit(snapshotRevision().orElse(0), List.copyOf(reads), shallHappen));
     }
 
-    /** Keys in ascending order, then messages in the order in which they were sent, then what is settled. */
+    /**
+     * Returns the writes in key order, then the messages in the order in which they were sent, then the settlements.
+     */
     public List<Op> writes() {
         List<Op> operations = new ArrayList<>();
         for (Map.Entry<Bytes, Optional<Bytes>> write : writes.entrySet()) {
@@ -158,7 +163,7 @@ public final class BufferedTransaction implements Transaction {
         return operations;
     }
 
-    /** Ends the body's access; a read that failed fails the transaction, even if the body has caught its exception. */
+    /** Ends the body's access. A failed read fails the transaction, even if the body caught its exception. */
     public void close() {
         closed = true;
         if (failure != null) {
@@ -166,7 +171,7 @@ public final class BufferedTransaction implements Transaction {
         }
     }
 
-    /** The failure is the transaction's own, not one of other calls that the body has made. */
+    /** Returns whether the failure is the transaction's own, as opposed to that of another call in the body. */
     boolean isOver(KvException reason) {
         return closed || failure == reason;
     }
@@ -178,7 +183,7 @@ public final class BufferedTransaction implements Transaction {
     private RangeResult read(Range range) {
         checkOpen();
         try {
-            // Later reads are fixed by the snapshot's revision; the first one, at revision 0, is the newest there is.
+            // The first read, at revision 0, reads the latest revision and fixes it for the later reads.
             RangeResult found = reader.apply(range.atRevision(snapshot));
             snapshot = found.revision();
             return found;
@@ -201,7 +206,7 @@ public final class BufferedTransaction implements Transaction {
 
     private void checkOpen() {
         if (closed) {
-            throw new IllegalStateException("the transaction is over");
+            throw new IllegalStateException("the transaction has ended");
         }
     }
 

@@ -10,7 +10,7 @@ import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
 import java.util.Optional;
 
-/** Compare-and-set spelled as a transaction. */
+/** Expresses compare-and-set operations as transactions. */
 public final class CompareAndSet {
     private CompareAndSet() {}
 

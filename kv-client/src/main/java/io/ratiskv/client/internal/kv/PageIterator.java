@@ -21,9 +21,10 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pages of a range. The first fixes the revision; the others ask for that revision from where the last ended, so
- * that any member that has applied it can answer. While one page is looked at, the next is fetched; if that failed before
- * anybody waited for it, or {@link #next} has thrown, it is asked for anew.
+ * Iterates over the pages of a range. The first page fixes the revision. Each later request reads that revision from
+ * the end of the previous page, so any member that has applied it can respond. The next page is prefetched while the
+ * caller processes the current one. If the prefetch failed before the caller waited for it, or {@link #next} has
+ * thrown, the page is requested again.
  *
  * <p>Not thread-safe. Holds at most two pages.
  */
@@ -33,7 +34,7 @@ public final class PageIterator implements Iterator<RangeResult> {
     private final PageSize size = new PageSize();
     /** What is left to read; null at the end. */
     private @Nullable Range rest;
-    /** The next page, if it has been asked for. */
+    /** The request for the next page, if it has been sent. */
     private @Nullable Call<RangeResult> coming;
 
     PageIterator(Cluster cluster, CallOptions options, Range range) {
@@ -72,7 +73,7 @@ public final class PageIterator implements Iterator<RangeResult> {
         return page;
     }
 
-    /** One that was asked for ahead may have failed long ago: the deadline counts from now on. */
+    /** A prefetch may have failed long ago, so the deadline counts from now. */
     private RangeResult await(Range wanted) {
         long endNanos = System.nanoTime() + options.deadline().toNanos();
         Call<RangeResult> ahead = coming;
@@ -105,7 +106,7 @@ public final class PageIterator implements Iterator<RangeResult> {
     }
 
     private static Range continued(Range read, RangeResult page) {
-        // What was read is fixed by its revision, so being local loses nothing, once the member has it.
+        // The revision is fixed, so a local read returns the same data once the member has applied it.
         Range after = read.after(page).consistency(Consistency.LOCAL).minRevision(page.revision());
         return read.limit() == 0
                 ? after

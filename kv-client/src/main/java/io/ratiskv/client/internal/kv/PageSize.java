@@ -9,8 +9,8 @@ import io.ratiskv.client.connection.CallOptions;
 import io.ratiskv.client.connection.Cluster;
 
 /**
- * How many keys to ask for at a time, so that a page holds about {@link #TARGET_BYTES}: few at first, then as many as
- * the pages seen so far suggest.
+ * Adapts the number of keys in a page, so that it holds about {@link #TARGET_BYTES}. It starts small and then follows
+ * the entry sizes seen so far.
  */
 public final class PageSize {
     static final int TARGET_BYTES = 1 << 20;
@@ -19,15 +19,15 @@ public final class PageSize {
 
     private long keys = FIRST;
 
-    /** Asks for one page of {@code range}, and not more than {@code range} itself allows. */
+    /** Requests one page of {@code range}, within the range's own limit. */
     public Call<RangeResult> ask(Cluster cluster, Range range, CallOptions options) {
         return cluster.range(range.limit(range.limit() == 0 ? keys : Math.min(keys, range.limit())), options);
     }
 
     /**
-     * Whether to ask for the page anew, and for fewer: it was larger than the client may gather.
+     * Reduces the page size if the page exceeded the client's size limit, and returns whether to retry.
      *
-     * @param refused why there is no page
+     * @param refused the failure of the request
      */
     public boolean shrunkBy(Throwable refused) {
         boolean helps =
@@ -38,14 +38,14 @@ public final class PageSize {
         return helps;
     }
 
-    /** Learns from a page. */
+    /** Adjusts the size to the entries of a page. */
     void seen(RangeResult page) {
         long bytes = 0;
         for (KeyValue entry : page.entries()) {
             bytes += entry.key().length() + entry.value().length();
         }
         long fitting = bytes == 0 ? MAX : (long) TARGET_BYTES * page.entries().size() / bytes;
-        // Grows by at most four, so that a run of small values before large ones does not ask for too much.
+        // Grows at most fourfold, so that small values followed by large ones do not lead to a huge request.
         keys = Math.max(1, Math.min(Math.min(fitting, keys * 4), MAX));
     }
 }

@@ -50,14 +50,14 @@ public final class TransactionRunner<T> {
                     overtaken = late;
                 }
             } catch (UnavailableException outOfTime) {
-                // It was the conflicts that took the time; who sees this wants to know about what.
+                // Conflicts used up the time, so the conflicting key is more useful to the caller than the timeout.
                 if (lastConflict == null || !tx.isOver(outOfTime)) {
                     throw outOfTime;
                 }
                 lastConflict.addSuppressed(outOfTime);
                 throw lastConflict;
             } catch (CompactedException compacted) {
-                // Only a snapshot that compaction overtook is worth another try; the body's own old reads are not.
+                // Retry only if the transaction's snapshot was compacted, not if the body itself read an old revision.
                 if (!tx.lostItsSnapshot(compacted)) {
                     throw compacted;
                 }
@@ -86,7 +86,7 @@ public final class TransactionRunner<T> {
         return options.withDeadline(Duration.ofNanos(nanos)).withConsistency(Consistency.LINEARIZABLE);
     }
 
-    /** How long to wait after so many attempts. */
+    /** Returns the backoff after this many conflicting attempts. */
     public static long backOffNanos(int attempt) {
         return CONFLICT_BACKOFF.fullJitterNanos(attempt, ThreadLocalRandom.current());
     }
@@ -102,7 +102,7 @@ public final class TransactionRunner<T> {
         }
     }
 
-    /** An attempt that the deadline would cut off could only make a clear answer an unclear one. */
+    /** An attempt that the deadline cuts off would turn a definite failure into an unknown outcome. */
     private boolean hasTimeFor(long nanos) {
         return endNanos - System.nanoTime() > nanos + options.retryMarginNanos();
     }

@@ -29,12 +29,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The leases of one client: calls that wait, and the keeper of those that shall stay. */
+/** Implements {@link Leases} with blocking calls, and owns the client's {@link LeaseKeeper}. */
 public final class ClientLeases implements Leases {
-    // When the client closes, its leases are revoked as a courtesy: they would end by themselves.
+    // Revoking leases on close is best effort, because they would expire anyway.
     private static final Duration CLOSE_MAX = Duration.ofSeconds(1);
 
-    /** A lease that is not given back by then ends by itself. */
+    /** A lease that is not revoked within this time expires instead. */
     private static final Duration REVOKE_MAX = Duration.ofSeconds(2);
 
     private final Cluster cluster;
@@ -73,7 +73,8 @@ public final class ClientLeases implements Leases {
         GrantResult granted = BlockingCalls.awaitOrElse(cluster.grantLease(ttl, id, options), this::giveBack);
         try {
             if (keeper.nanoTime() - sentNanos > ttl.toNanos() / 3) {
-                // The session was opened first, or somebody elected: what is handed out should have its time before it.
+                // The grant was slow, for example because of an election or a new session. Renew it, so that the caller
+                // gets most of the time to live.
                 long askedNanos = keeper.nanoTime();
                 List<Duration> kept =
                         BlockingCalls.await(cluster.keepLeasesAlive(List.of(LeaseRef.of(granted)), options));
@@ -95,12 +96,12 @@ public final class ClientLeases implements Leases {
         }
     }
 
-    /** A lease that nobody waits for any more must not keep others waiting until its end. */
+    /** Revokes a lease that no caller received, so that it does not block others until it expires. */
     private void giveBack(GrantResult unwanted) {
         cluster.giveBackLease(LeaseRef.of(unwanted), options);
     }
 
-    /** As {@link Lease#close}, without waiting. */
+    /** Like {@link Lease#close}, without blocking. */
     public void giveBackLater(KeptLease lease) {
         boolean revocable = lease.isRevocable();
         lease.abandon();
@@ -109,7 +110,7 @@ public final class ClientLeases implements Leases {
         }
     }
 
-    /** As {@link #grant}, without waiting. */
+    /** Like {@link #grant}, without blocking. */
     public CompletableFuture<KeptLease> grantLater(Duration ttl, CallOptions how) {
         long sentNanos = keeper.nanoTime();
         return cluster.grantLease(checkedTtl(ttl), 0, how).thenApply(granted -> keep(granted, sentNanos));
@@ -156,7 +157,7 @@ public final class ClientLeases implements Leases {
         return BlockingCalls.await(cluster.leases(options));
     }
 
-    /** Ends all leases of the client: revokes what can be revoked in time. */
+    /** Closes all leases of the client, and revokes as many as the time allows. */
     public void close(Duration drain) {
         Duration patience = drain.compareTo(CLOSE_MAX) < 0 ? drain : CLOSE_MAX;
         long endNanos = System.nanoTime() + patience.toNanos();
@@ -173,7 +174,7 @@ public final class ClientLeases implements Leases {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException late) {
-            // They end by themselves, at the latest after their time to live.
+            // The remaining leases expire after their time to live.
             return;
         }
     }
@@ -187,7 +188,8 @@ public final class ClientLeases implements Leases {
         @Override
         public void revoke(LeaseRef lease) {
             try {
-                // Also while the client closes, and not for long: whoever unlocks is done.
+                // This also works while the client closes. The wait is short, because a caller that unlocks has
+                // finished its work.
                 Duration patience = options.deadline().compareTo(REVOKE_MAX) < 0 ? options.deadline() : REVOKE_MAX;
                 BlockingCalls.awaitUnlessInterrupted(cluster.giveBackLease(lease, options.withDeadline(patience)));
             } catch (LeaseNotFoundException
@@ -195,7 +197,7 @@ public final class ClientLeases implements Leases {
                     | OutcomeUnknownException
                     | SessionLostException
                     | ClientClosedException late) {
-                // Gone already, or goes when its time is over: answered as such.
+                // The lease is already gone or will expire, as Lease.close documents.
                 return;
             }
         }

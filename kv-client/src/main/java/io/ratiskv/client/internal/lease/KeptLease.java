@@ -14,12 +14,12 @@ import java.util.function.Consumer;
 /**
  * A lease that a {@link LeaseKeeper} keeps alive. Thread-safe.
  *
- * <p>States are queued for listeners under the lock, so that they arrive in order, and delivered after the lock is
- * given back: listeners may run on this very thread, and may wait for others that ask the lease something.
+ * <p>State changes are queued for the listeners under the lock, which keeps them in order, and are delivered after the
+ * lock is released. Listeners may run on the same thread, and may wait for other threads that call the lease.
  */
 public final class KeptLease implements Lease {
     /**
-     * Most listeners of one lease, of both kinds. Each has at most one state more to receive than there were changes.
+     * The maximum number of listeners of both kinds. Each has at most one pending state more than there were changes.
      */
     static final int LISTENERS_MAX = 1_000;
 
@@ -116,11 +116,11 @@ public final class KeptLease implements Lease {
         }
     }
 
-    /** Whether revoking it can certainly end no other lease. */
+    /** Returns whether a revocation is certain not to affect another lease with the same id. */
     boolean isRevocable() {
         return switch (state()) {
             case ALIVE, AT_RISK -> true;
-            // The store may have it for a while yet. An id that a program chose may be somebody else's by now.
+            // The store may still have it, but an id that the application chose may belong to another lease by now.
             case LOST -> ref.isExact() || ref.id() >= LeaseKeeper.GIVEN_IDS_FROM;
             case CLOSED -> false;
         };
@@ -140,7 +140,7 @@ public final class KeptLease implements Lease {
         keeper.forget(this);
     }
 
-    /** The store has it no more. */
+    /** Records that the store no longer has the lease. */
     void lose() {
         lock.lock();
         try {
@@ -170,7 +170,7 @@ public final class KeptLease implements Lease {
         later.start();
     }
 
-    /** Looks at the clock; of the listeners, only those who cannot wait are called before {@link #notifyOthers}. */
+    /** Updates the state from the clock. Calls only the urgent listeners; {@link #notifyOthers} calls the rest. */
     void look() {
         lock.lock();
         try {
@@ -185,7 +185,7 @@ public final class KeptLease implements Lease {
         later.start();
     }
 
-    /** When something is to be done about it: it is to be kept alive, or its state changes. */
+    /** Returns when the lease next needs a renewal or changes its state. */
     long wakeNanos() {
         lock.lock();
         try {
@@ -196,7 +196,7 @@ public final class KeptLease implements Lease {
         }
     }
 
-    /** Whether it should be asked for by then; not while it is being asked for. */
+    /** Returns whether a renewal is due by then; false while one is in flight. */
     boolean isDue(long thenNanos) {
         lock.lock();
         try {
@@ -206,7 +206,7 @@ public final class KeptLease implements Lease {
         }
     }
 
-    /** As far as is known: whether it was lost or closed. */
+    /** Returns whether the lease is known to be lost or closed. */
     boolean isOver() {
         lock.lock();
         try {
@@ -225,13 +225,13 @@ public final class KeptLease implements Lease {
         }
     }
 
-    /** Its keep-alive, sent then, was answered with this time to live; zero if there is no such lease. */
+    /** Records the response to a keep-alive: the time to live, or zero if the lease does not exist. */
     void answered(long sentNanos, Duration ttl) {
         lock.lock();
         try {
             asking = false;
             advance();
-            // Another time to live: somebody has granted the id anew after ours had ended.
+            // A different time to live means that the id was granted again after this lease ended.
             if (!ttl.equals(ttl()) && !term.isOver()) {
                 term.lose();
                 notifyListeners();
@@ -245,7 +245,7 @@ public final class KeptLease implements Lease {
         }
     }
 
-    /** Its keep-alive got no answer: ask again then. */
+    /** Records a failed keep-alive, and when to retry it. */
     void unanswered(long againNanos) {
         lock.lock();
         try {

@@ -16,22 +16,22 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Keeps the leases of one client alive: wakes when the first one has a third of its time behind it, asks for all that
- * are about to be due in batches, and asks again, with jitter, until the store answers or a lease's own end has come.
- * How many leases there are is bounded by the store, for each session.
+ * Keeps the leases of one client alive. It wakes when the first lease has used a third of its time to live, and renews
+ * all leases that are nearly due in batches. It retries with jitter until the store responds or the lease expires. The
+ * store limits the number of leases of each session.
  *
- * <p>Any thread; never waits.
+ * <p>Thread-safe and non-blocking.
  */
 public final class LeaseKeeper {
-    /** The cluster gives out ids from here on, each once. */
+    /** The cluster assigns ids from this value on, and never reuses them. */
     static final long GIVEN_IDS_FROM = 1L << 32;
 
-    /** Most ids in one request. */
+    /** The maximum number of ids in one request. */
     static final int BATCH_MAX = 1_000;
 
     /**
-     * Longest time between two looks at the clock. Timers stand still while the machine sleeps, leases do not: after a
-     * sleep a listener may learn so late that its lease has ended.
+     * The longest time between two checks of the clock. Timers stop while the machine is suspended but leases do not,
+     * so after a suspension a listener may learn this late that its lease has expired.
      */
     private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -39,22 +39,22 @@ public final class LeaseKeeper {
     private static final long CALL_MAX_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long RETRY_MIN_NANOS = Duration.ofMillis(5).toNanos();
     private static final long RETRY_MAX_NANOS = Duration.ofMillis(250).toNanos();
-    // Leases with a little less behind them are asked for as well, so that in time all go together.
+    // Leases that are nearly due are renewed too, so that over time all share the same batches.
     private static final int INTERVAL_FRACTION = 3;
     private static final int TOGETHER_FRACTION = 6;
 
     /** The services that it needs from the client. */
     public interface World {
-        /** Each lease's time to live; zero if there is none. */
+        /** Renews leases, and returns the time to live of each; zero for one that does not exist. */
         CompletableFuture<List<Duration>> keepAlive(List<LeaseRef> leases, Duration deadline);
 
-        /** Ends a lease with its keys as well as that can be done. */
+        /** Revokes a lease, on a best-effort basis. */
         void revoke(LeaseRef lease);
 
-        /** Runs {@code task} after so long, or never if the client is closed by then. */
+        /** Runs {@code task} after a delay, unless the client is closed by then. */
         void after(long nanos, Runnable task);
 
-        /** Where listeners are called. */
+        /** Returns the executor for listeners. */
         Executor listeners();
     }
 
@@ -67,7 +67,11 @@ public final class LeaseKeeper {
     private long wakeNanos;
     private boolean closed;
 
-    /** @param clock monotonic nanoseconds */
+    /**
+     * Creates a keeper without leases.
+     *
+     * @param clock monotonic nanoseconds
+     */
     public LeaseKeeper(World world, LongSupplier clock, RandomGenerator random) {
         this.world = world;
         this.clock = clock;
@@ -90,9 +94,10 @@ public final class LeaseKeeper {
     }
 
     /**
-     * Keeps a lease from now on. One that it had under the same id is gone: else the store would not have granted it.
+     * Starts keeping a lease alive. An earlier lease with the same id is lost, because otherwise the store would not
+     * have granted this one.
      *
-     * @param sentNanos when its grant was sent, or later
+     * @param sentNanos when the grant, or a later successful keep-alive, was sent
      */
     public KeptLease keep(LeaseRef granted, Duration ttl, long sentNanos) {
         KeptLease lease = new KeptLease(this, granted, new LeaseTerm(ttl.toNanos(), sentNanos));
@@ -126,7 +131,7 @@ public final class LeaseKeeper {
         world.revoke(lease);
     }
 
-    /** Takes no more leases; those it has are closed. Answers those that somebody should revoke. */
+    /** Closes all leases and accepts no more. Returns those that the caller should revoke. */
     public List<LeaseRef> close() {
         lock.lock();
         try {
@@ -141,7 +146,7 @@ public final class LeaseKeeper {
         return revocable;
     }
 
-    /** When a lease is to be asked for: at a third of its time, a little earlier at random. */
+    /** Returns when to renew a lease: after a third of its time to live, less a small jitter. */
     long dueNanos(LeaseTerm term) {
         long interval = term.ttlNanos() / INTERVAL_FRACTION;
         return term.sentNanos() + interval - random.nextLong(Math.max(1, interval / 10));
@@ -163,7 +168,7 @@ public final class LeaseKeeper {
             lock.unlock();
         }
         batches.forEach(this::send);
-        // Last and without the lock: listeners may run on this thread, may take their time, and close leases.
+        // Last and without the lock: listeners may run on this thread, may be slow, and may close leases.
         all.forEach(KeptLease::notifyOthers);
     }
 
@@ -218,7 +223,7 @@ public final class LeaseKeeper {
 
     private void wakeAt(long next, long now) {
         long at = now + Math.min(LOOK_NANOS, next - now);
-        // An earlier wake that is under way sees to what comes later.
+        // If an earlier wake-up is pending, it schedules the later ones.
         if (!(awaits && wakeNanos - at <= 0 && wakeNanos - now > 0)) {
             awaits = true;
             wakeNanos = at;
@@ -239,7 +244,9 @@ public final class LeaseKeeper {
         });
     }
 
-    /** Whatever went wrong: until its end a lease may yet be saved, and that end is known. */
+    /**
+     * Retries after any kind of failure: a lease can be renewed until it expires, and the client knows when that is.
+     */
     private void unanswered(Batch batch) {
         long now = nanoTime();
         for (KeptLease lease : batch.leases()) {

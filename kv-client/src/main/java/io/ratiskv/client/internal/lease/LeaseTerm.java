@@ -4,12 +4,12 @@ import io.ratiskv.client.Lease;
 import io.ratiskv.client.Lease.State;
 
 /**
- * For how long a lease is certainly valid, by this client's monotonic clock: {@link Lease} rests on this. Not
- * thread-safe.
+ * Tracks how long a lease is guaranteed to be valid, by this client's monotonic clock. The guarantees of {@link Lease}
+ * depend on it. Not thread-safe.
  *
- * <p>The store counts from when its leader stamped the request, which was after the client sent it, and in whole
- * milliseconds, so that up to one may have passed of the millisecond that it counts from; the client's end is that much
- * earlier. So it is never later than the store's, as long as both clocks run equally fast while they run.
+ * <p>The store counts from when its leader stamped the request, which is after the client sent it. It counts in whole
+ * milliseconds, so the client subtracts one millisecond. The client's expiry is therefore never later than the store's,
+ * provided that both clocks run at the same rate while they run.
  */
 final class LeaseTerm {
     /** The store counts in whole milliseconds. */
@@ -19,7 +19,7 @@ final class LeaseTerm {
     private long sentNanos;
     private State state = State.ALIVE;
 
-    /** @param sentNanos when the request was sent that was answered with the lease */
+    /** @param sentNanos when the request that granted the lease was sent */
     LeaseTerm(long ttlNanos, long sentNanos) {
         this.ttlNanos = ttlNanos;
         this.sentNanos = sentNanos;
@@ -47,21 +47,21 @@ final class LeaseTerm {
         return state != before;
     }
 
-    /** A request that was sent then was answered. Comes too late if the term is over: it stays so. */
+    /** Records a successful keep-alive that was sent at this time. It has no effect once the term has ended. */
     void extend(long newSentNanos) {
         if (!isOver() && newSentNanos - sentNanos > 0) {
             sentNanos = newSentNanos;
         }
     }
 
-    /** The store does not have the lease any more. */
+    /** Records that the store no longer has the lease. */
     void lose() {
         if (!isOver()) {
             state = State.LOST;
         }
     }
 
-    /** Nobody keeps it alive any more. Answers whether it was not over before. */
+    /** Records that the lease is no longer kept alive. Returns false if the term had already ended. */
     boolean close() {
         boolean was = !isOver();
         if (was) {
@@ -82,7 +82,7 @@ final class LeaseTerm {
         return ttlNanos;
     }
 
-    /** When the state changes if no answer arrives. */
+    /** Returns when the state changes unless a keep-alive succeeds. */
     long changesNanos() {
         return state == State.ALIVE ? riskNanos() : endNanos();
     }

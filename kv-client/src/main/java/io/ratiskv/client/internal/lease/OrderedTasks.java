@@ -7,11 +7,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks one at a time in the order in which they came, on another executor. Whatever one throws is reported to the
- * thread's handler of uncaught exceptions, and the next one runs. Any thread.
+ * Runs tasks one at a time and in order on another executor. A task's exception goes to the thread's uncaught exception
+ * handler, and the next task runs. Thread-safe.
  *
- * <p>In two steps, for those who decide on the order under a lock of their own: {@link #add} may be called there, {@link
- * #start} must not, as the executor may run the tasks on its caller.
+ * <p>Submission has two steps, for callers that determine the order under their own lock. They may call {@link #add}
+ * under that lock, but not {@link #start}, because the executor may run the tasks on the calling thread.
  */
 final class OrderedTasks {
     private final Executor executor;
@@ -23,7 +23,7 @@ final class OrderedTasks {
         this.executor = executor;
     }
 
-    /** Has its place from now on, and runs after the next {@link #start}, or before it. */
+    /** Queues a task. It runs after the next {@link #start}, or earlier if tasks are already running. */
     void add(Runnable task) {
         lock.lock();
         try {
@@ -33,7 +33,7 @@ final class OrderedTasks {
         }
     }
 
-    /** Hands what was added to the executor, unless it is at it already. */
+    /** Submits the queued tasks to the executor, unless it is already running them. */
     void start() {
         lock.lock();
         try {

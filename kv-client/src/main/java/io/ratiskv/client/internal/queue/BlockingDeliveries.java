@@ -13,7 +13,7 @@ import io.ratiskv.client.internal.support.BlockingCalls;
 import io.ratiskv.client.internal.support.BlockingSource;
 import java.util.Optional;
 
-/** A consumer whose messages are taken by calls that wait. */
+/** Implements {@link Deliveries}: a consumer whose messages the application takes with blocking calls. */
 final class BlockingDeliveries extends BlockingSource<Delivery> implements Deliveries, OpenConsumer.Owner {
     private final Cluster cluster;
     private final CallOptions options;
@@ -29,7 +29,7 @@ final class BlockingDeliveries extends BlockingSource<Delivery> implements Deliv
         return consumer;
     }
 
-    /** Whoever works on the message finds out when it is to be settled. */
+    /** Does nothing: the application finds out when it settles the delivery. */
     @Override
     public void takenBack(long token) {}
 

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The queues of one client, by calls that do not wait. */
+/** Implements {@link AsyncQueues}. */
 public final class ClientAsyncQueues implements AsyncQueues {
     private final Cluster cluster;
     private final CallOptions options;
@@ -88,7 +88,7 @@ public final class ClientAsyncQueues implements AsyncQueues {
         return all("", after -> cluster.topics(after, options), Topic::name).thenApply(ClientQueues::byName);
     }
 
-    /** Page after page. */
+    /** Reads all pages of a list. */
     private <T> CompletableFuture<List<T>> all(
             String after, Function<String, Call<Page<T>>> pages, Function<T, String> name) {
         return later(pages.apply(after), page -> page).thenCompose(page -> {
@@ -170,7 +170,7 @@ public final class ClientAsyncQueues implements AsyncQueues {
         return later(cluster.changeQueue(change, options), answer);
     }
 
-    /** A command changes so many messages at most. */
+    /** Repeats the change until it is complete, because one command handles a limited number of messages. */
     private CompletableFuture<Long> changeAll(QueueChange whole, long before) {
         return change(whole, done -> done).thenCompose(done -> {
             long all = before + done.messages();

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A delivery that its receiver settles. */
+/** Implements {@link Delivery}: a message that the application settles itself. */
 final class ClientDelivery implements Delivery {
     private final Cluster cluster;
     private final CallOptions options;
@@ -88,7 +88,7 @@ final class ClientDelivery implements Delivery {
         return call;
     }
 
-    /** Updates what the consumer holds after a settlement was answered or has failed. */
+    /** Updates what the consumer holds after a settlement has succeeded or failed. */
     private void noted(@Nullable Throwable failure, boolean isFinal) {
         if (failure == null ? isFinal : failure instanceof DeliveryGoneException) {
             consumer.forget(message.token());

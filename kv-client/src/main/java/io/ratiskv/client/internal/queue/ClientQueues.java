@@ -50,9 +50,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** The queues of one client: calls that wait, and its consumers. */
+/** Implements {@link Queues} with blocking calls, and owns the client's consumers. */
 public final class ClientQueues implements Queues {
-    /** How long closing waits for the members at least. Messages that are not released would count as failed. */
+    /** The minimum time that closing waits for the members. Messages that are not released would count as failed. */
     private static final Duration RELEASE_TIME_MIN = Duration.ofSeconds(1);
 
     private final String consumerName;
@@ -88,7 +88,9 @@ public final class ClientQueues implements Queues {
         }
     }
 
-    /** Whether this is how a cluster below log format 5, or a member of an older version, refuses a new field. */
+    /**
+     * Returns whether this is how a cluster below log format 5, or a member of an older version, rejects a new field.
+     */
     static boolean mayNeedNewerFormat(Throwable refusal) {
         return refusal instanceof ProtocolMismatchException || refusal instanceof InvalidArgumentException;
     }
@@ -112,7 +114,7 @@ public final class ClientQueues implements Queues {
         return all(after -> await(cluster.queues(after, options)), QueueInfo::name);
     }
 
-    /** Page after page. */
+    /** Reads all pages of a list. */
     private static <T> List<T> all(Function<String, Page<T>> pages, Function<T, String> name) {
         List<T> all = new ArrayList<>();
         Page<T> page = pages.apply("");
@@ -211,7 +213,10 @@ public final class ClientQueues implements Queues {
         return await(cluster.changeQueue(change, options));
     }
 
-    /** A command changes so many messages at most, so that nobody waits for long because of it. */
+    /**
+     * Repeats the change until it is complete. One command handles a limited number of messages, so that it does not
+     * delay other writes.
+     */
     private long changeAll(QueueChange whole) {
         QueueChangeResult last = change(whole);
         long all = last.messages();
@@ -302,7 +307,7 @@ public final class ClientQueues implements Queues {
         } catch (InterruptedException e) {
             consumer.close();
             Thread.currentThread().interrupt();
-            throw new UnavailableException("interrupted before the consumer stood in line", List.of(), null);
+            throw new UnavailableException("interrupted before the consumer was registered", List.of(), null);
         } catch (ExecutionException e) {
             throw BlockingCalls.forCaller(e.getCause());
         }
@@ -314,7 +319,7 @@ public final class ClientQueues implements Queues {
                 cluster, options, leases, named(ConsumerSettings.requireNoHandler(consume)));
     }
 
-    /** Handlers end their work, as far as there is time, and what consumers have is given back. */
+    /** Lets running handlers finish within {@code drain}, and releases the messages of all consumers. */
     public void close(Duration drain) {
         long endNanos = System.nanoTime() + drain.toNanos();
         handling.forEach(HandlingConsumer::stopTaking);
@@ -327,7 +332,7 @@ public final class ClientQueues implements Queues {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException late) {
-            // They end with their lease.
+            // The members remove the remaining consumers when their lease expires.
             return;
         }
     }

@@ -12,8 +12,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the outcomes of a consumer's handlers: logs them, paces retries, and tells why the consumer is stalled. A stall
- * ends with the next success, or expires when it is not observed again, since another consumer may have taken the work.
+ * Tracks the outcomes of a consumer's handlers: logs them, limits retries, and reports why the consumer is stalled. A
+ * stall ends with the next success, or expires when it is not observed again, since another consumer may have taken the
+ * work.
  *
  * <p>Thread-safe. Never logs while it holds its lock.
  */

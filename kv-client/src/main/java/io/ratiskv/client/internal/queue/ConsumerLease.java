@@ -14,14 +14,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease of all consumers of a client: granted for the first one, revoked after the last, and granted anew if it is
- * lost. Thread-safe; never waits.
+ * Manages the lease that all consumers of a client share. It is granted for the first consumer, revoked after the last,
+ * and granted again if it is lost. Thread-safe and non-blocking.
  */
 final class ConsumerLease {
-    /** Messages of a process that died come back after so long. */
+    /** The messages of a crashed process are redelivered after this time. */
     static final Duration TTL = Duration.ofSeconds(10);
 
-    /** Each has a request under way at a member, which takes 1,024 of a connection. */
+    /** Each consumer keeps one request in flight, and a member accepts 1,024 for each connection. */
     static final int CONSUMERS_MAX = 256;
 
     private final ClientLeases leases;
@@ -58,7 +58,7 @@ final class ConsumerLease {
         }
     }
 
-    /** The consumer is closed. */
+    /** Removes a closed consumer. */
     void leave(OpenConsumer consumer) {
         CompletableFuture<KeptLease> unused = null;
         lock.lock();
@@ -75,7 +75,7 @@ final class ConsumerLease {
         }
     }
 
-    /** The lease, which is granted if there is none. */
+    /** Returns the lease, granting one if there is none. */
     CompletableFuture<KeptLease> get() {
         lock.lock();
         try {
@@ -96,14 +96,14 @@ final class ConsumerLease {
         }
     }
 
-    /** The lease is lost, or may be. */
+    /** Handles the loss, or possible loss, of the lease. */
     void lost(KeptLease lease) {
         List<OpenConsumer> fallen;
         lock.lock();
         try {
             CompletableFuture<KeptLease> known = current;
             if (known == null || known.isCompletedExceptionally() || known.getNow(null) != lease) {
-                return; // Another was granted since, or is being asked for.
+                return; // Another lease was granted or requested since.
             }
             current = null;
             fallen = List.copyOf(consumers);

@@ -9,10 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Registers and removes one consumer at the members, one change after the other. A consumer whose registration arrived
- * after its removal would stay registered for as long as the client has others, and get messages on which nobody works.
+ * Sends the registrations and removals of one consumer, strictly in order. If a registration arrived after the removal,
+ * the consumer would stay registered for as long as the client has other consumers, and would receive messages that it
+ * never processes.
  *
- * <p>Thread-safe; never waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class ConsumerRegistration {
     private final Cluster cluster;
@@ -25,7 +26,9 @@ final class ConsumerRegistration {
         this.options = options;
     }
 
-    /** Sends it when the one before is answered, or has failed. Completes, mostly on the network's thread, when it is answered. */
+    /**
+     * Sends a change once the previous one has succeeded or failed. The result usually completes on the network thread.
+     */
     CompletableFuture<Boolean> send(ConsumerRef consumer) {
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         CompletableFuture<Boolean> before;
@@ -43,11 +46,11 @@ final class ConsumerRegistration {
     }
 
     /**
-     * Removes the consumer; everything that it has is released. If that fails for now, it is tried again for as long as the
-     * client is open: messages would wait for a consumer that nobody is. An id of 0: it is not registered, though its
-     * removal may still be in flight.
+     * Removes the consumer, which releases its messages. A transient failure is retried for as long as the client is
+     * open, because the messages would otherwise wait for a consumer that no longer exists. An id of 0 means that the
+     * consumer is not registered, although its removal may still be in flight.
      *
-     * @return completes when the first attempt is answered, or has failed
+     * @return completes when the first attempt has succeeded or failed
      */
     CompletableFuture<Boolean> leave(long id, String queue) {
         if (id != 0) {

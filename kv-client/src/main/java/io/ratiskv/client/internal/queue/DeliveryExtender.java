@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the automatic extensions of a consumer's deliveries; {@link HeldMessage} decides when one is due. A failed
- * extension is repeated at the next check, until the members take the delivery back and the consumer reports that.
+ * extension is retried at the next check, until the members revoke the delivery and the consumer reports that.
  *
- * <p>Thread-safe under the consumer's lock, which it shares; never waits.
+ * <p>Non-blocking, and thread-safe under the consumer's lock, which it shares.
  */
 final class DeliveryExtender {
     /** Leaves most of the client's calls in flight to the application. */
@@ -112,7 +112,7 @@ final class DeliveryExtender {
         }
     }
 
-    /** The message as the members see it; empty if no consumer holds it, or if they do not answer. */
+    /** Returns the message as the members see it; empty if no consumer holds it, or if they do not respond. */
     private CompletableFuture<Optional<QueuedMessage>> peek(HeldMessage held) {
         long id = held.message.id();
         return cluster.peek(consume.queue(), id - 1, 1, options)

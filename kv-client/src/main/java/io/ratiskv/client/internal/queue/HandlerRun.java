@@ -127,7 +127,7 @@ final class HandlerRun {
 
     private record Observed(ReceivedMessage message, ClientObserver.Observation observation) {}
 
-    /** Repeats the handler after conflicts, until the delivery is taken back. Returns why the commit failed. */
+    /** Repeats the handler after conflicts, until the delivery is revoked. Returns why the commit failed. */
     private Optional<KvException> work() throws Exception {
         Cluster cluster = context.cluster();
         CallOptions options = context.options();

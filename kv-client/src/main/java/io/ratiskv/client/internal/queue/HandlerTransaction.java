@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The transaction that a handler receives. It sends extensions at once instead of with the commit, and refuses every use
- * after the handler has ended. Thread-safe, because asynchronous handlers use it from other threads.
+ * The transaction that a handler receives. It sends extensions immediately instead of with the commit, and rejects
+ * every use after the handler has ended. Thread-safe, because asynchronous handlers use it from other threads.
  */
 final class HandlerTransaction implements Transaction {
     private final BufferedTransaction buffer;

@@ -255,7 +255,9 @@ final class HandlingConsumer implements ConsumeHandle, OpenConsumer.Owner {
         BlockingCalls.awaitUnlessInterrupted(end(drain));
     }
 
-    /** As {@link #close(Duration)}, but does not wait for the members; the result completes when they have answered. */
+    /**
+     * Like {@link #close(Duration)}, but does not wait for the members; the result completes when they have responded.
+     */
     CompletableFuture<Boolean> end(Duration drain) {
         stopTaking();
         boolean fromHandler = false;

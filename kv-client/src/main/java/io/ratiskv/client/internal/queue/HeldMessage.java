@@ -4,9 +4,9 @@ import io.ratiskv.client.ReceivedMessage;
 import java.time.Duration;
 
 /**
- * One delivery that a consumer holds, with the time that it has and the time that it needs.
+ * Tracks one delivery that a consumer holds: its state, the time that it was granted and the time that it needs.
  *
- * <p>Members take a delivery back when the queue's handler time has passed, and cannot see when its handler starts. The
+ * <p>Members revoke a delivery when the queue's handler time has passed, and cannot see when its handler starts. The
  * client therefore extends a delivery that has used half of its time and needs more. Faster deliveries cost no request.
  *
  * <p>Not thread-safe; guarded by its consumer's lock.
@@ -82,10 +82,10 @@ final class HeldMessage {
     }
 
     /**
-     * Begins an automatic extension if one is due; {@link #extended} or {@link #extensionFailed} ends it.
+     * Starts an automatic extension if one is due; {@link #extended} or {@link #extensionFailed} ends it.
      *
      * @param limitNanos {@link io.ratiskv.client.Consume#extensionLimit}
-     * @return the time from now to ask for; 0 if none is due
+     * @return the time from now to request; 0 if none is due
      */
     long beginExtension(long limitNanos, long nowNanos) {
         long left = handedOutNanos + grantedNanos() - nowNanos;

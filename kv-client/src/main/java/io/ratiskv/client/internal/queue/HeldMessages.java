@@ -231,7 +231,7 @@ final class HeldMessages {
         return unstarted;
     }
 
-    /** The message is settled, or was taken back. */
+    /** Removes a message that is settled or whose delivery was revoked. */
     void forget(long token) {
         HeldMessage held = byToken.remove(token);
         if (held != null) {

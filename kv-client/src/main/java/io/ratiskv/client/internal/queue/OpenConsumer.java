@@ -37,25 +37,25 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer that is registered at the cluster until it is closed. It fetches the messages that it was given, keeps them
- * from timing out while they wait, and registers again under another id when its lease was lost.
+ * A consumer that is registered with the cluster until it is closed. It fetches the messages that were assigned to it,
+ * keeps them from timing out while they wait, and registers again under another id after losing its lease.
  *
- * <p>It suspends its intake when it is stopped, or when the application has not polled for a whole handler time. Since
- * a prefetch of 0 would release running messages too, it lowers its prefetch to 1 while the application has any, which
- * admits no further one, and then unregisters.
+ * <p>It suspends its intake when it is stopped, or when the application has not polled for a whole handler time. A
+ * prefetch of 0 would also release the messages that are being processed. So while the application has any, it lowers
+ * its prefetch to 1, which admits no further message, and only then unregisters.
  *
- * <p>Invariant: a delivery is received once, from whichever member, since tokens rise and are requested from the last
- * one on.
+ * <p>Invariant: each delivery is received once, from whichever member, because tokens increase and each request starts
+ * after the last one received.
  *
- * <p>Thread-safe; never waits. Its owner is notified on any thread, mostly the network's.
+ * <p>Thread-safe and non-blocking. Its owner is notified on any thread, usually the network thread.
  */
 final class OpenConsumer {
-    /** Works on the messages. Must not wait. */
+    /** Processes the consumer's messages. Its methods must not block. */
     interface Owner {
-        /** There may be a message, or the end. */
+        /** Signals that a message may be ready, or that the consumer has ended. */
         void ready();
 
-        /** The members have taken back a message that the owner has polled and not settled. */
+        /** Signals that the members have revoked a delivery that the owner has polled and not settled. */
         void takenBack(long token);
 
         /** Why the owner makes no progress. */
@@ -94,7 +94,7 @@ final class OpenConsumer {
 
     private @Nullable KeptLease lease;
     private long id;
-    /** Answers to what was asked in earlier turns are dropped. */
+    /** Counts registrations. Responses to requests of earlier ones are dropped. */
     private int turn;
 
     private @Nullable Call<Taken> asking;
@@ -144,7 +144,10 @@ final class OpenConsumer {
         return pollBatch().stream().findFirst();
     }
 
-    /** The next batch, whose handler time begins now; empty if none is ready. Resumes the intake of an idle consumer. */
+    /**
+     * Returns the next batch, whose handler time starts now; empty if none is ready. Resumes the intake of an idle
+     * consumer.
+     */
     List<ReceivedMessage> pollBatch() {
         boolean goesOn;
         boolean resumes;
@@ -192,7 +195,7 @@ final class OpenConsumer {
         return locked(held::handlerNanos);
     }
 
-    /** Why no further message comes; empty as long as there may be one. */
+    /** Returns why the consumer has ended; empty while it may receive more messages. */
     Optional<KvException> end() {
         lock.lock();
         try {
@@ -220,7 +223,7 @@ final class OpenConsumer {
                 : Optional.empty();
     }
 
-    /** The message is settled, or was taken back. */
+    /** Removes a message that is settled or whose delivery was revoked. */
     void forget(long token) {
         lock.lock();
         try {
@@ -270,7 +273,10 @@ final class OpenConsumer {
         });
     }
 
-    /** Records the delay, if the settlement is a postponement. Must precede it, because a redelivery may follow at once. */
+    /**
+     * Records the delay, if the settlement is a postponement. Call it before sending, because a redelivery may follow
+     * immediately.
+     */
     Settlement postponing(Settlement settlement) {
         return locked(() -> {
             HeldMessage message = held.find(settlement.token());
@@ -332,7 +338,7 @@ final class OpenConsumer {
         }
         cluster.txn(Txn.of(settlement), options).handle((done, failure) -> {
             if (failure instanceof OutcomeUnknownException unknown) {
-                // Asked again with the same token, which settles once.
+                // The retry has the same token, so it is idempotent.
                 cluster.abandon(unknown.id());
             }
             if (failure instanceof KvException missed && mayPass(missed)) {
@@ -434,7 +440,7 @@ final class OpenConsumer {
         }
     }
 
-    /** Everything that it has is released. Completes when the members know. */
+    /** Releases all its messages. Completes when the members have removed the consumer. */
     CompletableFuture<Boolean> close() {
         return end(new ClientClosedException("the consumer was closed", Outcome.NOT_APPLIED, null));
     }
@@ -461,13 +467,14 @@ final class OpenConsumer {
         }
         owner.ready();
         return changes.leave(last, consume.queue()).handle((left, failure) -> {
-            // Not before: a lease that ends takes its consumers for dead, and what they worked on for failed.
+            // Not earlier: when a lease ends, members treat its consumers as crashed and their running messages as
+            // failed.
             leases.leave(this);
             return true;
         });
     }
 
-    /** All that it had is somebody else's soon, if it is not yet. */
+    /** Drops all messages, which go or have gone to other consumers, and registers again. */
     void leaseLost(KeptLease lost) {
         List<Long> takenBack;
         long before;
@@ -491,7 +498,7 @@ final class OpenConsumer {
         });
     }
 
-    /** Begins a new turn. Registering a consumer again does no harm, and updates how much it can take. */
+    /** Starts a new registration. Registering again is harmless, and updates the prefetch. */
     private void standInLine() {
         int now;
         Call<Taken> unwanted;
@@ -534,7 +541,7 @@ final class OpenConsumer {
                 id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
             }
             prefetch = wantedPrefetch();
-            // Under the lock: whoever closes this consumer meanwhile does so after it.
+            // Sent under the lock, so that a concurrent close is ordered after it.
             standing = changes.send(new ConsumerRef(
                     id, consume.queue(), on.id(), prefetch, ConsumerSettings.concurrency(consume), consume.name()));
         } finally {
@@ -548,7 +555,7 @@ final class OpenConsumer {
                 ask(now);
             } else if (failure instanceof LeaseNotFoundException) {
                 leases.lost(on);
-                // The lease may have been lost before this consumer was registered: then nobody else reports it here.
+                // If the lease was lost before this consumer registered, this is the only notification.
                 leaseLost(on);
             } else {
                 failed(now, failure, this::standInLine);
@@ -614,7 +621,7 @@ final class OpenConsumer {
             }
         }
         if (taken.isUnknown()) {
-            // The member is behind, or the queue was deleted: a consumer that is registered may register again.
+            // The member is behind, or the queue was deleted. Registering again is harmless.
             cluster.after(nextPauseNanos(), this::standInLine);
         } else {
             ask(now);
@@ -634,7 +641,7 @@ final class OpenConsumer {
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
         KvException reason = cause instanceof KvException own
                 ? own
-                : new ServerFaultException("the client is at fault: " + cause, Outcome.UNKNOWN, null);
+                : new ServerFaultException("internal error in the client: " + cause, Outcome.UNKNOWN, null);
         if (reason instanceof OutcomeUnknownException unknown) {
             cluster.abandon(unknown.id());
         }
@@ -650,7 +657,8 @@ final class OpenConsumer {
         } finally {
             lock.unlock();
         }
-        // A consumer that cannot even begin fails; afterwards it survives everything but the client's end.
+        // A failure of the first registration ends the consumer. Afterwards it retries until the client is closed or
+        // fenced.
         if (!opened.isDone() || reason instanceof ClientClosedException || reason instanceof SessionFencedException) {
             end(reason);
         } else {
@@ -689,7 +697,7 @@ final class OpenConsumer {
         }
     }
 
-    /** Doubles, up to about a second; half of it is chance. */
+    /** Returns the jittered backoff before a retry. */
     static long pauseNanos(int tries) {
         return RETRY_BACKOFF.equalJitterNanos(tries, ThreadLocalRandom.current());
     }

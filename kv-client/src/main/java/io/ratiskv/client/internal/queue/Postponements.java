@@ -15,7 +15,7 @@ import java.util.Map;
 final class Postponements {
     static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(30));
 
-    /** An early redelivery follows at once, so only the postponements of one prefetch must be remembered. */
+    /** An early redelivery follows immediately, so only the postponements of one prefetch must be remembered. */
     private static final int REMEMBERED_MAX = 2 * QueueBounds.PREFETCH_MAX;
 
     private static final Duration CLOCK_TOLERANCE = Duration.ofMillis(10);

@@ -9,9 +9,12 @@ import io.ratiskv.client.internal.support.Durations;
 import java.time.Duration;
 import java.util.Map;
 
-/** What members refuse about queues and messages, found before they are asked; fields are named as they name them. */
+/**
+ * Checks the members' limits on queues and messages before a request is sent. Errors use the same field names as the
+ * members.
+ */
 public final class QueueBounds {
-    /** Of queues, groups and message ids. */
+    /** The limit for queue names, groups and message ids. */
     public static final int NAME_BYTES_MAX = 255;
 
     public static final int PREFETCH_MAX = 1_000;
@@ -19,7 +22,7 @@ public final class QueueBounds {
     public static final int REASON_BYTES_MAX = 1_024;
     public static final Duration DEDUPE_MAX = Duration.ofDays(7);
 
-    /** Of delays, times to live and times for handlers. */
+    /** The limit for delays, times to live and handler times. */
     private static final Duration TIME_MAX = Duration.ofDays(365);
 
     private static final int MULTIPLIER_MAX = 100;
@@ -72,7 +75,7 @@ public final class QueueBounds {
         return text.getBytes(UTF_8).length;
     }
 
-    /** As they are counted: as wire messages, each with two fields. */
+    /** Returns the size as members count it: each header as a protobuf message with two fields. */
     public static int headersBytes(Map<String, String> headers) {
         return headers.entrySet().stream()
                 .mapToInt(header -> fieldBytes(header.getKey()) + fieldBytes(header.getValue()))
@@ -88,7 +91,7 @@ public final class QueueBounds {
         return 1 + lengthBytes + length;
     }
 
-    /** The text, without its end if it is too long. */
+    /** Truncates the text to at most {@code bytesMax} bytes of UTF-8. */
     public static String cut(String text, int bytesMax) {
         if (bytes(text) <= bytesMax) {
             return text;

@@ -6,7 +6,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Hands results of calls, which end on the network thread, to futures to which callers may chain anything. */
+/**
+ * Passes the results of calls from the network thread to futures whose dependent stages may run any application code.
+ */
 public final class AsyncCalls {
     private AsyncCalls() {}
 
@@ -14,11 +16,15 @@ public final class AsyncCalls {
         return completeOn(callers, call, answer, unwanted -> {});
     }
 
-    /** @param late takes what is answered after the caller has cancelled, or completed, the future */
+    /**
+     * Returns a future that completes on {@code callers} with the mapped result of the call.
+     *
+     * @param late receives a result that arrives after the caller has cancelled or completed the future
+     */
     public static <T, R> CompletableFuture<R> completeOn(
             Executor callers, CompletableFuture<T> call, Function<T, R> answer, Consumer<T> late) {
         CompletableFuture<R> result = new CompletableFuture<>();
-        // Not whenComplete: its own future, which nobody sees, would wrap each failure in another, with a stack.
+        // Not whenComplete, whose unused future would wrap each failure in a new exception with a stack trace.
         call.handleAsync(
                 (value, failure) -> {
                     if (failure != null) {

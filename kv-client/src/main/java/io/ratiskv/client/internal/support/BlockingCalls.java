@@ -9,14 +9,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Waiting for calls. */
+/** Waits for calls on behalf of the blocking API, and rethrows their failures on the caller's thread. */
 public final class BlockingCalls {
 
     private BlockingCalls() {}
 
     /**
-     * What the call answers. The call ends by itself at its deadline, so no time is given here; an interrupt makes it
-     * end at once, with what is known by then.
+     * Waits for the result of a call. No timeout is needed, because the call ends at its deadline. An interrupt ends it
+     * immediately, with the outcome known at that point.
      */
     public static <T> T await(Call<T> call) {
         boolean interrupted = false;
@@ -38,22 +38,22 @@ public final class BlockingCalls {
         }
     }
 
-    /** As {@link #await}; but if the caller is interrupted the call goes on, and {@code late} gets what it answers. */
+    /** Like {@link #await}, but after an interrupt the call continues and {@code late} receives its result. */
     public static <T> T awaitOrElse(Call<T> call, Consumer<T> late) {
         try {
             return call.get();
         } catch (InterruptedException e) {
             call.thenAccept(late);
             Thread.currentThread().interrupt();
-            throw new UnavailableException("interrupted; what is granted yet is given back", List.of(), null);
+            throw new UnavailableException(
+                    "interrupted; if the lease is still granted, the client revokes it", List.of(), null);
         } catch (ExecutionException e) {
             throw forCaller(e.getCause());
         }
     }
 
     /**
-     * As {@link #await}, for calls whose result nobody needs: an interrupted caller waits no longer, and the call
-     * continues.
+     * Like {@link #await}, for calls whose result is not needed. An interrupt ends the wait, and the call continues.
      */
     public static void awaitUnlessInterrupted(CompletableFuture<?> call) {
         try {
@@ -65,19 +65,17 @@ public final class BlockingCalls {
         }
     }
 
-    /**
-     * The result of steps that have no common deadline; an interrupted caller waits no longer, and gets an exception.
-     */
+    /** Waits for a series of steps that have no common deadline. An interrupt cancels the series and throws. */
     public static boolean awaitSteps(CompletableFuture<Boolean> steps) {
         try {
             return steps.get();
         } catch (InterruptedException e) {
             steps.cancel(false);
             Thread.currentThread().interrupt();
-            throw new UnavailableException("interrupted; what was begun goes on", List.of(), null);
+            throw new UnavailableException("interrupted; a change that has started continues", List.of(), null);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException own && !(own instanceof KvException)) {
-                throw own; // Of the caller's own listener.
+                throw own; // Thrown by the caller's own listener.
             }
             throw forCaller(e.getCause());
         }
@@ -85,10 +83,10 @@ public final class BlockingCalls {
 
     public static RuntimeException forCaller(@Nullable Throwable cause) {
         if (cause instanceof KvException failure) {
-            // Made on the network thread, whose stack is of no use to the caller.
+            // The stack of the network thread, which created it, is of no use to the caller.
             failure.setStackTrace(new Throwable().getStackTrace());
             return failure;
         }
-        return new IllegalStateException("the client is at fault", cause);
+        return new IllegalStateException("internal error in the client", cause);
     }
 }

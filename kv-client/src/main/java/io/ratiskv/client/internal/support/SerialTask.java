@@ -4,8 +4,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs a task on an executor each time it is asked to, one run at a time, each run seeing what the one before did.
- * Requests made while it runs lead to one more run.
+ * Runs a task on an executor on request, one run at a time. Each run sees the effects of the previous one. Requests
+ * that arrive during a run lead to one more run.
  */
 public final class SerialTask {
     private final Executor executor;
@@ -24,15 +24,15 @@ public final class SerialTask {
     }
 
     private void run() {
-        // Handed over anew: others that share the executor get their turn. An executor that runs what it is given on
-        // its caller has no others; there a loop keeps the stack from growing.
+        // Each run is submitted separately, so that other tasks on the executor get a turn. If the executor runs tasks
+        // on the calling thread, this loop keeps the stack from growing.
         boolean again = true;
         while (again) {
             again = runOnce() && ranHere();
         }
     }
 
-    /** Answers whether it is to run again. */
+    /** Returns whether another run is needed. */
     private boolean runOnce() {
         int seen = requests.get();
         boolean returned = false;
@@ -47,7 +47,7 @@ public final class SerialTask {
         return requests.addAndGet(-seen) != 0;
     }
 
-    /** Hands the next run over; answers whether the executor gave it back, to be run here. */
+    /** Submits the next run. Returns true if the executor ran it on this thread, in which case the caller must loop. */
     private boolean ranHere() {
         HandOver next = new HandOver(Thread.currentThread());
         executor.execute(next);
@@ -57,7 +57,7 @@ public final class SerialTask {
 
     private final class HandOver implements Runnable {
         private final Thread from;
-        // Of the thread that hands over alone.
+        // Accessed only by the submitting thread.
         private boolean over;
         private boolean back;
 

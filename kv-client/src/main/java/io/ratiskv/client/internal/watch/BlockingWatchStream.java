@@ -13,7 +13,7 @@ import io.ratiskv.client.internal.support.BlockingCalls;
 import io.ratiskv.client.internal.support.BlockingSource;
 import java.util.Optional;
 
-/** A watch whose items are taken by calls that wait. */
+/** Implements {@link WatchStream}: a watch whose items the application takes with blocking calls. */
 public final class BlockingWatchStream extends BlockingSource<WatchItem> implements WatchStream {
     private final WatchCall call;
     private boolean endReported;
@@ -35,7 +35,7 @@ public final class BlockingWatchStream extends BlockingSource<WatchItem> impleme
         return Optional.empty();
     }
 
-    /** The reason once, to one caller: it is reported only once. */
+    /** Returns the reason to the first caller, and a {@link ClientClosedException} to later ones. */
     private RuntimeException reported(KvException reason) {
         if (endReported || reason instanceof ClientClosedException) {
             return new ClientClosedException(

@@ -11,9 +11,9 @@ import io.ratiskv.client.connection.WatchCall;
 import io.ratiskv.client.internal.support.SerialTask;
 import java.util.Optional;
 
-/** A watch that calls a listener, on the client's executor. */
+/** Implements {@link WatchHandle}: a watch that calls a listener on the client's executor. */
 public final class ListeningWatch implements WatchHandle {
-    // Then others that share the executor get their turn.
+    // After this many items, other tasks on the executor get a turn.
     private static final int ITEMS_AT_A_TIME = 32;
 
     private final WatchListener listener;
@@ -31,7 +31,7 @@ public final class ListeningWatch implements WatchHandle {
     }
 
     private void deliver() {
-        // Asked for before the watch was there: the constructor asks again.
+        // A run may start before the constructor has assigned the watch. The constructor then requests another.
         if (call == null || endReported) {
             return;
         }
