@@ -19,7 +19,7 @@ public interface Deliveries extends AutoCloseable {
     Delivery next() throws InterruptedException;
 
     /** Like {@link #next}, but returns empty if no delivery arrives within the timeout. */
-    Optional<Delivery> poll(Duration patience) throws InterruptedException;
+    Optional<Delivery> poll(Duration timeout) throws InterruptedException;
 
     /**
      * Starts a graceful shutdown: stops receiving messages, and releases those that the application has not taken yet.

@@ -26,7 +26,7 @@ public interface WatchStream extends AutoCloseable {
     WatchItem next() throws InterruptedException;
 
     /** Like {@link #next}, but returns empty if no item arrives within the timeout. */
-    Optional<WatchItem> poll(Duration patience) throws InterruptedException;
+    Optional<WatchItem> poll(Duration timeout) throws InterruptedException;
 
     /** Returns the revision up to which the items taken so far contain all changes; 0 before the first item. */
     long revision();

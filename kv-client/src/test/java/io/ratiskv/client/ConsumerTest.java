@@ -23,17 +23,17 @@ class ConsumerTest extends QueueFixture {
     void closing_lets_the_handler_end_and_releases_what_waits() {
         send("a", "b", "c");
         CountDownLatch begun = new CountDownLatch(1);
-        Semaphore mayGoOn = new Semaphore(0);
+        Semaphore mayContinue = new Semaphore(0);
         ConsumeHandle consumer = queues.consume(Consume.from("jobs").prefetch(3), (message, tx) -> {
             begun.countDown();
-            mayGoOn.acquire();
+            mayContinue.acquire();
             tx.put("effect/" + message.bodyText(), "1");
         });
         await().until(() -> begun.getCount() == 0);
         Thread closing = new Thread(consumer::close);
         closing.start();
         await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
-        mayGoOn.release();
+        mayContinue.release();
         await().until(() -> !closing.isAlive());
 
         assertThat(value("effect/a")).hasValue("1");

@@ -150,10 +150,10 @@ class MessageHandlerTest extends QueueFixture {
 
     @Test
     void lost_connections_deliver_nothing_twice() throws InterruptedException {
-        Semaphore mayGoOn = new Semaphore(0);
+        Semaphore mayContinue = new Semaphore(0);
         queues.consume(Consume.from("jobs").prefetch(5), (message, tx) -> {
             handled.add(message.bodyText());
-            mayGoOn.acquire();
+            mayContinue.acquire();
         });
         for (int i = 0; i < 20; i++) {
             send("m" + i);
@@ -162,7 +162,7 @@ class MessageHandlerTest extends QueueFixture {
             // Now one message is with the handler, and a request waits for the next.
             one.breakConnections();
             two.breakConnections();
-            mayGoOn.release();
+            mayContinue.release();
         }
         awaitEmpty();
         assertThat(handled).hasSize(20).doesNotHaveDuplicates();
@@ -196,17 +196,17 @@ class MessageHandlerTest extends QueueFixture {
     @Test
     void as_many_handlers_run_at_a_time_as_there_are_workers() throws InterruptedException {
         send("a", "b", "c", "d", "e");
-        Semaphore mayGoOn = new Semaphore(0);
+        Semaphore mayContinue = new Semaphore(0);
         queues.consume(Consume.from("jobs").prefetch(4).workers(2), (message, tx) -> {
             handled.add(message.bodyText());
-            mayGoOn.acquire();
+            mayContinue.acquire();
         });
         for (int running = 2; running <= 5; running++) {
             int count = running;
             await().until(() -> handled.size() == count);
-            mayGoOn.release();
+            mayContinue.release();
         }
-        mayGoOn.release();
+        mayContinue.release();
         awaitEmpty();
         assertThat(handled).hasSize(5);
     }

@@ -26,7 +26,7 @@ class MovedMemberTest {
     void a_member_whose_host_died_without_a_word_is_found_over_a_new_connection() {
         FakeStore store = new FakeStore();
         try (FakeMember member = FakeMember.start(store);
-                KvClient db = impatient(member)) {
+                KvClient db = shortDeadline(member)) {
             db.admin().status(member.address());
             member.moveAway();
             assertThat(db.admin().status(member.address()).memberId()).isEqualTo(member.address());
@@ -37,7 +37,7 @@ class MovedMemberTest {
     void a_member_that_works_on_a_long_answer_is_waited_for_on_the_same_connection() {
         FakeStore store = new FakeStore();
         try (FakeMember member = FakeMember.start(store);
-                KvClient db = impatient(member)) {
+                KvClient db = shortDeadline(member)) {
             long begun = System.nanoTime();
             // The last packets of a snapshot that took five seconds; copies of the request change nothing.
             Set<DataOutputStream> askedOver = ConcurrentHashMap.newKeySet();
@@ -50,7 +50,7 @@ class MovedMemberTest {
         }
     }
 
-    private static KvClient impatient(FakeMember member) {
+    private static KvClient shortDeadline(FakeMember member) {
         return KvClient.builder()
                 .endpoints(List.of(member.address()))
                 .deadline(Duration.ofSeconds(20))

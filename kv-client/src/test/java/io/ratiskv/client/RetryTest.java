@@ -25,7 +25,7 @@ class RetryTest extends LeaderAndFollower {
     private static final Duration LONG_ATTEMPT = Duration.ofMillis(500);
 
     /** Asks nobody twice only because the machine is busy: for tests that count requests. */
-    private KvClientBuilder patient(FakeMember... members) {
+    private KvClientBuilder longDeadline(FakeMember... members) {
         return builder(members).attemptTimeout(Duration.ofSeconds(10));
     }
 
@@ -98,7 +98,7 @@ class RetryTest extends LeaderAndFollower {
     @Test
     void a_hint_leads_to_a_leader_that_was_not_configured() {
         follower.script(request -> Action.notLeader(leader.address()));
-        try (KvClient db = patient(follower).build()) {
+        try (KvClient db = longDeadline(follower).build()) {
             db.put("a", "1");
             db.put("b", "2");
 
@@ -113,7 +113,7 @@ class RetryTest extends LeaderAndFollower {
         follower.welcome(Welcome.newBuilder()
                 .setVersion(1)
                 .setLeader(io.ratiskv.protocol.LeaderHint.newBuilder().setClientAddress(leader.address())));
-        try (KvClient db = patient(follower).build()) {
+        try (KvClient db = longDeadline(follower).build()) {
             db.get("a");
             db.put("a", "1");
 
@@ -193,7 +193,7 @@ class RetryTest extends LeaderAndFollower {
     @ParameterizedTest
     @EnumSource(names = {"SHUTTING_DOWN", "UNAVAILABLE"})
     void a_member_that_goes_or_comes_is_not_waited_for_while_another_serves(ErrorCode code) {
-        try (KvClient db = patient(leader, follower).build()) {
+        try (KvClient db = longDeadline(leader, follower).build()) {
             db.put("a", "1");
             assertThat(leader.seen(BodyCase.PUT)).as("it leads").hasSize(1);
             // Asked to come back in a minute, which is beyond the deadline: waiting here would be failing.
@@ -211,7 +211,7 @@ class RetryTest extends LeaderAndFollower {
         leader.next(
                 BodyCase.RANGE,
                 Action.error(Error.newBuilder().setCode(ErrorCode.SHUTTING_DOWN).setRetryAfterMs(300)));
-        try (KvClient db = patient(leader).build()) {
+        try (KvClient db = longDeadline(leader).build()) {
             long start = System.nanoTime();
             db.get("a");
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofMillis(300));
@@ -236,7 +236,7 @@ class RetryTest extends LeaderAndFollower {
 
     @Test
     void an_overloaded_member_is_asked_again_for_one_call_in_ten_and_the_others_fail_at_once() {
-        try (KvClient db = patient(leader).withoutThrottling().build()) {
+        try (KvClient db = longDeadline(leader).withoutThrottling().build()) {
             db.put("a", "1");
             leader.script(request -> request.hasPut() ? Action.error(ErrorCode.OVERLOADED) : Action.SERVE);
 
@@ -266,7 +266,7 @@ class RetryTest extends LeaderAndFollower {
         Action soon = Action.error(noSpace.toBuilder().setRetryAfterMs(100));
         Action afterTheDeadline = Action.error(noSpace.toBuilder().setRetryAfterMs(60_000));
         leader.next(BodyCase.PUT, soon, soon, afterTheDeadline);
-        try (KvClient db = patient(leader).build()) {
+        try (KvClient db = longDeadline(leader).build()) {
             assertThatThrownBy(() -> db.put("a", "1")).isInstanceOfSatisfying(OutOfSpaceException.class, e -> {
                 assertThat(e.setting()).isEqualTo("storage.quota-bytes");
                 assertThat(e.limitBytes()).isEqualTo(800);
@@ -325,7 +325,7 @@ class RetryTest extends LeaderAndFollower {
 
     @Test
     void local_reads_take_turns_and_linearizable_ones_go_to_the_leader() {
-        try (KvClient db = patient(leader, follower).build()) {
+        try (KvClient db = longDeadline(leader, follower).build()) {
             db.put("a", "1");
             for (int i = 0; i < 6; i++) {
                 db.get("a");

@@ -31,15 +31,15 @@ class SessionTest extends SessionFixture {
         try (KvClient db = open("i")) {
             db.put("a", "1");
             member.script(request -> request.hasPut() ? Action.error(noSpace) : Action.SERVE);
-            CompletableFuture<PutResult> patient =
+            CompletableFuture<PutResult> longDeadline =
                     db.async().withDeadline(Duration.ofMinutes(1)).put("large", "x");
             for (int i = 0; i < 100; i++) {
                 db.delete("a" + i);
             }
             await().until(() -> member.seen(BodyCase.PUT).size() > 3);
-            assertThat(patient).isNotDone();
+            assertThat(longDeadline).isNotDone();
             member.script(request -> Action.SERVE);
-            assertThat(patient.join().revision()).isPositive();
+            assertThat(longDeadline.join().revision()).isPositive();
             assertThat(db.get("large")).isPresent();
         }
     }

@@ -65,9 +65,9 @@ class TransactTest {
     @Test
     void increments_side_by_side_lose_nothing() {
         List<CompletableFuture<Integer>> all = new ArrayList<>();
-        AsyncKv patient = db.async().withDeadline(Duration.ofSeconds(30));
+        AsyncKv longDeadline = db.async().withDeadline(Duration.ofSeconds(30));
         for (int i = 0; i < 40; i++) {
-            all.add(patient.transact(this::increment));
+            all.add(longDeadline.transact(this::increment));
         }
         all.forEach(CompletableFuture::join);
         assertThat(db.get("n").orElseThrow().valueText()).isEqualTo("40");

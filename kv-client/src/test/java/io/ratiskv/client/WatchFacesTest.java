@@ -180,7 +180,7 @@ class WatchFacesTest {
         final List<Throwable> errors = new CopyOnWriteArrayList<>();
         final AtomicInteger completions = new AtomicInteger();
         final AtomicInteger inside = new AtomicInteger();
-        final AtomicInteger atOnceMax = new AtomicInteger();
+        final AtomicInteger concurrentMax = new AtomicInteger();
         volatile Flow.Subscription subscription;
 
         @Override
@@ -190,7 +190,7 @@ class WatchFacesTest {
 
         @Override
         public void onNext(WatchItem item) {
-            atOnceMax.accumulateAndGet(inside.incrementAndGet(), Math::max);
+            concurrentMax.accumulateAndGet(inside.incrementAndGet(), Math::max);
             items.add(item);
             inside.decrementAndGet();
         }
@@ -224,7 +224,7 @@ class WatchFacesTest {
         subscriber.subscription.request(Long.MAX_VALUE);
         subscriber.subscription.request(Long.MAX_VALUE);
         await().untilAsserted(() -> assertThat(subscriber.items).hasSize(101));
-        assertThat(subscriber.atOnceMax).hasValue(1);
+        assertThat(subscriber.concurrentMax).hasValue(1);
 
         subscriber.subscription.cancel();
         subscriber.subscription.cancel();

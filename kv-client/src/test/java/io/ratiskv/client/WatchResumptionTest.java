@@ -231,9 +231,9 @@ class WatchResumptionTest extends TwoMembers {
                     request.hasWatch() && cancelled.getAndIncrement() == 0 ? WatchItems.CANCELED : Action.SERVE);
         }
         // It resumes because the member closed it, not because an answer was overdue.
-        try (KvClient patient =
+        try (KvClient longDeadline =
                         builder(one, two).attemptTimeout(Duration.ofMinutes(1)).build();
-                WatchStream watch = patient.watch(Watch.key("a"))) {
+                WatchStream watch = longDeadline.watch(Watch.key("a"))) {
             assertThat(watch.poll(Duration.ofSeconds(20))).isPresent();
             db.put("a", "1");
             assertThat(next(watch, 1)).hasSize(1);

@@ -51,7 +51,7 @@ public final class BackupDownload {
     private static final Duration ASK_AGAIN_MIN = Duration.ofSeconds(10);
 
     /** How long to retry without receiving any data. */
-    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long STALL_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long REPORT_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -135,7 +135,7 @@ public final class BackupDownload {
                 }
             } catch (UnavailableException failure) {
                 window.restart(writer.file(), writer.offset());
-                if (Thread.currentThread().isInterrupted() || System.nanoTime() - lastNanos > PATIENCE_NANOS) {
+                if (Thread.currentThread().isInterrupted() || System.nanoTime() - lastNanos > STALL_NANOS_MAX) {
                     throw failure;
                 }
                 pause();
@@ -170,13 +170,13 @@ public final class BackupDownload {
         BackupRequest open = BackupRequest.newBuilder()
                 .setOpen(BackupOpen.newBuilder().setId(id))
                 .build();
-        CallOptions patient =
+        CallOptions longDeadline =
                 options.deadline().compareTo(ASK_AGAIN_MIN) < 0 ? options.withDeadline(ASK_AGAIN_MIN) : options;
         long begunNanos = System.nanoTime();
         try {
             while (true) {
                 try {
-                    return ((BackupResponse) await.apply(cluster.backup(from, open, patient))).getManifest();
+                    return ((BackupResponse) await.apply(cluster.backup(from, open, longDeadline))).getManifest();
                 } catch (UnavailableException late) {
                     if (Thread.currentThread().isInterrupted() || System.nanoTime() - begunNanos > COPY_NANOS_MAX) {
                         throw late;

@@ -109,15 +109,15 @@ final class AddressRace implements Greeting.Observer {
     }
 
     @Override
-    public void failed(Greeting greeting, String reason, @Nullable KvException hopeless) {
+    public void failed(Greeting greeting, String reason, @Nullable KvException permanentError) {
         Channel channel = running.remove(greeting);
         if (channel == null) {
             return;
         }
         channel.close();
         failures.put(greeting.address(), reason);
-        fatal = hopeless;
-        mayGoBetter |= hopeless == null;
+        fatal = permanentError;
+        mayGoBetter |= permanentError == null;
         if (!left.isEmpty()) {
             next();
         } else if (running.isEmpty()) {

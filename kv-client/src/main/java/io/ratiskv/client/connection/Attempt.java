@@ -59,7 +59,7 @@ final class Attempt implements Exchange {
      * Returns whether another attempt on this connection would only duplicate this one, which is still queued or is
      * receiving its response.
      */
-    boolean isUnderWayOn(Connection other) {
+    boolean isInFlightOn(Connection other) {
         return connection == other && (!written || parts > 0);
     }
 

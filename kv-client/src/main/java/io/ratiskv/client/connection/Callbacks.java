@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class Callbacks implements Executor {
     /** A batch that takes longer than this gets another thread, and one more after each further interval. */
-    static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    static final long BATCH_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final EventExecutor network;
     private final Executor later;
@@ -33,10 +33,10 @@ final class Callbacks implements Executor {
     Callbacks(EventExecutor network, Executor pool) {
         // Avoids the event loop's own timers, because Netty does not sleep during the last half millisecond before one
         // is due.
-        this(network, CompletableFuture.delayedExecutor(PATIENCE_NANOS, TimeUnit.NANOSECONDS, network), pool);
+        this(network, CompletableFuture.delayedExecutor(BATCH_TIMEOUT_NANOS, TimeUnit.NANOSECONDS, network), pool);
     }
 
-    /** @param later runs a task on the network thread after {@link #PATIENCE_NANOS} */
+    /** @param later runs a task on the network thread after {@link #BATCH_TIMEOUT_NANOS} */
     Callbacks(EventExecutor network, Executor later, Executor pool) {
         this.network = network;
         this.later = later;

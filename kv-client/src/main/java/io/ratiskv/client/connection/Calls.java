@@ -47,7 +47,7 @@ final class Calls {
         long deadlineNanos = System.nanoTime() + options.deadline().toNanos();
         try {
             if (throughGate) {
-                gate.lookAhead(options.mayWait());
+                gate.checkEarly(options.mayWait());
             }
             if (throttle != null) {
                 throttle.enter();
@@ -78,7 +78,7 @@ final class Calls {
     }
 
     /** Like {@link #write}, but ignores the limit on calls in flight, and works while the client drains. */
-    <T extends WriteResult> Call<T> writeAtOnce(Consumer<Request.Builder> body, Class<T> type, CallOptions options) {
+    <T extends WriteResult> Call<T> writeUnlimited(Consumer<Request.Builder> body, Class<T> type, CallOptions options) {
         return write(body, type, options, false);
     }
 
@@ -140,7 +140,7 @@ final class Calls {
     }
 
     /** Like {@link #ask}, but ignores the limit on calls in flight. */
-    <T> Call<T> askAtOnce(
+    <T> Call<T> askUnlimited(
             Consumer<Request.Builder> body, Route route, Function<List<Response>, T> decode, CallOptions options) {
         return begin(
                 options,

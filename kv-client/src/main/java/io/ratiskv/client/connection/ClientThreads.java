@@ -161,20 +161,20 @@ final class ClientThreads {
     }
 
     /** Waits for the threads to end, except for the calling thread if it is one of them. */
-    void awaitEnd(Duration patience) {
+    void awaitEnd(Duration timeout) {
         boolean interrupted = Thread.interrupted();
         try {
             if (!loop.inEventLoop()) {
-                loop.awaitTermination(patience.toNanos(), TimeUnit.NANOSECONDS);
+                loop.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
                 Thread ending = network;
                 if (ending != null) {
-                    ending.join(Math.max(1, patience.toMillis()));
+                    ending.join(Math.max(1, timeout.toMillis()));
                 }
             }
             boolean ownThread =
                     Thread.currentThread() instanceof ForkJoinWorkerThread worker && worker.getPool() == pool;
             if (!ownThread && pool.isShutdown()) {
-                pool.awaitTermination(patience.toNanos(), TimeUnit.NANOSECONDS);
+                pool.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException e) {
             interrupted = true;

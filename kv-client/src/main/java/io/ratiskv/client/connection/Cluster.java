@@ -173,7 +173,7 @@ public interface Cluster {
      *
      * @return whether they have all ended
      */
-    boolean drain(Duration patience);
+    boolean drain(Duration timeout);
 
     /** Revokes a lease. This works even after {@link #drain}. */
     Call<RevokeResult> giveBackLease(LeaseRef lease, CallOptions options);

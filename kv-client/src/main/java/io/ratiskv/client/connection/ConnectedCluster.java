@@ -1,7 +1,11 @@
 package io.ratiskv.client.connection;
 
+import static io.ratiskv.client.connection.ClientThreads.runUnlessClosed;
+
+import com.google.protobuf.ByteString;
 import io.netty.channel.EventLoop;
 import io.ratiskv.client.AccessResult;
+import io.ratiskv.client.Bytes;
 import io.ratiskv.client.ClientClosedException;
 import io.ratiskv.client.ClientSettings;
 import io.ratiskv.client.CommitResult;
@@ -32,6 +36,7 @@ import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.RequestId;
 import io.ratiskv.client.Resolution;
 import io.ratiskv.client.RevokeResult;
+import io.ratiskv.client.ServerFaultException;
 import io.ratiskv.client.StateHash;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
@@ -44,10 +49,33 @@ import io.ratiskv.protocol.AccessRequest;
 import io.ratiskv.protocol.BackupRequest;
 import io.ratiskv.protocol.BackupResponse;
 import io.ratiskv.protocol.CompactRequest;
+import io.ratiskv.protocol.HashRequest;
+import io.ratiskv.protocol.LeaseGrantRequest;
+import io.ratiskv.protocol.LeaseKeepAliveRequest;
+import io.ratiskv.protocol.LeaseListRequest;
+import io.ratiskv.protocol.LeaseListResponse;
+import io.ratiskv.protocol.LeaseRevokeRequest;
+import io.ratiskv.protocol.LeaseStatus;
+import io.ratiskv.protocol.LeaseTimeToLiveRequest;
+import io.ratiskv.protocol.PeekRequest;
+import io.ratiskv.protocol.ProtectRequest;
+import io.ratiskv.protocol.ProtectedRangesRequest;
+import io.ratiskv.protocol.QueueListRequest;
+import io.ratiskv.protocol.QueueListResponse;
+import io.ratiskv.protocol.QueueStatusRequest;
 import io.ratiskv.protocol.RangeRequest;
+import io.ratiskv.protocol.Request;
+import io.ratiskv.protocol.Response;
+import io.ratiskv.protocol.SnapshotRequest;
+import io.ratiskv.protocol.StatusRequest;
+import io.ratiskv.protocol.TakeRequest;
+import io.ratiskv.protocol.TopicListRequest;
+import io.ratiskv.protocol.TopicListResponse;
+import io.ratiskv.protocol.WatchListRequest;
 import io.ratiskv.protocol.tls.LiveCertificates;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -56,6 +84,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +93,9 @@ import org.jspecify.annotations.Nullable;
  * thread, and converts the response.
  */
 final class ConnectedCluster implements Cluster {
+    /** How long a member holds a long poll that has no result. A member that does not respond by then is given up. */
+    private static final Duration TAKE_WAIT = Duration.ofSeconds(5);
+
     private final ClientSettings settings;
     private final String identity;
     private final ClientThreads threads;
@@ -75,9 +108,6 @@ final class ConnectedCluster implements Cluster {
     private final Resolver resolver;
     private final Watches watches;
     private final Calls calls;
-    private final LeaseCalls leases;
-    private final QueueCalls queues;
-    private final MemberCalls members;
     private final AtomicBoolean closing = new AtomicBoolean();
 
     ConnectedCluster(ClientSettings settings) {
@@ -114,9 +144,6 @@ final class ConnectedCluster implements Cluster {
         this.resolver = new Resolver(
                 network, identity, keeper, unresolved, settings.deadline().toNanos());
         this.calls = new Calls(threads, gate, network, keeper);
-        this.leases = new LeaseCalls(calls, network);
-        this.queues = new QueueCalls(calls);
-        this.members = new MemberCalls(calls);
     }
 
     private void windowTight() {
@@ -170,47 +197,84 @@ final class ConnectedCluster implements Cluster {
 
     @Override
     public Call<MemberStatus> status(String endpoint, CallOptions options) {
-        return members.status(endpoint, options);
+        return askOne(
+                endpoint,
+                request -> request.setStatus(StatusRequest.getDefaultInstance()),
+                Response::hasStatus,
+                frame -> Answers.status(frame.getStatus()),
+                options);
     }
 
     @Override
     public Call<MemberFigures> figures(String endpoint, CallOptions options) {
-        return members.figures(endpoint, options);
+        return askOne(
+                endpoint,
+                request -> request.setStatus(StatusRequest.newBuilder().setFigures(true)),
+                Response::hasStatus,
+                frame -> new MemberFigures(
+                        Answers.status(frame.getStatus()),
+                        frame.getStatus().getMetrics(),
+                        List.copyOf(frame.getStatus().getUnreadyList())),
+                options);
     }
 
     @Override
     public Call<List<Member>> members(CallOptions options) {
-        return members.list(true, options);
+        return listMembers(true, options);
     }
 
     @Override
     public Call<List<Member>> knownMembers(CallOptions options) {
-        return members.list(false, options);
+        return listMembers(false, options);
     }
 
     @Override
     public Call<String> id(CallOptions options) {
-        return members.clusterId(options);
+        return calls.ask(
+                request -> request.setStatus(StatusRequest.getDefaultInstance()),
+                Route.ANY,
+                frames -> Calls.only(frames, Response::hasStatus).getStatus().getClusterId(),
+                options);
     }
 
+    /** Returns the progress of the change. The caller repeats this until the change is complete. */
     @Override
     public Call<MembershipProgress> changeMembers(MembershipChange change, CallOptions options) {
-        return members.change(change, options);
+        return calls.ask(
+                request -> request.setMembership(Requests.membership(change)),
+                Route.LEADER,
+                frames -> Answers.membership(
+                        Calls.only(frames, Response::hasMembership).getMembership()),
+                options);
     }
 
     @Override
     public Call<StateHash> hash(String endpoint, CallOptions options) {
-        return members.hash(endpoint, options);
+        return askOne(
+                endpoint,
+                request -> request.setHash(HashRequest.getDefaultInstance()),
+                Response::hasHash,
+                frame -> {
+                    var hash = frame.getHash();
+                    return new StateHash(hash.getAppliedIndex(), hash.getRevision(), hash.getHash());
+                },
+                options);
     }
 
     @Override
     public Call<Long> snapshot(String endpoint, CallOptions options) {
-        return members.snapshot(endpoint, options);
+        return askOne(
+                endpoint,
+                request -> request.setSnapshot(SnapshotRequest.getDefaultInstance()),
+                Response::hasSnapshot,
+                frame -> frame.getSnapshot().getIndex(),
+                options);
     }
 
     @Override
-    public Call<BackupResponse> backup(String endpoint, BackupRequest request, CallOptions options) {
-        return members.backup(endpoint, request, options);
+    public Call<BackupResponse> backup(String endpoint, BackupRequest backup, CallOptions options) {
+        return askOne(
+                endpoint, request -> request.setBackup(backup), Response::hasBackup, Response::getBackup, options);
     }
 
     @Override
@@ -220,82 +284,193 @@ final class ConnectedCluster implements Cluster {
 
     @Override
     public Call<AccessQueryResponse> askAccess(String endpoint, AccessQueryRequest question, CallOptions options) {
-        return members.askAccess(endpoint, question, options);
+        return calls.ask(
+                request -> request.setAccessQuery(question),
+                endpoint.isEmpty() ? Route.LEADER : Route.only(Endpoint.parse(endpoint)),
+                frames -> Calls.only(frames, Response::hasAccessQuery).getAccessQuery(),
+                options);
     }
 
     @Override
     public Call<GrantResult> grantLease(Duration ttl, long id, CallOptions options) {
-        return leases.grant(ttl, id, options);
+        return calls.write(
+                request -> request.setLeaseGrant(
+                        LeaseGrantRequest.newBuilder().setId(id).setTtlMs(ttl.toMillis())),
+                GrantResult.class,
+                options);
     }
 
+    /** Ignores the limit on calls in flight: leases must not expire because the application is busy. */
     @Override
-    public Call<List<Duration>> keepLeasesAlive(List<LeaseRef> refs, CallOptions options) {
-        return leases.keepAlive(refs, options);
+    public Call<List<Duration>> keepLeasesAlive(List<LeaseRef> leases, CallOptions options) {
+        return calls.askUnlimited(
+                request -> request.setLeaseKeepAlive(keepAliveRequest(leases)),
+                Route.LEADER,
+                frames -> {
+                    List<Long> ttls = Calls.only(frames, Response::hasLeaseKeepAlive)
+                            .getLeaseKeepAlive()
+                            .getTtlMsList();
+                    if (ttls.size() != leases.size()) {
+                        throw new ServerFaultException(
+                                "a member responded for " + ttls.size() + " of " + leases.size() + " leases",
+                                Outcome.UNKNOWN,
+                                null);
+                    }
+                    return ttls.stream().map(Duration::ofMillis).toList();
+                },
+                options);
     }
 
     @Override
     public Call<RevokeResult> revokeLease(LeaseRef lease, CallOptions options) {
-        return leases.revoke(lease, options);
+        return calls.write(request -> request.setLeaseRevoke(revokeRequest(lease)), RevokeResult.class, options);
     }
 
     @Override
     public Call<LeaseInfo> leaseTimeToLive(long id, boolean withKeys, CallOptions options) {
-        return leases.timeToLive(id, withKeys, options);
+        return calls.ask(
+                request -> request.setLeaseTimeToLive(
+                        LeaseTimeToLiveRequest.newBuilder().setId(id).setKeys(withKeys)),
+                Route.LEADER,
+                frames -> {
+                    var answer =
+                            Calls.only(frames, Response::hasLeaseTimeToLive).getLeaseTimeToLive();
+                    return leaseInfo(
+                            answer.getLease(),
+                            answer.getKeysList().stream().map(Answers::bytes).toList());
+                },
+                options);
     }
 
     @Override
     public Call<List<LeaseInfo>> leases(CallOptions options) {
-        return leases.list(options);
+        return calls.begin(options, (call, deadlineNanos) -> {
+            LeaseListing listing = new LeaseListing(call, deadlineNanos);
+            call.onGiveUp(() -> runUnlessClosed(network.loop(), listing::giveUp));
+            return listing::ask;
+        });
     }
 
     @Override
     public Call<ProtectResult> protect(KeyRange keys, boolean remove, CallOptions options) {
-        return leases.protect(keys, remove, options);
+        return calls.write(
+                request -> request.setProtect(ProtectRequest.newBuilder()
+                        .setKey(Requests.key("protect.key", keys.start()))
+                        .setRangeEnd(ByteString.copyFrom(keys.end().asBuffer()))
+                        .setRemove(remove)),
+                ProtectResult.class,
+                options);
     }
 
     @Override
     public Call<List<ProtectedRange>> protectedRanges(CallOptions options) {
-        return leases.protectedRanges(options);
+        return calls.ask(
+                request -> request.setProtectedRanges(ProtectedRangesRequest.getDefaultInstance()),
+                Route.LEADER,
+                frames -> Calls.only(frames, Response::hasProtectedRanges).getProtectedRanges().getRangesList().stream()
+                        .map(range -> new ProtectedRange(
+                                new KeyRange(Answers.bytes(range.getKey()), Answers.bytes(range.getRangeEnd())),
+                                range.getNewestToken()))
+                        .toList(),
+                options);
     }
 
     @Override
     public Call<QueueChangeResult> changeQueue(QueueChange change, CallOptions options) {
-        return queues.change(change, options);
+        return calls.write(request -> request.setQueue(QueueMessages.change(change)), QueueChangeResult.class, options);
     }
 
     @Override
     public Call<Page<QueueInfo>> queues(String after, CallOptions options) {
-        return queues.queues(after, options);
+        return calls.ask(
+                request -> request.setQueueList(QueueListRequest.newBuilder().setAfter(after)),
+                Route.LEADER,
+                frames -> {
+                    QueueListResponse page =
+                            Calls.only(frames, Response::hasQueueList).getQueueList();
+                    return new Page<>(
+                            page.getQueuesList().stream()
+                                    .map(QueueMessages::info)
+                                    .toList(),
+                            page.getMore());
+                },
+                options);
     }
 
     @Override
     public Call<QueueDetails> queueDetails(String queue, CallOptions options) {
-        return queues.details(queue, options);
+        return calls.ask(
+                request ->
+                        request.setQueueStatus(QueueStatusRequest.newBuilder().setQueue(queue)),
+                Route.LEADER,
+                frames -> QueueMessages.details(
+                        Calls.only(frames, Response::hasQueueStatus).getQueueStatus()),
+                options);
     }
 
     @Override
     public Call<List<QueuedMessage>> peek(String queue, long afterId, int limit, CallOptions options) {
-        return queues.peek(queue, afterId, limit, options);
+        return calls.ask(
+                request -> request.setPeek(PeekRequest.newBuilder()
+                        .setQueue(queue)
+                        .setAfterId(afterId)
+                        .setLimit(limit)),
+                Route.LEADER,
+                frames -> Calls.only(frames, Response::hasPeek).getPeek().getMessagesList().stream()
+                        .map(QueueMessages::queued)
+                        .toList(),
+                options);
     }
 
     @Override
     public Call<Page<Topic>> topics(String after, CallOptions options) {
-        return queues.topics(after, options);
+        return calls.ask(
+                request -> request.setTopicList(TopicListRequest.newBuilder().setAfter(after)),
+                Route.LEADER,
+                frames -> {
+                    TopicListResponse page =
+                            Calls.only(frames, Response::hasTopicList).getTopicList();
+                    return new Page<>(
+                            page.getTopicsList().stream()
+                                    .map(QueueMessages::topic)
+                                    .toList(),
+                            page.getMore());
+                },
+                options);
     }
 
+    /**
+     * Like keep-alives, this ignores the limit on calls in flight: consumers must register again when the application
+     * is busy, and unregister while the client closes.
+     */
     @Override
     public Call<QueueChangeResult> changeConsumer(ConsumerRef consumer, CallOptions options) {
-        return queues.consumer(consumer, options);
+        return calls.writeUnlimited(
+                request -> request.setConsumer(QueueMessages.consumer(consumer)), QueueChangeResult.class, options);
     }
 
     @Override
     public Call<Taken> take(long consumer, long afterToken, Collection<Long> tokens, CallOptions options) {
-        return queues.take(consumer, afterToken, tokens, options);
+        return calls.askUnlimited(
+                request -> request.setTake(TakeRequest.newBuilder()
+                        .setConsumer(consumer)
+                        .setAfterToken(afterToken)
+                        .addAllTokens(tokens)
+                        .setWaitMs(TAKE_WAIT.toMillis())),
+                Route.LEADER,
+                frames -> QueueMessages.taken(
+                        Calls.only(frames, Response::hasTake).getTake()),
+                options.withDeadline(options.deadline().plus(TAKE_WAIT)));
     }
 
     @Override
     public Call<WatchList> watches(String endpoint, CallOptions options) {
-        return members.watches(endpoint, options);
+        return askOne(
+                endpoint,
+                request -> request.setWatchList(WatchListRequest.getDefaultInstance()),
+                Response::hasWatchList,
+                frame -> WatchMessages.list(frame.getWatchList()),
+                options);
     }
 
     @Override
@@ -367,13 +542,15 @@ final class ConnectedCluster implements Cluster {
     }
 
     @Override
-    public boolean drain(Duration patience) {
-        return gate.shut(patience);
+    public boolean drain(Duration timeout) {
+        return gate.shut(timeout);
     }
 
+    /** Like {@link #revokeLease}, but works while the client drains. */
     @Override
     public Call<RevokeResult> giveBackLease(LeaseRef lease, CallOptions options) {
-        return leases.giveBack(lease, options);
+        return calls.writeUnlimited(
+                request -> request.setLeaseRevoke(revokeRequest(lease)), RevokeResult.class, options);
     }
 
     @Override
@@ -397,5 +574,101 @@ final class ConnectedCluster implements Cluster {
             own.close();
         });
         threads.close();
+    }
+
+    /** @param fresh whether to read from the leader; otherwise any member responds */
+    private Call<List<Member>> listMembers(boolean fresh, CallOptions options) {
+        return calls.ask(
+                request -> request.setStatus(StatusRequest.newBuilder().setFresh(fresh)),
+                Route.ANY,
+                frames ->
+                        Answers.members(Calls.only(frames, Response::hasStatus).getStatus()),
+                options);
+    }
+
+    /** Sends a request that only this member can serve. */
+    private <T> Call<T> askOne(
+            String endpoint,
+            Consumer<Request.Builder> body,
+            Function<Response, Boolean> isWanted,
+            Function<Response, T> decode,
+            CallOptions options) {
+        return calls.ask(
+                body,
+                Route.only(Endpoint.parse(endpoint)),
+                frames -> decode.apply(Calls.only(frames, isWanted)),
+                options);
+    }
+
+    /** Grant numbers are sent only if the cluster has assigned one, because older members reject unknown fields. */
+    private static LeaseKeepAliveRequest.Builder keepAliveRequest(List<LeaseRef> leases) {
+        LeaseKeepAliveRequest.Builder request = LeaseKeepAliveRequest.newBuilder();
+        leases.forEach(lease -> request.addIds(lease.id()));
+        if (leases.stream().anyMatch(LeaseRef::isExact)) {
+            leases.forEach(lease -> request.addGrants(lease.grant()));
+        }
+        return request;
+    }
+
+    private static LeaseRevokeRequest.Builder revokeRequest(LeaseRef lease) {
+        return LeaseRevokeRequest.newBuilder().setId(lease.id()).setGrant(lease.grant());
+    }
+
+    private static LeaseInfo leaseInfo(LeaseStatus lease, List<Bytes> keys) {
+        return new LeaseInfo(
+                lease.getId(),
+                Duration.ofMillis(lease.getTtlMs()),
+                Duration.ofMillis(lease.getRemainingMs()),
+                lease.getKeys(),
+                keys);
+    }
+
+    /** Reads all pages within one deadline. Thread: network. */
+    private final class LeaseListing implements AnswerSink {
+        private final Call<List<LeaseInfo>> call;
+        private final long deadlineNanos;
+        private final List<LeaseInfo> found = new ArrayList<>();
+        private @Nullable RetryingCall page;
+
+        LeaseListing(Call<List<LeaseInfo>> call, long deadlineNanos) {
+            this.call = call;
+            this.deadlineNanos = deadlineNanos;
+        }
+
+        void ask() {
+            long after = found.isEmpty() ? 0 : found.get(found.size() - 1).id();
+            Request request = Request.newBuilder()
+                    .setLeaseList(LeaseListRequest.newBuilder().setAfter(after))
+                    .build();
+            page = new RetryingCall(network, request, Route.LEADER, deadlineNanos, () -> null, this);
+            page.start();
+        }
+
+        void giveUp() {
+            if (page != null) {
+                page.end("aborted by the caller", null);
+            }
+        }
+
+        @Override
+        public void answered(List<Response> frames) {
+            Response frame = frames.get(0);
+            if (!frame.hasLeaseList()) {
+                call.completeExceptionally(Answers.unexpected(frame));
+                return;
+            }
+            LeaseListResponse answer = frame.getLeaseList();
+            answer.getLeasesList().forEach(lease -> found.add(leaseInfo(lease, List.of())));
+            if (answer.getMore() && answer.getLeasesCount() > 0) {
+                ask();
+            } else {
+                call.complete(List.copyOf(found));
+            }
+        }
+
+        @Override
+        public void failed(Failure failure) {
+            call.completeExceptionally(Errors.ofRead(failure));
+        }
     }
 }

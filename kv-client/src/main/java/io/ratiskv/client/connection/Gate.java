@@ -27,7 +27,7 @@ final class Gate {
      * @throws OverloadedException if the limit is reached
      * @throws ClientClosedException if it is shut
      */
-    void lookAhead(boolean mayWait) {
+    void checkEarly(boolean mayWait) {
         checkOpen();
         if (!mayWait && permits.availablePermits() == 0) {
             throw full();
@@ -67,10 +67,10 @@ final class Gate {
     }
 
     /** Rejects new calls, waits up to the timeout for those in flight, and returns whether they have ended. */
-    boolean shut(Duration patience) {
+    boolean shut(Duration timeout) {
         shut = true;
         try {
-            boolean empty = permits.tryAcquire(max, patience.toNanos(), TimeUnit.NANOSECONDS);
+            boolean empty = permits.tryAcquire(max, timeout.toNanos(), TimeUnit.NANOSECONDS);
             if (empty) {
                 permits.release(max);
             }

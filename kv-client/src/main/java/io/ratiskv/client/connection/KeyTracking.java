@@ -23,8 +23,8 @@ final class KeyTracking {
     private Set<Bytes> delivered = new HashSet<>();
     private boolean known = true;
     // The keys of the reset in progress.
-    private Set<Bytes> anew = new HashSet<>();
-    private boolean anewKnown = true;
+    private Set<Bytes> resetKeys = new HashSet<>();
+    private boolean resetKeysKnown = true;
 
     KeyTracking(int keysMax) {
         this.keysMax = keysMax;
@@ -45,31 +45,34 @@ final class KeyTracking {
     }
 
     void resetBegins() {
-        anew = new HashSet<>();
-        anewKnown = true;
+        resetKeys = new HashSet<>();
+        resetKeysKnown = true;
     }
 
     /** Records a part of a reset. Its keys count as delivered even if the reset never completes. */
     void resetPart(List<KeyValue> entries) {
         exist(entries);
-        entries.forEach(entry -> anew.add(entry.key()));
-        if (anew.size() > keysMax) {
-            anew.clear();
-            anewKnown = false;
+        entries.forEach(entry -> resetKeys.add(entry.key()));
+        if (resetKeys.size() > keysMax) {
+            resetKeys.clear();
+            resetKeysKnown = false;
         }
     }
 
     boolean isKnown() {
-        return known && anewKnown;
+        return known && resetKeysKnown;
     }
 
     /** Completes the reset and returns the deleted keys, provided that {@link #isKnown} was true before. */
     List<Bytes> resetEnds() {
         List<Bytes> removed = isKnown()
-                ? delivered.stream().filter(key -> !anew.contains(key)).sorted().toList()
+                ? delivered.stream()
+                        .filter(key -> !resetKeys.contains(key))
+                        .sorted()
+                        .toList()
                 : List.of();
-        delivered = anew;
-        known = anewKnown;
+        delivered = resetKeys;
+        known = resetKeysKnown;
         resetBegins();
         return removed;
     }

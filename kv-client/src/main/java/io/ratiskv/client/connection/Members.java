@@ -185,7 +185,7 @@ final class Members implements Connection.Observer {
      * Returns why retrying is pointless: every permitted endpoint has a permanent error. Null if a retry may succeed.
      */
     @Nullable
-    KvException hopeless(Route route) {
+    KvException permanentError(Route route) {
         KvException reason = null;
         for (Map.Entry<Endpoint, Remote> entry : known.entrySet()) {
             if (route.only() == null || route.only().equals(entry.getKey())) {

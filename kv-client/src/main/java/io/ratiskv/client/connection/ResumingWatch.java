@@ -61,7 +61,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
     private boolean wasThere;
     private boolean advanced;
     // Whether the watch is starting, or resuming after it was open.
-    private boolean anew = true;
+    private boolean starting = true;
     private boolean progressWanted;
     private int silences;
     private int rounds;
@@ -110,43 +110,43 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
         if (over) {
             return;
         }
-        Endpoint endpoint = anew ? network.members().draw(askedThisRound) : null;
+        Endpoint endpoint = starting ? network.members().draw(askedThisRound) : null;
         if (endpoint == null) {
             endpoint = network.members().choose(Route.ANY, askedThisRound);
         }
-        if (endpoint == null && anew) {
+        if (endpoint == null && starting) {
             // No untried member is left, so all are eligible again, including the one that was lost.
             askedThisRound.clear();
             endpoint = network.members().choose(Route.ANY, askedThisRound);
         }
-        anew = false;
+        starting = false;
         if (endpoint == null) {
             noneLeft();
             return;
         }
         askedThisRound.add(endpoint);
-        long patience = network.policy().attemptNanos(silences);
+        long timeout = network.policy().attemptNanos(silences);
         WatchAttempt attempt = new WatchAttempt(
                 network.members().connection(endpoint),
                 assembler.request(),
-                (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(patience)),
+                (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(timeout)),
                 this);
         current = attempt;
         advanced = false;
         attempt.start();
-        wakeIn(patience, () -> notOpened(attempt));
+        wakeIn(timeout, () -> notOpened(attempt));
     }
 
     private void noneLeft() {
-        KvException hopeless = network.members().hopeless(Route.ANY);
+        KvException permanentError = network.members().permanentError(Route.ANY);
         Error full = tooMany;
-        if (hopeless == null && rounds >= WRONG_CLUSTER_ROUNDS) {
-            hopeless = network.members().onlyWrongClusters(Route.ANY);
+        if (permanentError == null && rounds >= WRONG_CLUSTER_ROUNDS) {
+            permanentError = network.members().onlyWrongClusters(Route.ANY);
         }
         // Expired certificates get replaced, so an established watch retries as it does during an outage.
-        boolean mended = hopeless instanceof TlsException && wasThere;
-        if (hopeless != null && !mended) {
-            refuse(hopeless);
+        boolean mended = permanentError instanceof TlsException && wasThere;
+        if (permanentError != null && !mended) {
+            refuse(permanentError);
         } else if (full != null && !refusedOtherwise && !wasThere) {
             refuse(new LimitReachedException(Errors.sentence(full), full.getLimit(), null));
         } else {
@@ -313,13 +313,13 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
         assembler.cut();
         askedThisRound.clear();
         askedThisRound.add(attempt.endpoint());
-        anew = true;
+        starting = true;
         rounds = advanced ? 0 : rounds + 1;
         waitsForConsumer = true;
-        goOnIfTaken();
+        resumeIfTaken();
     }
 
-    private void goOnIfTaken() {
+    private void resumeIfTaken() {
         if (!over && waitsForConsumer && call.isDrained()) {
             waitsForConsumer = false;
             wakeIn(network.policy().backOffNanos(rounds, 0), this::open);
@@ -341,7 +341,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
 
     private void returnCredit() {
         creditDue.set(false);
-        goOnIfTaken();
+        resumeIfTaken();
         if (current != null) {
             current.returnCredit();
         }

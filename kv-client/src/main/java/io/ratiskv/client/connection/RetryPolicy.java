@@ -15,7 +15,7 @@ final class RetryPolicy {
      */
     static final int ATTEMPT_GROWTH_MAX = 8;
     /** A healthy member responds within this time, so calls with short deadlines are not duplicated needlessly. */
-    static final Duration PATIENCE_MIN = Duration.ofMillis(50);
+    static final Duration TIMEOUT_MIN = Duration.ofMillis(50);
 
     /** Two reports of progress may be late before a member counts as silent. */
     private static final int PROGRESS_REPORTS_PER_ATTEMPT = 3;
@@ -49,8 +49,8 @@ final class RetryPolicy {
      * Like {@link #attemptNanos}, but at most half of the remaining time, so that a call with a short deadline can also
      * try another member.
      */
-    long patienceNanos(int silences, long leftNanos) {
-        return Math.min(attemptNanos(silences), Math.max(PATIENCE_MIN.toNanos(), leftNanos / 2));
+    long timeoutNanos(int silences, long leftNanos) {
+        return Math.min(attemptNanos(silences), Math.max(TIMEOUT_MIN.toNanos(), leftNanos / 2));
     }
 
     /**

@@ -138,10 +138,10 @@ final class RetryingCall {
         }
         askedThisRound.add(endpoint);
         Connection connection = network.members().connection(endpoint);
-        Attempt underWay = isScan() ? underWayOn(connection) : null;
-        if (underWay != null) {
-            current = underWay;
-            wakeIn(patienceNanos(), now);
+        Attempt inFlight = isScan() ? inFlightOn(connection) : null;
+        if (inFlight != null) {
+            current = inFlight;
+            wakeIn(timeoutNanos(), now);
             return;
         }
         Attempt attempt = new Attempt(this, connection, now);
@@ -149,20 +149,20 @@ final class RetryingCall {
         current = attempt;
         connection.send(attempt);
         sink.sent();
-        wakeIn(patienceNanos(), now);
+        wakeIn(timeoutNanos(), now);
     }
 
-    private @Nullable Attempt underWayOn(Connection connection) {
+    private @Nullable Attempt inFlightOn(Connection connection) {
         return open.stream()
-                .filter(attempt -> attempt.isUnderWayOn(connection))
+                .filter(attempt -> attempt.isInFlightOn(connection))
                 .findFirst()
                 .orElse(null);
     }
 
     private void noneLeft() {
-        KvException hopeless = network.members().hopeless(route);
-        if (hopeless != null && open.isEmpty()) {
-            end("no endpoint can serve the request", hopeless);
+        KvException permanentError = network.members().permanentError(route);
+        if (permanentError != null && open.isEmpty()) {
+            end("no endpoint can serve the request", permanentError);
         } else if (route.only() != null && open.isEmpty()) {
             // The caller wants only this member, so its rejection is final.
             end("the member cannot serve the request", null);
@@ -187,7 +187,7 @@ final class RetryingCall {
         if (open.isEmpty()) {
             end("the member is overloaded, and this client has used up its retry budget", null);
         } else {
-            wakeIn(patienceNanos());
+            wakeIn(timeoutNanos());
         }
     }
 
@@ -196,11 +196,11 @@ final class RetryingCall {
     }
 
     /** Returns how long to wait for a response before also trying another member. */
-    private long patienceNanos() {
+    private long timeoutNanos() {
         boolean othersLeft = route.only() == null && network.members().count() > askedThisRound.size();
         // A member may hold a long poll before it responds.
         long waits = TimeUnit.MILLISECONDS.toNanos(template.getTake().getWaitMs());
-        return waits + network.policy().patienceNanos(silences, othersLeft ? remainingNanos() : Long.MAX_VALUE);
+        return waits + network.policy().timeoutNanos(silences, othersLeft ? remainingNanos() : Long.MAX_VALUE);
     }
 
     private void wakeIn(long nanos) {
@@ -221,7 +221,7 @@ final class RetryingCall {
         if (silent != null) {
             silences++;
             if (remainingNanos() > 0 && isOnlySlow(silent) && !network.retries().take()) {
-                wakeIn(patienceNanos());
+                wakeIn(timeoutNanos());
                 return;
             }
             current = null;
@@ -294,7 +294,7 @@ final class RetryingCall {
             withdrawThoseBehind(attempt);
         }
         if (current == attempt) {
-            wakeIn(patienceNanos());
+            wakeIn(timeoutNanos());
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * expire, so this makes one attempt and waits only briefly.
  */
 final class SessionCloser {
-    private static final Duration PATIENCE_MAX = Duration.ofMillis(500);
+    private static final Duration TIMEOUT_MAX = Duration.ofMillis(500);
 
     // The call ends at its own deadline; this timeout only has to be later.
     private static final Duration LATE_MAX = Duration.ofMillis(50);
@@ -33,7 +33,7 @@ final class SessionCloser {
      * @param left the available time; negative for none
      */
     void close(Duration left) {
-        long nanos = Math.min(PATIENCE_MAX.toNanos(), Math.max(0, left.toNanos()));
+        long nanos = Math.min(TIMEOUT_MAX.toNanos(), Math.max(0, left.toNanos()));
         Call<Boolean> closed = new Call<>();
         network.loop().execute(() -> send(nanos, closed));
         closed.completeOnTimeout(false, nanos + LATE_MAX.toNanos(), TimeUnit.NANOSECONDS)

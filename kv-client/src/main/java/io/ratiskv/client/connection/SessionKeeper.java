@@ -252,16 +252,16 @@ final class SessionKeeper {
     }
 
     private void notOpened(Failure failure) {
-        boolean hopeless = failure.isFinal() || failure.own() != null;
+        boolean fatal = failure.isFinal() || failure.own() != null;
         long now = System.nanoTime();
         // Only expired operations fail. Others may have joined since, with later deadlines.
         List<Visitor> ended = visitors.stream()
-                .filter(visitor -> hopeless || visitor.deadlineNanos() - now <= 0)
+                .filter(visitor -> fatal || visitor.deadlineNanos() - now <= 0)
                 .toList();
         visitors.removeAll(ended);
         takeover &= renewed || !visitors.isEmpty();
         ended.forEach(visitor -> visitor.failed().accept(failure));
-        if (hopeless) {
+        if (fatal) {
             drain(waiting).forEach(write -> write.fail(Errors.ofRead(failure)));
         }
         pump();

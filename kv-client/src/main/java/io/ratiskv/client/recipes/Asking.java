@@ -41,23 +41,23 @@ final class Asking {
     /**
      * Retries an idempotent call while the store does not respond.
      *
-     * @param goesOn whether the result is still needed; if not, this method returns empty
+     * @param continues whether the result is still needed; if not, this method returns empty
      * @throws UnavailableException if there was no response before the deadline
      */
-    static <T> Optional<T> again(Supplier<T> call, BooleanSupplier goesOn, Patience patience)
+    static <T> Optional<T> again(Supplier<T> call, BooleanSupplier continues, Patience deadline)
             throws InterruptedException {
         while (true) {
             try {
                 return Optional.of(once(call));
             } catch (UnavailableException | OutcomeUnknownException silence) {
-                if (!goesOn.getAsBoolean()) {
+                if (!continues.getAsBoolean()) {
                     return Optional.empty();
                 }
-                if (patience.isOver()) {
+                if (deadline.isOver()) {
                     throw silence;
                 }
             }
-            TimeUnit.NANOSECONDS.sleep(patience.slice(PAUSE).toNanos());
+            TimeUnit.NANOSECONDS.sleep(deadline.slice(PAUSE).toNanos());
         }
     }
 }

@@ -81,13 +81,13 @@ public final class CountDownLatch {
         return await(Patience.of(timeout));
     }
 
-    private boolean await(Patience patience) throws InterruptedException {
+    private boolean await(Patience deadline) throws InterruptedException {
         Watching watching = new Watching(db, KeyRange.key(key), "latch " + key, event -> true, () -> true);
         return watching.until(
                         now -> now.entries().stream()
                                 .filter(entry -> number(entry) == 0)
                                 .findFirst(),
-                        patience)
+                        deadline)
                 .isPresent();
     }
 

@@ -72,15 +72,15 @@ public final class DoubleBarrier {
         return enter(Patience.of(timeout));
     }
 
-    private boolean enter(Patience patience) throws InterruptedException {
+    private boolean enter(Patience deadline) throws InterruptedException {
         if (!taken.compareAndSet(false, true)) {
             throw new IllegalStateException("this participant of '" + name + "' is inside already, or is entering");
         }
         Line.Wait untilTogether = place ->
-                watching(name + "/", place).until(this::together, patience).isPresent();
+                watching(name + "/", place).until(this::together, deadline).isPresent();
         Optional<Place> entered = Optional.empty();
         try {
-            entered = line.joinAndWait(untilTogether, Bytes.of(db.identity()), patience);
+            entered = line.joinAndWait(untilTogether, Bytes.of(db.identity()), deadline);
             entered.ifPresent(inside::set);
         } finally {
             taken.set(entered.isPresent());
@@ -128,7 +128,7 @@ public final class DoubleBarrier {
         return leave(Patience.of(timeout));
     }
 
-    private boolean leave(Patience patience) throws InterruptedException {
+    private boolean leave(Patience deadline) throws InterruptedException {
         Place place = inside.getAndSet(null);
         if (place == null) {
             throw new IllegalStateException("this participant of '" + name + "' is not inside");
@@ -136,7 +136,7 @@ public final class DoubleBarrier {
         taken.set(false);
         place.close();
         return watching(name + "/m/", null)
-                .until(now -> present(now) == 0 ? Optional.of(true) : Optional.empty(), patience)
+                .until(now -> present(now) == 0 ? Optional.of(true) : Optional.empty(), deadline)
                 .isPresent();
     }
 

@@ -101,7 +101,7 @@ public final class FencedLock {
         return lock(Patience.of(timeout));
     }
 
-    private OptionalLong lock(Patience patience) throws InterruptedException {
+    private OptionalLong lock(Patience deadline) throws InterruptedException {
         Thread thread = Thread.currentThread();
         Hold held = holds.get(thread);
         if (held != null) {
@@ -117,7 +117,7 @@ public final class FencedLock {
                     + "' and would wait for itself");
         }
         Bytes who = Bytes.of(line.db().identity() + " " + thread.getName());
-        Optional<Place> place = line.enter(who, patience);
+        Optional<Place> place = line.enter(who, deadline);
         place.ifPresent(first -> holds.put(thread, new Hold(first)));
         return place.isPresent() ? OptionalLong.of(place.get().revision()) : OptionalLong.empty();
     }

@@ -61,15 +61,15 @@ record Line(KvClient db, Duration ttl, String prefix, Members blockers) {
     }
 
     /** Joins the queue and waits until it is first; empty if the deadline passes. */
-    Optional<Place> enter(Bytes value, Patience patience) throws InterruptedException {
-        if (patience.isOver() && Asking.once(this::isTaken)) {
+    Optional<Place> enter(Bytes value, Patience deadline) throws InterruptedException {
+        if (deadline.isOver() && Asking.once(this::isTaken)) {
             return Optional.empty();
         }
         while (true) {
             Place place = join(value);
             Place.Turn turn = Place.Turn.LATE;
             try {
-                turn = place.awaitTurn(patience);
+                turn = place.awaitTurn(deadline);
             } finally {
                 if (turn != Place.Turn.FIRST) {
                     place.close();
@@ -78,7 +78,7 @@ record Line(KvClient db, Duration ttl, String prefix, Members blockers) {
             if (turn == Place.Turn.FIRST) {
                 return Optional.of(place);
             }
-            if (turn == Place.Turn.LATE || patience.isOver()) {
+            if (turn == Place.Turn.LATE || deadline.isOver()) {
                 return Optional.empty();
             }
         }
@@ -93,7 +93,7 @@ record Line(KvClient db, Duration ttl, String prefix, Members blockers) {
     /**
      * Joins the queue, again after a lost lease, and stays in it if the wait succeeds; empty if the deadline passes.
      */
-    Optional<Place> joinAndWait(Wait wait, Bytes value, Patience patience) throws InterruptedException {
+    Optional<Place> joinAndWait(Wait wait, Bytes value, Patience deadline) throws InterruptedException {
         while (true) {
             Place place = join(value);
             boolean kept = false;
@@ -109,7 +109,7 @@ record Line(KvClient db, Duration ttl, String prefix, Members blockers) {
             if (kept) {
                 return Optional.of(place);
             }
-            if (!gone || patience.isOver()) {
+            if (!gone || deadline.isOver()) {
                 return Optional.empty();
             }
         }

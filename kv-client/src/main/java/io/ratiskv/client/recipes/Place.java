@@ -76,9 +76,9 @@ final class Place implements AutoCloseable {
         return lease.state() == Lease.State.ALIVE || lease.state() == Lease.State.AT_RISK;
     }
 
-    Turn awaitTurn(Patience patience) throws InterruptedException {
+    Turn awaitTurn(Patience deadline) throws InterruptedException {
         while (true) {
-            Optional<Members.Last> earlier = Asking.again(this::earlier, this::isAlive, patience);
+            Optional<Members.Last> earlier = Asking.again(this::earlier, this::isAlive, deadline);
             // Checked after the response: only an entry whose lease is still valid has been first ever since the read.
             if (earlier.isEmpty() || !isAlive()) {
                 return Turn.GONE;
@@ -87,10 +87,10 @@ final class Place implements AutoCloseable {
             if (next.isEmpty()) {
                 return Turn.FIRST;
             }
-            if (patience.isOver()) {
+            if (deadline.isOver()) {
                 return Turn.LATE;
             }
-            awaitEnd(next.get().key(), earlier.get().revision(), patience);
+            awaitEnd(next.get().key(), earlier.get().revision(), deadline);
         }
     }
 
@@ -99,11 +99,11 @@ final class Place implements AutoCloseable {
         return blockers.lastBefore(db, revision);
     }
 
-    private void awaitEnd(Bytes other, long seenAt, Patience patience) throws InterruptedException {
+    private void awaitEnd(Bytes other, long seenAt, Patience deadline) throws InterruptedException {
         Watch watch = Watch.of(KeyRange.key(other)).from(seenAt + 1).onlyDeletes();
         try (WatchStream stream = db.watch(watch.named("line " + other))) {
-            while (!patience.isOver() && isAlive()) {
-                Optional<WatchItem> item = stream.poll(patience.slice());
+            while (!deadline.isOver() && isAlive()) {
+                Optional<WatchItem> item = stream.poll(deadline.slice());
                 if (item.isPresent() && !(item.get() instanceof WatchItem.Progress)) {
                     return;
                 }

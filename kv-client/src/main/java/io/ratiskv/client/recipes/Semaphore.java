@@ -89,15 +89,15 @@ public final class Semaphore {
         return acquire(permits, Patience.of(timeout));
     }
 
-    private Optional<Permit> acquire(int permits, Patience patience) throws InterruptedException {
+    private Optional<Permit> acquire(int permits, Patience deadline) throws InterruptedException {
         if (permits < 1) {
             throw new InvalidArgumentException("permits", "must be positive, is " + permits);
         }
         Line.Wait untilItFits = place -> new Watching(
                         line.db(), KeyRange.prefix(name + "/"), "semaphore " + name, this::frees, place::isAlive)
-                .until(now -> fits(now, place.revision(), permits), patience)
+                .until(now -> fits(now, place.revision(), permits), deadline)
                 .isPresent();
-        return line.joinAndWait(untilItFits, number(permits), patience).map(place -> new Permit(place, permits));
+        return line.joinAndWait(untilItFits, number(permits), deadline).map(place -> new Permit(place, permits));
     }
 
     /** Only a departure or a change to the total can free permits; an arrival cannot. */

@@ -18,25 +18,25 @@ import java.util.function.Predicate;
  * Reads a range repeatedly until a condition holds, and waits on a watch between the reads.
  *
  * @param matters whether a change requires another read
- * @param goesOn whether to keep waiting; false once the caller's own lease has ended
+ * @param continues whether to keep waiting; false once the caller's own lease has ended
  */
-record Watching(KvClient db, KeyRange keys, String name, Predicate<Event> matters, BooleanSupplier goesOn) {
+record Watching(KvClient db, KeyRange keys, String name, Predicate<Event> matters, BooleanSupplier continues) {
 
     /**
      * Returns the first non-empty result of {@code decide} for the latest state; empty if the deadline passes or the
      * lease ends first. The function may make idempotent writes.
      */
-    <T> Optional<T> until(Function<RangeResult, Optional<T>> decide, Patience patience) throws InterruptedException {
+    <T> Optional<T> until(Function<RangeResult, Optional<T>> decide, Patience deadline) throws InterruptedException {
         while (true) {
-            Optional<Look<T>> look = Asking.again(() -> look(decide), goesOn, patience);
+            Optional<Look<T>> look = Asking.again(() -> look(decide), continues, deadline);
             if (look.isEmpty()) {
                 return Optional.empty();
             }
             Optional<T> decided = look.get().decided();
-            if (decided.isPresent() || patience.isOver() || !goesOn.getAsBoolean()) {
+            if (decided.isPresent() || deadline.isOver() || !continues.getAsBoolean()) {
                 return decided;
             }
-            awaitChange(look.get().revision(), patience);
+            awaitChange(look.get().revision(), deadline);
         }
     }
 
@@ -47,10 +47,10 @@ record Watching(KvClient db, KeyRange keys, String name, Predicate<Event> matter
         return new Look<>(now.revision(), decide.apply(now));
     }
 
-    private void awaitChange(long seenAt, Patience patience) throws InterruptedException {
+    private void awaitChange(long seenAt, Patience deadline) throws InterruptedException {
         try (WatchStream stream = db.watch(Watch.of(keys).from(seenAt + 1).named(name))) {
-            while (!patience.isOver() && goesOn.getAsBoolean()) {
-                Optional<WatchItem> item = stream.poll(patience.slice());
+            while (!deadline.isOver() && continues.getAsBoolean()) {
+                Optional<WatchItem> item = stream.poll(deadline.slice());
                 if (item.isPresent() && isWorthALook(item.get())) {
                     return;
                 }

@@ -143,13 +143,14 @@ class NearCacheTest {
         writer.put("k1", "old");
         CountDownLatch read = new CountDownLatch(1);
         CountDownLatch overtaken = new CountDownLatch(1);
-        try (KvClient patient = KvClient.builder()
+        try (KvClient longDeadline = KvClient.builder()
                         .endpoints(member.address())
                         .deadline(Duration.ofSeconds(20))
                         .attemptTimeout(Duration.ofSeconds(20))
                         .build();
-                NearCache cache =
-                        NearCache.of(patient, KeyRange.prefix("k")).maxAge(LONG).build()) {
+                NearCache cache = NearCache.of(longDeadline, KeyRange.prefix("k"))
+                        .maxAge(LONG)
+                        .build()) {
             // Nothing is kept from now on.
             cache.close();
             member.next(Request.BodyCase.RANGE, (serving, request, out) -> {

@@ -127,7 +127,7 @@ class ThrottleTest {
                 throttle.enter();
                 through++;
             } catch (OverloadedException held) {
-                assertThat(held).hasMessageContaining("this client sends only as many as they take");
+                assertThat(held).hasMessageContaining("this client throttles its calls");
             }
         }
         return through;

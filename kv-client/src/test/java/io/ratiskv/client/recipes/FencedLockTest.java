@@ -166,19 +166,19 @@ class FencedLockTest {
     void a_waiter_that_gives_up_lets_nobody_past_the_holder() throws Exception {
         alices.lockAndGetFence();
         CompletableFuture<Thread> waiter = new CompletableFuture<>();
-        CompletableFuture<Long> impatient = Elsewhere.run(() -> {
+        CompletableFuture<Long> shortDeadline = Elsewhere.run(() -> {
             waiter.complete(Thread.currentThread());
             return bobs.lockAndGetFence();
         });
         awaitWaiters(1);
-        CompletableFuture<Long> patient = Elsewhere.run(bobs::lockAndGetFence);
+        CompletableFuture<Long> longDeadline = Elsewhere.run(bobs::lockAndGetFence);
         awaitWaiters(2);
         waiter.join().interrupt();
-        assertThatThrownBy(impatient::join).hasCauseInstanceOf(InterruptedException.class);
+        assertThatThrownBy(shortDeadline::join).hasCauseInstanceOf(InterruptedException.class);
         awaitWaiters(1);
-        assertThat(patient).isNotDone();
+        assertThat(longDeadline).isNotDone();
         alices.unlock();
-        assertThat(patient.join()).isPositive();
+        assertThat(longDeadline.join()).isPositive();
     }
 
     @Test
@@ -246,12 +246,12 @@ class FencedLockTest {
         MemoryKv carol = db.client("carol");
         CompletableFuture<Long> paused = Elsewhere.run(FencedLock.of(carol, "locks/a", TTL)::lockAndGetFence);
         awaitWaiters(1);
-        CompletableFuture<Long> patient = Elsewhere.run(bobs::lockAndGetFence);
+        CompletableFuture<Long> longDeadline = Elsewhere.run(bobs::lockAndGetFence);
         awaitWaiters(2);
         carol.pause();
         db.pass(TTL);
         alices.unlock();
-        long second = patient.join();
+        long second = longDeadline.join();
         carol.resume();
         await().until(() -> alice.range(Range.prefix("locks/a/q/")).entries().size() == 2);
         assertThat(paused).isNotDone();

@@ -159,8 +159,8 @@ public final class ClientLeases implements Leases {
 
     /** Closes all leases of the client, and revokes as many as the time allows. */
     public void close(Duration drain) {
-        Duration patience = drain.compareTo(CLOSE_MAX) < 0 ? drain : CLOSE_MAX;
-        long endNanos = System.nanoTime() + patience.toNanos();
+        Duration timeout = drain.compareTo(CLOSE_MAX) < 0 ? drain : CLOSE_MAX;
+        long endNanos = System.nanoTime() + timeout.toNanos();
         List<Call<RevokeResult>> revoked = new ArrayList<>();
         for (LeaseRef lease : keeper.close()) {
             long left = endNanos - System.nanoTime();
@@ -190,8 +190,8 @@ public final class ClientLeases implements Leases {
             try {
                 // This also works while the client closes. The wait is short, because a caller that unlocks has
                 // finished its work.
-                Duration patience = options.deadline().compareTo(REVOKE_MAX) < 0 ? options.deadline() : REVOKE_MAX;
-                BlockingCalls.awaitUnlessInterrupted(cluster.giveBackLease(lease, options.withDeadline(patience)));
+                Duration timeout = options.deadline().compareTo(REVOKE_MAX) < 0 ? options.deadline() : REVOKE_MAX;
+                BlockingCalls.awaitUnlessInterrupted(cluster.giveBackLease(lease, options.withDeadline(timeout)));
             } catch (LeaseNotFoundException
                     | UnavailableException
                     | OutcomeUnknownException

@@ -26,7 +26,7 @@ public final class KeptLease implements Lease {
     private final LeaseKeeper keeper;
     private final LeaseRef ref;
     private final LeaseTerm term;
-    private final OrderedTasks atOnce = new OrderedTasks(Runnable::run);
+    private final OrderedTasks urgent = new OrderedTasks(Runnable::run);
     private final OrderedTasks later;
     private final ReentrantLock lock = new ReentrantLock();
     private final List<Listener> listeners = new ArrayList<>();
@@ -90,7 +90,7 @@ public final class KeptLease implements Lease {
 
     @Override
     public void onStateAtOnce(Consumer<State> listener) {
-        listen(new Listener(atOnce, requireNonNull(listener, "listener")));
+        listen(new Listener(urgent, requireNonNull(listener, "listener")));
     }
 
     private void listen(Listener listener) {
@@ -166,19 +166,19 @@ public final class KeptLease implements Lease {
 
     private void unlockAndNotify() {
         lock.unlock();
-        atOnce.start();
+        urgent.start();
         later.start();
     }
 
     /** Updates the state from the clock. Calls only the urgent listeners; {@link #notifyOthers} calls the rest. */
-    void look() {
+    void checkClock() {
         lock.lock();
         try {
             advance();
         } finally {
             lock.unlock();
         }
-        atOnce.start();
+        urgent.start();
     }
 
     void notifyOthers() {

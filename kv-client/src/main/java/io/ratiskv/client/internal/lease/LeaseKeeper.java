@@ -33,7 +33,7 @@ public final class LeaseKeeper {
      * The longest time between two checks of the clock. Timers stop while the machine is suspended but leases do not,
      * so after a suspension a listener may learn this late that its lease has expired.
      */
-    private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long CLOCK_CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final long CALL_MIN_NANOS = Duration.ofMillis(50).toNanos();
     private static final long CALL_MAX_NANOS = Duration.ofSeconds(10).toNanos();
@@ -155,7 +155,7 @@ public final class LeaseKeeper {
     private void wake() {
         List<Batch> batches = new ArrayList<>();
         List<KeptLease> all = all();
-        all.forEach(KeptLease::look);
+        all.forEach(KeptLease::checkClock);
         lock.lock();
         try {
             long now = nanoTime();
@@ -222,7 +222,7 @@ public final class LeaseKeeper {
     }
 
     private void wakeAt(long next, long now) {
-        long at = now + Math.min(LOOK_NANOS, next - now);
+        long at = now + Math.min(CLOCK_CHECK_NANOS, next - now);
         // If an earlier wake-up is pending, it schedules the later ones.
         if (!(awaits && wakeNanos - at <= 0 && wakeNanos - now > 0)) {
             awaits = true;

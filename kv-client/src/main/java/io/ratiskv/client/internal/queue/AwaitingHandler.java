@@ -27,9 +27,9 @@ public final class AwaitingHandler implements MessageHandler {
         CompletableFuture<?> work = stage.toCompletableFuture();
         try {
             work.get();
-        } catch (InterruptedException takenBack) {
+        } catch (InterruptedException revoked) {
             work.cancel(true);
-            throw takenBack;
+            throw revoked;
         } catch (ExecutionException failed) {
             throw failed.getCause() instanceof Exception cause ? cause : failed;
         }

@@ -31,7 +31,7 @@ final class BlockingDeliveries extends BlockingSource<Delivery> implements Deliv
 
     /** Does nothing: the application finds out when it settles the delivery. */
     @Override
-    public void takenBack(long token) {}
+    public void revoked(long token) {}
 
     @Override
     protected Optional<Delivery> pollNow() {

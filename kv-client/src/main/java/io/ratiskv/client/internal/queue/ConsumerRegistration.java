@@ -70,7 +70,7 @@ final class ConsumerRegistration {
             if (failure instanceof OutcomeUnknownException unknown) {
                 cluster.abandon(unknown.id());
             }
-            if (failure instanceof KvException missed && OpenConsumer.mayPass(missed)) {
+            if (failure instanceof KvException missed && OpenConsumer.isTransient(missed)) {
                 cluster.after(OpenConsumer.pauseNanos(tries), () -> leave(leaving, tries + 1));
             }
             return true;

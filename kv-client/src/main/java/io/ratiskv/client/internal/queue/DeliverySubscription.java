@@ -55,5 +55,5 @@ final class DeliverySubscription extends PollingSubscription<Delivery> implement
 
     /** Does nothing: the subscriber finds out when it settles the delivery. */
     @Override
-    public void takenBack(long token) {}
+    public void revoked(long token) {}
 }

@@ -49,7 +49,7 @@ final class HandlerFailure {
 
     /** The error of the store that is to blame instead of the message: no leader, no space, or a full target queue. */
     Optional<KvException> transientError() {
-        return find(KvException.class).filter(OpenConsumer::mayPass);
+        return find(KvException.class).filter(OpenConsumer::isTransient);
     }
 
     /** The exception and those of its causes that add information. */

@@ -182,7 +182,7 @@ final class HandlingConsumer implements ConsumeHandle, OpenConsumer.Owner {
     }
 
     @Override
-    public void takenBack(long token) {
+    public void revoked(long token) {
         HandlerRun run;
         lock.lock();
         try {

@@ -97,11 +97,11 @@ final class HeldMessages {
      */
     List<Long> update(Taken taken, long handedOutNanos, long nowNanos) {
         handlerTime(taken.handlerTime());
-        List<Long> takenBack = new ArrayList<>();
+        List<Long> revoked = new ArrayList<>();
         for (long token : taken.gone()) {
             HeldMessage gone = byToken.get(token);
             if (gone != null && gone.state == State.ACTIVE) {
-                takenBack.add(token);
+                revoked.add(token);
             }
             forget(token);
         }
@@ -111,7 +111,7 @@ final class HeldMessages {
                 add(new HeldMessage(message, handedOutNanos, handlerNanos), nowNanos);
             }
         }
-        return takenBack;
+        return revoked;
     }
 
     private void add(HeldMessage held, long nowNanos) {

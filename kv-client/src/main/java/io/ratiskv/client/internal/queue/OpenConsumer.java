@@ -56,7 +56,7 @@ final class OpenConsumer {
         void ready();
 
         /** Signals that the members have revoked a delivery that the owner has polled and not settled. */
-        void takenBack(long token);
+        void revoked(long token);
 
         /** Why the owner makes no progress. */
         default Optional<KvException> stall() {
@@ -135,7 +135,7 @@ final class OpenConsumer {
         if (end().isPresent()) {
             leases.leave(this); // Closed before it had joined.
         }
-        standInLine();
+        register();
         return opened;
     }
 
@@ -149,7 +149,7 @@ final class OpenConsumer {
      * consumer.
      */
     List<ReceivedMessage> pollBatch() {
-        boolean goesOn;
+        boolean continues;
         boolean resumes;
         int now;
         List<ReceivedMessage> next;
@@ -159,8 +159,8 @@ final class OpenConsumer {
             resumes = idle;
             idle = false;
             readySinceNanos = null;
-            goesOn = waitsForSpace && !held.isFull();
-            waitsForSpace &= !goesOn;
+            continues = waitsForSpace && !held.isFull();
+            waitsForSpace &= !continues;
             now = turn;
         } finally {
             lock.unlock();
@@ -168,7 +168,7 @@ final class OpenConsumer {
         if (resumes) {
             adjustIntake();
         }
-        if (goesOn) {
+        if (continues) {
             ask(now);
         }
         return next;
@@ -341,7 +341,7 @@ final class OpenConsumer {
                 // The retry has the same token, so it is idempotent.
                 cluster.abandon(unknown.id());
             }
-            if (failure instanceof KvException missed && mayPass(missed)) {
+            if (failure instanceof KvException missed && isTransient(missed)) {
                 cluster.after(pauseNanos(tries), () -> settle(settlement, tries + 1));
             } else {
                 forget(settlement.token());
@@ -364,7 +364,7 @@ final class OpenConsumer {
             } else if (unregistered || (registered != 0 && registered != wantedPrefetch())) {
                 unregistered = false;
                 registered = 0;
-                step = this::standInLine;
+                step = this::register;
             } else if (suspended && registered != 0) {
                 List<ReceivedMessage> unstarted = held.settleUnstarted();
                 step = () -> unstarted.forEach(message -> settle(Settlement.release(message), 0));
@@ -476,7 +476,7 @@ final class OpenConsumer {
 
     /** Drops all messages, which go or have gone to other consumers, and registers again. */
     void leaseLost(KeptLease lost) {
-        List<Long> takenBack;
+        List<Long> revoked;
         long before;
         lock.lock();
         try {
@@ -486,20 +486,20 @@ final class OpenConsumer {
             lease = null;
             before = id;
             id = 0;
-            takenBack = held.clear();
+            revoked = held.clear();
         } finally {
             lock.unlock();
         }
-        takenBack.forEach(owner::takenBack);
+        revoked.forEach(owner::revoked);
         // Leases report their end on a thread that must not call the client.
         cluster.after(0, () -> {
             changes.leave(before, consume.queue());
-            standInLine();
+            register();
         });
     }
 
     /** Starts a new registration. Registering again is harmless, and updates the prefetch. */
-    private void standInLine() {
+    private void register() {
         int now;
         Call<Taken> unwanted;
         lock.lock();
@@ -520,15 +520,15 @@ final class OpenConsumer {
         }
         leases.get().handle((granted, failure) -> {
             if (failure == null) {
-                standInLine(now, granted);
+                register(now, granted);
             } else {
-                failed(now, failure, this::standInLine);
+                failed(now, failure, this::register);
             }
             return true;
         });
     }
 
-    private void standInLine(int now, KeptLease on) {
+    private void register(int now, KeptLease on) {
         CompletableFuture<Boolean> standing;
         int prefetch;
         lock.lock();
@@ -558,7 +558,7 @@ final class OpenConsumer {
                 // If the lease was lost before this consumer registered, this is the only notification.
                 leaseLost(on);
             } else {
-                failed(now, failure, this::standInLine);
+                failed(now, failure, this::register);
             }
             return true;
         });
@@ -591,7 +591,7 @@ final class OpenConsumer {
     }
 
     private void received(int now, Taken taken) {
-        List<Long> takenBack;
+        List<Long> revoked;
         lock.lock();
         try {
             if (turn != now) {
@@ -600,7 +600,7 @@ final class OpenConsumer {
             long nowNanos = System.nanoTime();
             caughtUpNanos = behind ? caughtUpNanos : nowNanos;
             behind = isLarge(taken);
-            takenBack = held.update(taken, caughtUpNanos, nowNanos);
+            revoked = held.update(taken, caughtUpNanos, nowNanos);
             if (!taken.messages().isEmpty()) {
                 membersReportHandlerTime = !taken.handlerTime().isZero();
             }
@@ -612,7 +612,7 @@ final class OpenConsumer {
         } finally {
             lock.unlock();
         }
-        takenBack.forEach(owner::takenBack);
+        revoked.forEach(owner::revoked);
         adjustIntake();
         if (!taken.messages().isEmpty()) {
             owner.ready();
@@ -622,7 +622,7 @@ final class OpenConsumer {
         }
         if (taken.isUnknown()) {
             // The member is behind, or the queue was deleted. Registering again is harmless.
-            cluster.after(nextPauseNanos(), this::standInLine);
+            cluster.after(nextPauseNanos(), this::register);
         } else {
             ask(now);
         }
@@ -684,7 +684,7 @@ final class OpenConsumer {
     }
 
     /** Whether the same call may succeed later. */
-    static boolean mayPass(KvException failure) {
+    static boolean isTransient(KvException failure) {
         return failure.retryable() || failure.outcome() == Outcome.UNKNOWN;
     }
 

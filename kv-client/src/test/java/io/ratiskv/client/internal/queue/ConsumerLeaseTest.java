@@ -75,7 +75,7 @@ class ConsumerLeaseTest {
             public void ready() {}
 
             @Override
-            public void takenBack(long token) {}
+            public void revoked(long token) {}
         });
     }
 
