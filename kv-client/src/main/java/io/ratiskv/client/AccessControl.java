@@ -13,6 +13,7 @@ import java.util.List;
  * linearizable reads on every member.
  */
 public interface AccessControl {
+    /** Returns the state of access control and the identity of this client. */
     AccessStatus status();
 
     /**
@@ -40,6 +41,7 @@ public interface AccessControl {
     /** Disables a user: members close the user's connections and reject new ones. */
     void disableUser(String name);
 
+    /** Enables a user who was disabled. */
     void enableUser(String name);
 
     /**
@@ -51,8 +53,10 @@ public interface AccessControl {
     /** Removes a user's password, so that the user can authenticate only with a certificate. */
     void removePassword(String user);
 
+    /** Assigns roles to a user. */
     void addRoles(String user, Collection<String> roles);
 
+    /** Removes roles from a user. */
     void removeRoles(String user, Collection<String> roles);
 
     /** Returns all users, sorted by name. */

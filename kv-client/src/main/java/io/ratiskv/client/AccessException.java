@@ -32,6 +32,7 @@ public final class AccessException extends RejectedException {
         this.reason = reason;
     }
 
+    /** Returns the reason for the rejection. */
     public Reason reason() {
         return reason;
     }

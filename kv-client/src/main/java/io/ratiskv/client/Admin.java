@@ -102,6 +102,7 @@ public interface Admin {
      */
     boolean unprotect(KeyRange keys);
 
+    /** Returns all protected ranges, each with its highest fencing token. */
     List<ProtectedRange> protectedRanges();
 
     /**

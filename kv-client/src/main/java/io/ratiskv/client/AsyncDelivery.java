@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 
 /** The asynchronous form of {@link Delivery}. Futures fail with a {@link KvException}. */
 public interface AsyncDelivery {
+    /** Returns the delivered message. */
     ReceivedMessage message();
 
     /** See {@link Delivery#done}. */

@@ -29,24 +29,30 @@ public interface AsyncKv {
     /** See {@link Kv#withFences}. */
     AsyncKv withFences(Fence... fences);
 
+    /** See {@link Kv#put(Put)}. */
     CompletableFuture<PutResult> put(Put put);
 
+    /** See {@link Kv#put(Put)}. */
     default CompletableFuture<PutResult> put(String key, String value) {
         return put(Put.of(key, value));
     }
 
+    /** See {@link Kv#put(Put)}. */
     default CompletableFuture<PutResult> put(byte[] key, byte[] value) {
         return put(Put.of(key, value));
     }
 
+    /** See {@link Kv#get(Bytes)}. */
     default CompletableFuture<Optional<KeyValue>> get(Bytes key) {
         return range(Range.key(key)).thenApply(found -> found.entries().stream().findFirst());
     }
 
+    /** See {@link Kv#get(Bytes)}. */
     default CompletableFuture<Optional<KeyValue>> get(String key) {
         return get(Bytes.of(key));
     }
 
+    /** See {@link Kv#get(Bytes)}. */
     default CompletableFuture<Optional<KeyValue>> get(byte[] key) {
         return get(Bytes.of(key));
     }
@@ -60,20 +66,25 @@ public interface AsyncKv {
      */
     CompletableFuture<RangeResult> page(Range range);
 
+    /** See {@link Kv#delete(Delete)}. */
     CompletableFuture<DeleteResult> delete(Delete delete);
 
+    /** See {@link Kv#delete(Delete)}. */
     default CompletableFuture<DeleteResult> delete(String key) {
         return delete(Delete.key(key));
     }
 
+    /** See {@link Kv#delete(Delete)}. */
     default CompletableFuture<DeleteResult> delete(byte[] key) {
         return delete(Delete.key(key));
     }
 
+    /** See {@link Kv#deleteRange}. */
     default CompletableFuture<DeleteResult> deleteRange(KeyRange range) {
         return delete(Delete.of(range));
     }
 
+    /** See {@link Kv#txn}. */
     CompletableFuture<TxnResult> txn(Txn txn);
 
     /** See {@link Kv#compareAndSet(Bytes, long, Bytes)}. */
@@ -81,6 +92,7 @@ public interface AsyncKv {
         return txn(CompareAndSet.byRevision(key, modRevision, value)).thenApply(CompareAndSet::result);
     }
 
+    /** Like the {@link Bytes} form, with UTF-8 text. */
     default CompletableFuture<CasResult> compareAndSet(String key, long modRevision, String value) {
         return compareAndSet(Bytes.of(key), modRevision, Bytes.of(value));
     }
@@ -101,6 +113,7 @@ public interface AsyncKv {
         return txn(CompareAndSet.byValue(key, expected, value)).thenApply(CompareAndSet::result);
     }
 
+    /** Like the {@link Bytes} form, with UTF-8 text. */
     default CompletableFuture<CasResult> compareAndSet(String key, String expected, String value) {
         return compareAndSet(Bytes.of(key), Bytes.of(expected), Bytes.of(value));
     }
@@ -110,6 +123,7 @@ public interface AsyncKv {
         return compareAndSet(key, 0, value);
     }
 
+    /** Like the {@link Bytes} form, with UTF-8 text. */
     default CompletableFuture<CasResult> putIfAbsent(String key, String value) {
         return putIfAbsent(Bytes.of(key), Bytes.of(value));
     }

@@ -27,6 +27,7 @@ public final class BackupException extends RejectedException {
         this.reason = reason;
     }
 
+    /** Returns the reason for the rejection. */
     public Reason reason() {
         return reason;
     }

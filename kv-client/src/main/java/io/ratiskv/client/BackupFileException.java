@@ -25,6 +25,7 @@ public final class BackupFileException extends IOException {
         this.reason = reason;
     }
 
+    /** Returns the defect of the file. */
     public Reason reason() {
         return reason;
     }

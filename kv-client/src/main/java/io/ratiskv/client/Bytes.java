@@ -35,10 +35,12 @@ public final class Bytes implements Comparable<Bytes> {
         return copy.length == 0 ? EMPTY : new Bytes(copy);
     }
 
+    /** Returns the number of bytes. */
     public int length() {
         return bytes.length;
     }
 
+    /** Returns whether the length is zero. */
     public boolean isEmpty() {
         return bytes.length == 0;
     }
@@ -58,6 +60,7 @@ public final class Bytes implements Comparable<Bytes> {
         return new String(bytes, UTF_8);
     }
 
+    /** Returns whether this byte string starts with {@code prefix}. */
     public boolean startsWith(Bytes prefix) {
         return bytes.length >= prefix.bytes.length
                 && Arrays.equals(bytes, 0, prefix.bytes.length, prefix.bytes, 0, prefix.bytes.length);

@@ -55,6 +55,7 @@ public interface Codec<T> {
     /** One direction of a {@linkplain #of codec}. It may throw checked exceptions. */
     @FunctionalInterface
     interface Conversion<A, B> {
+        /** Converts a value. */
         B convert(A from) throws Exception;
     }
 
@@ -87,6 +88,7 @@ public interface Codec<T> {
         };
     }
 
+    /** Encodes a value. */
     byte[] encode(T value);
 
     /**

@@ -11,8 +11,11 @@ import org.jspecify.annotations.Nullable;
 public record Consistency(Kind kind, Duration maxAge) {
     /** The consistency levels. */
     public enum Kind {
+        /** See {@link Consistency#LINEARIZABLE}. */
         LINEARIZABLE,
+        /** See {@link Consistency#LOCAL}. */
         LOCAL,
+        /** See {@link Consistency#bounded}. */
         BOUNDED
     }
 
@@ -40,8 +43,8 @@ public record Consistency(Kind kind, Duration maxAge) {
         return new Consistency(Kind.BOUNDED, maxAge);
     }
 
-    // Compares kind and maximum age. This method and {@code hashCode} are written by hand because the generated methods
-    // of a record are slow to link, which would delay the first call of a process.
+    // Written by hand, like hashCode, because the generated methods of a record are slow to link, which would delay the
+    // first call of a process.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Consistency that && kind == that.kind && maxAge.equals(that.maxAge);

@@ -66,17 +66,20 @@ public record Consume(
         return new Consume(queue, 0, 1, "", Optional.empty());
     }
 
+    /** Sets how many unsettled messages the consumer holds at a time, from 1 to 1,000. */
     public Consume prefetch(int newPrefetch) {
         QueueBounds.within("consumer.prefetch", newPrefetch, 1, QueueBounds.PREFETCH_MAX);
         return new Consume(
                 queue, newPrefetch, workers, name, executor, batchSize, batchWait, notRetried, extensionLimit);
     }
 
+    /** Sets how many handlers run concurrently, from 1 to 1,000. */
     public Consume workers(int newWorkers) {
         return new Consume(
                 queue, prefetch, newWorkers, name, executor, batchSize, batchWait, notRetried, extensionLimit);
     }
 
+    /** Sets the name that operators see. */
     public Consume named(String newName) {
         return new Consume(
                 queue, prefetch, workers, newName, executor, batchSize, batchWait, notRetried, extensionLimit);

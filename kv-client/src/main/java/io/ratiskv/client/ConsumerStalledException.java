@@ -17,6 +17,7 @@ public final class ConsumerStalledException extends UnavailableException {
         this.queue = queue;
     }
 
+    /** Returns the queue of the stalled consumer. */
     public String queue() {
         return queue;
     }

@@ -13,26 +13,32 @@ public record Delete(KeyRange range, boolean wantsPrevious) implements Op {
         requireNonNull(range, "range");
     }
 
+    /** Returns a request to delete one key. */
     public static Delete key(String key) {
         return of(KeyRange.key(key));
     }
 
+    /** Returns a request to delete one key. */
     public static Delete key(byte[] key) {
         return of(KeyRange.key(key));
     }
 
+    /** Returns a request to delete one key. */
     public static Delete key(Bytes key) {
         return of(KeyRange.key(key));
     }
 
+    /** Returns a request to delete all keys with this prefix. */
     public static Delete prefix(String prefix) {
         return of(KeyRange.prefix(prefix));
     }
 
+    /** Returns a request to delete a range. */
     public static Delete of(KeyRange range) {
         return new Delete(range, false);
     }
 
+    /** Includes the deleted entries in the result. */
     public Delete returningPrevious() {
         return new Delete(range, true);
     }

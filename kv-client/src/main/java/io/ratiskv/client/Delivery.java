@@ -12,6 +12,7 @@ import java.util.function.Consumer;
  * took effect or the message is redelivered.
  */
 public interface Delivery {
+    /** Returns the delivered message. */
     ReceivedMessage message();
 
     /** Acknowledges the message, which deletes it from the queue. */

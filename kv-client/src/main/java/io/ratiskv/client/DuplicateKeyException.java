@@ -13,6 +13,7 @@ public final class DuplicateKeyException extends RejectedException {
         this.key = key;
     }
 
+    /** Returns the key that would be written twice. */
     public Bytes key() {
         return key;
     }

@@ -16,6 +16,7 @@ public final class DuplicateMessageException extends RejectedException {
         this.queue = queue;
     }
 
+    /** Returns the queue that has already received the message. */
     public String queue() {
         return queue;
     }

@@ -15,6 +15,7 @@ public record Event(Type type, KeyValue keyValue, Optional<KeyValue> previous) {
         DELETE
     }
 
+    /** Returns the changed key. */
     public Bytes key() {
         return keyValue.key();
     }
@@ -24,6 +25,7 @@ public record Event(Type type, KeyValue keyValue, Optional<KeyValue> previous) {
         return keyValue.modRevision();
     }
 
+    /** Returns whether the change is a put, as opposed to a deletion. */
     public boolean isPut() {
         return type == Type.PUT;
     }

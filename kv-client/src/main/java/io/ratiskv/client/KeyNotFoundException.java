@@ -13,6 +13,7 @@ public final class KeyNotFoundException extends RejectedException {
         this.key = key;
     }
 
+    /** Returns the key that does not exist. */
     public Bytes key() {
         return key;
     }

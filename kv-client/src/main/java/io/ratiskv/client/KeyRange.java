@@ -16,22 +16,27 @@ public record KeyRange(Bytes start, Bytes end) {
         requireNonNull(end, "end");
     }
 
+    /** Returns the range of a single key. */
     public static KeyRange key(String key) {
         return key(Bytes.of(key));
     }
 
+    /** Returns the range of a single key. */
     public static KeyRange key(byte[] key) {
         return key(Bytes.of(key));
     }
 
+    /** Returns the range of a single key. */
     public static KeyRange key(Bytes key) {
         return new KeyRange(key, Bytes.EMPTY);
     }
 
+    /** See {@link #prefix(Bytes)}. */
     public static KeyRange prefix(String prefix) {
         return prefix(Bytes.of(prefix));
     }
 
+    /** See {@link #prefix(Bytes)}. */
     public static KeyRange prefix(byte[] prefix) {
         return prefix(Bytes.of(prefix));
     }
@@ -41,10 +46,12 @@ public record KeyRange(Bytes start, Bytes end) {
         return prefix.isEmpty() ? all() : new KeyRange(prefix, prefix.prefixEnd());
     }
 
+    /** See {@link #between(Bytes, Bytes)}. */
     public static KeyRange between(String start, String end) {
         return between(Bytes.of(start), Bytes.of(end));
     }
 
+    /** See {@link #between(Bytes, Bytes)}. */
     public static KeyRange between(byte[] start, byte[] end) {
         return between(Bytes.of(start), Bytes.of(end));
     }
@@ -61,10 +68,12 @@ public record KeyRange(Bytes start, Bytes end) {
         return new KeyRange(start, end);
     }
 
+    /** See {@link #from(Bytes)}. */
     public static KeyRange from(String start) {
         return from(Bytes.of(start));
     }
 
+    /** See {@link #from(Bytes)}. */
     public static KeyRange from(byte[] start) {
         return from(Bytes.of(start));
     }
@@ -79,6 +88,7 @@ public record KeyRange(Bytes start, Bytes end) {
         return new KeyRange(TO_THE_LAST, TO_THE_LAST);
     }
 
+    /** Returns whether the range is the single key {@code start}. */
     public boolean isSingleKey() {
         return end.isEmpty();
     }
@@ -88,6 +98,7 @@ public record KeyRange(Bytes start, Bytes end) {
         return end.equals(TO_THE_LAST);
     }
 
+    /** Returns whether the key is in the range. */
     public boolean contains(Bytes key) {
         if (isSingleKey()) {
             return key.equals(start);

@@ -40,14 +40,17 @@ public final class KeyStores {
         return new KeyStores(trustStore, requireNonNull(store), requireNonNull(keyAlias), password);
     }
 
+    /** Returns the store with the CA certificates. */
     public KeyStore trustStore() {
         return trustStore;
     }
 
+    /** Returns the store with the client's private key; empty if the client has no certificate. */
     public Optional<KeyStore> keyStore() {
         return Optional.ofNullable(keyStore);
     }
 
+    /** Returns the alias of the private key entry; empty if none was specified. */
     public Optional<String> alias() {
         return Optional.ofNullable(alias);
     }

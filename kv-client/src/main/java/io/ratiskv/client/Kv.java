@@ -41,32 +41,40 @@ public interface Kv {
         return new TypedKv<>(this, keys, values);
     }
 
+    /** Writes a key. Unless the request says otherwise, this detaches the key from its lease. */
     PutResult put(Put put);
 
+    /** Writes a key, and detaches it from its lease. Strings are encoded as UTF-8. */
     default PutResult put(String key, String value) {
         return put(Put.of(key, value));
     }
 
+    /** Writes a key, and detaches it from its lease. Strings are encoded as UTF-8. */
     default PutResult put(String key, byte[] value) {
         return put(Put.of(key, value));
     }
 
+    /** Writes a key, and detaches it from its lease. */
     default PutResult put(byte[] key, byte[] value) {
         return put(Put.of(key, value));
     }
 
+    /** Writes a key, and detaches it from its lease. */
     default PutResult put(Bytes key, Bytes value) {
         return put(Put.of(key, value));
     }
 
+    /** Reads a key, and returns empty if it does not exist. */
     default Optional<KeyValue> get(Bytes key) {
         return range(Range.key(key)).entries().stream().findFirst();
     }
 
+    /** Reads a key, and returns empty if it does not exist. Strings are encoded as UTF-8. */
     default Optional<KeyValue> get(String key) {
         return get(Bytes.of(key));
     }
 
+    /** Reads a key, and returns empty if it does not exist. */
     default Optional<KeyValue> get(byte[] key) {
         return get(Bytes.of(key));
     }
@@ -98,24 +106,30 @@ public interface Kv {
         return PageIterator.stream(pages(range));
     }
 
+    /** Deletes a key or range. Deleting a key that does not exist is not an error. */
     DeleteResult delete(Delete delete);
 
+    /** Deletes a key, if it exists. Strings are encoded as UTF-8. */
     default DeleteResult delete(String key) {
         return delete(Delete.key(key));
     }
 
+    /** Deletes a key, if it exists. */
     default DeleteResult delete(byte[] key) {
         return delete(Delete.key(key));
     }
 
+    /** Deletes a key, if it exists. */
     default DeleteResult delete(Bytes key) {
         return delete(Delete.key(key));
     }
 
+    /** Deletes all keys of a range in one revision. */
     default DeleteResult deleteRange(KeyRange range) {
         return delete(Delete.of(range));
     }
 
+    /** Runs a conditional transaction atomically. */
     TxnResult txn(Txn txn);
 
     /**
@@ -127,10 +141,12 @@ public interface Kv {
         return CompareAndSet.result(txn(CompareAndSet.byRevision(key, modRevision, value)));
     }
 
+    /** Like the {@link Bytes} form. Strings are encoded as UTF-8. */
     default CasResult compareAndSet(String key, long modRevision, String value) {
         return compareAndSet(Bytes.of(key), modRevision, Bytes.of(value));
     }
 
+    /** Like the {@link Bytes} form. */
     default CasResult compareAndSet(byte[] key, long modRevision, byte[] value) {
         return compareAndSet(Bytes.of(key), modRevision, Bytes.of(value));
     }
@@ -153,10 +169,12 @@ public interface Kv {
         return CompareAndSet.result(txn(CompareAndSet.byValue(key, expected, value)));
     }
 
+    /** Like the {@link Bytes} form. Strings are encoded as UTF-8. */
     default CasResult compareAndSet(String key, String expected, String value) {
         return compareAndSet(Bytes.of(key), Bytes.of(expected), Bytes.of(value));
     }
 
+    /** Like the {@link Bytes} form. */
     default CasResult compareAndSet(byte[] key, byte[] expected, byte[] value) {
         return compareAndSet(Bytes.of(key), Bytes.of(expected), Bytes.of(value));
     }
@@ -166,10 +184,12 @@ public interface Kv {
         return compareAndSet(key, 0, value);
     }
 
+    /** Writes {@code value} if the key does not exist. Strings are encoded as UTF-8. */
     default CasResult putIfAbsent(String key, String value) {
         return putIfAbsent(Bytes.of(key), Bytes.of(value));
     }
 
+    /** Writes {@code value} if the key does not exist. */
     default CasResult putIfAbsent(byte[] key, byte[] value) {
         return putIfAbsent(Bytes.of(key), Bytes.of(value));
     }

@@ -19,6 +19,7 @@ import java.util.concurrent.Flow;
  * stops them.
  */
 public interface KvClient extends Kv, AutoCloseable {
+    /** Returns a builder with the default settings. */
     static KvClientBuilder builder() {
         return new KvClientBuilder();
     }
@@ -29,6 +30,7 @@ public interface KvClient extends Kv, AutoCloseable {
     /** Returns the administrative API: status, membership, compaction, backups and protected ranges. */
     Admin admin();
 
+    /** Returns the API for leases. */
     Leases leases();
 
     /**

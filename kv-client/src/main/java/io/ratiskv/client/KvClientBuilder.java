@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class KvClientBuilder {
     /**
      * How long after its last write the cluster keeps the session of a client with a random identity. A retry may
-     * arrive up to {@link Durations#DEADLINE_MAX} after the first attempt and must find the stored response, and the caller gets
-     * the same time again to resolve an unknown outcome. It is no longer than that because killed processes leave their
-     * sessions behind, and the number of sessions is limited.
+     * arrive up to {@link Durations#DEADLINE_MAX} after the first attempt and must find the stored response, and the
+     * caller gets the same time again to resolve an unknown outcome. It is no longer than that because killed processes
+     * leave their sessions behind, and the number of sessions is limited.
      */
     static final Duration RANDOM_IDENTITY_RETENTION = Durations.DEADLINE_MAX.multipliedBy(2);
 
@@ -53,6 +53,7 @@ public final class KvClientBuilder {
         return endpoints(List.of(hostsAndPorts));
     }
 
+    /** See {@link #endpoints(String...)}. */
     public KvClientBuilder endpoints(List<String> hostsAndPorts) {
         endpoints.clear();
         endpoints.addAll(hostsAndPorts);

@@ -18,19 +18,26 @@ import java.util.function.Consumer;
 public interface Lease extends AutoCloseable {
     /** The state of a lease as this client knows it. */
     enum State {
+        /** The lease is valid. */
         ALIVE,
+        /** The lease is still valid, but will be lost soon unless a renewal succeeds. */
         AT_RISK,
+        /** The lease has expired or was revoked, or may have. This state is final. */
         LOST,
+        /** The application has closed or abandoned the lease, or closed its client. This state is final. */
         CLOSED
     }
 
     /** A lease is at risk during the last {@code 1 / AT_RISK_FRACTION} of its time to live. */
     int AT_RISK_FRACTION = 5;
 
+    /** Returns the id, which {@link Put#withLease} takes. */
     long id();
 
+    /** Returns the granted time to live. */
     Duration ttl();
 
+    /** Returns the current state. */
     State state();
 
     /** Returns how much longer the lease is guaranteed to be valid; zero once it is lost or closed. */

@@ -11,7 +11,9 @@ import java.util.List;
  * pauses and elections. docs/guarantees.md describes how late it may expire.
  */
 public interface Leases {
+    /** The shortest time to live of a lease. */
     Duration TTL_MIN = Duration.ofMillis(100);
+    /** The longest time to live of a lease. */
     Duration TTL_MAX = Duration.ofHours(24);
 
     /**

@@ -16,6 +16,7 @@ public final class LimitReachedException extends RejectedException {
         this.limit = limit;
     }
 
+    /** Returns the limit that was reached. */
     public long limit() {
         return limit;
     }

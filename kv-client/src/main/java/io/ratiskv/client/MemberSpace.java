@@ -12,6 +12,7 @@ public record MemberSpace(
         Level quotaLevel, Level diskLevel, long usedBytes, long quotaBytes, long freeDiskBytes, long totalDiskBytes) {
     /** How close a member is to running out of space. */
     public enum Level {
+        /** The member has enough space. */
         ROOMY,
         /** The member reclaims space early, but rejects no writes. */
         PRESSED,

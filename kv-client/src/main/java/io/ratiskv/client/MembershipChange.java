@@ -38,6 +38,7 @@ public record MembershipChange(Kind kind, Member member) {
         return new MembershipChange(Kind.ADD, new Member(name, raftAddress, clientAddress));
     }
 
+    /** Returns a change that removes a member. */
     public static MembershipChange remove(String name) {
         return new MembershipChange(Kind.REMOVE, new Member(name, "", ""));
     }
@@ -47,6 +48,7 @@ public record MembershipChange(Kind kind, Member member) {
         return new MembershipChange(Kind.REPLACE, new Member(name, raftAddress, clientAddress));
     }
 
+    /** Returns a change that transfers leadership to this member. */
     public static MembershipChange moveLeader(String name) {
         return new MembershipChange(Kind.MOVE_LEADER, new Member(name, "", ""));
     }

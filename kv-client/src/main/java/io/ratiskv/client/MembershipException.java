@@ -47,6 +47,7 @@ public final class MembershipException extends RejectedException {
         this.reason = reason;
     }
 
+    /** Returns the reason for the rejection. */
     public Reason reason() {
         return reason;
     }

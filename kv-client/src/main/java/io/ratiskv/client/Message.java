@@ -46,8 +46,11 @@ public record Message(
         String messageId,
         String routingKey)
         implements Op {
+    /** The maximum size of a body. */
     public static final int BODY_BYTES_MAX = 1024 * 1024;
+    /** The maximum total size of the headers. */
     public static final int HEADERS_BYTES_MAX = 16 * 1024;
+    /** The highest priority. */
     public static final int PRIORITY_MAX = 9;
 
     /** Does not check limits, because members of a later version may send larger values. The methods check them. */
@@ -109,10 +112,12 @@ public record Message(
         return this;
     }
 
+    /** Sets the body. */
     public Message body(Bytes newBody) {
         return with(draft -> draft.body = newBody);
     }
 
+    /** Sets the body. */
     public Message body(byte[] newBody) {
         return body(Bytes.of(newBody));
     }
@@ -132,14 +137,17 @@ public record Message(
         return with(draft -> draft.headers.put(requireNonNull(name, "name"), requireNonNull(value, "value")));
     }
 
+    /** Sets the group, whose messages are delivered one at a time and in order. */
     public Message group(String newGroup) {
         return with(draft -> draft.group = newGroup);
     }
 
+    /** Sets the priority, from 0 to {@link #PRIORITY_MAX}. */
     public Message priority(int newPriority) {
         return with(draft -> draft.priority = newPriority);
     }
 
+    /** Sets the minimum time before delivery. */
     public Message delay(Duration newDelay) {
         return with(draft -> draft.delay = newDelay);
     }
@@ -153,14 +161,17 @@ public record Message(
         return delay(left.isNegative() ? Duration.ZERO : left);
     }
 
+    /** Sets the time from the send until the message expires. */
     public Message timeToLive(Duration newTimeToLive) {
         return with(draft -> draft.timeToLive = newTimeToLive);
     }
 
+    /** Sets the id by which the queue detects duplicates. */
     public Message messageId(String newMessageId) {
         return with(draft -> draft.messageId = newMessageId);
     }
 
+    /** Sets the key that is matched against the {@linkplain Binding patterns} of the topic. */
     public Message routingKey(String newRoutingKey) {
         return with(draft -> draft.routingKey = newRoutingKey);
     }

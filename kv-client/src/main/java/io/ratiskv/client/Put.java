@@ -18,18 +18,22 @@ public record Put(Bytes key, Bytes value, long lease, boolean wantsPrevious, boo
         requireNonNull(value, "value");
     }
 
+    /** Returns a request to write a key, without a lease. Strings are encoded as UTF-8. */
     public static Put of(String key, String value) {
         return of(Bytes.of(key), Bytes.of(value));
     }
 
+    /** Returns a request to write a key, without a lease. Strings are encoded as UTF-8. */
     public static Put of(String key, byte[] value) {
         return of(Bytes.of(key), Bytes.of(value));
     }
 
+    /** Returns a request to write a key, without a lease. */
     public static Put of(byte[] key, byte[] value) {
         return of(Bytes.of(key), Bytes.of(value));
     }
 
+    /** Returns a request to write a key, without a lease. */
     public static Put of(Bytes key, Bytes value) {
         return new Put(key, value, 0, false, false, false);
     }
@@ -42,14 +46,17 @@ public record Put(Bytes key, Bytes value, long lease, boolean wantsPrevious, boo
         return new Put(key, Bytes.EMPTY, 0, false, true, false);
     }
 
+    /** Includes the key's previous state in the result. */
     public Put returningPrevious() {
         return new Put(key, value, lease, true, keepsValue, keepsLease);
     }
 
+    /** Attaches the key to a lease, so that it is deleted when the lease ends. */
     public Put withLease(long newLease) {
         return new Put(key, value, newLease, wantsPrevious, keepsValue, keepsLease);
     }
 
+    /** Keeps the key attached to its current lease. The key must exist. */
     public Put keepingLease() {
         return new Put(key, value, 0, wantsPrevious, keepsValue, true);
     }

@@ -15,6 +15,7 @@ public final class QueueFullException extends RejectedException {
         this.limit = limit;
     }
 
+    /** Returns the name of the full queue. */
     public String queue() {
         return queue;
     }

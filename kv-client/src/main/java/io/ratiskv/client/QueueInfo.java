@@ -39,6 +39,7 @@ public record QueueInfo(
      */
     public record Counters(
             long sent, long delivered, long done, long failed, long released, long dead, long expired, long refused) {
+        /** Counters that are all zero. */
         public static final Counters NONE = new Counters(0, 0, 0, 0, 0, 0, 0, 0);
     }
 
@@ -56,6 +57,7 @@ public record QueueInfo(
         this(spec, paused, ready, delayed, held, bytes, oldestReady, consumers, heldGroups, Counters.NONE, 0);
     }
 
+    /** Returns the name of the queue. */
     public String name() {
         return spec.name();
     }

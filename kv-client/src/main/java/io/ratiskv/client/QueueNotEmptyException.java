@@ -13,6 +13,7 @@ public final class QueueNotEmptyException extends RejectedException {
         this.queue = queue;
     }
 
+    /** Returns the name of the queue. */
     public String queue() {
         return queue;
     }

@@ -51,6 +51,7 @@ public record QueueSpec(
      * longer than {@code max}.
      */
     public record Backoff(Duration first, Duration max, double multiplier) {
+        /** One second, doubling up to five minutes. */
         public static final Backoff DEFAULT = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(5), 2);
 
         public Backoff {
@@ -110,6 +111,7 @@ public record QueueSpec(
                 Optional.empty());
     }
 
+    /** Returns the default settings for a queue with this name. */
     public static QueueSpec of(String name) {
         return new QueueSpec(name, 0, 0, 0, Duration.ZERO, Duration.ZERO, "", false, false, Overflow.REFUSE).checked();
     }
@@ -132,26 +134,32 @@ public record QueueSpec(
         return this;
     }
 
+    /** Sets the maximum number of messages. */
     public QueueSpec messagesMax(int newMessagesMax) {
         return with(draft -> draft.messagesMax = newMessagesMax);
     }
 
+    /** Sets the maximum total size of headers and bodies. */
     public QueueSpec bytesMax(long newBytesMax) {
         return with(draft -> draft.bytesMax = newBytesMax);
     }
 
+    /** Sets the number of failures after which a message moves to the dead-letter queue. */
     public QueueSpec failuresMax(int newFailuresMax) {
         return with(draft -> draft.failuresMax = newFailuresMax);
     }
 
+    /** Sets how long a consumer may hold a message before the delivery times out. */
     public QueueSpec handlerTime(Duration newHandlerTime) {
         return with(draft -> draft.handlerTime = newHandlerTime);
     }
 
+    /** Sets how long message ids are remembered for deduplication. */
     public QueueSpec dedupeTime(Duration newDedupeTime) {
         return with(draft -> draft.dedupeTime = newDedupeTime);
     }
 
+    /** Sets the name of the dead-letter queue. */
     public QueueSpec deadLetterQueue(String newDeadLetterQueue) {
         return with(draft -> draft.deadLetterQueue = newDeadLetterQueue);
     }
@@ -166,6 +174,7 @@ public record QueueSpec(
         return with(draft -> draft.holdsGroups = true);
     }
 
+    /** Sets what happens when a message is sent to the full queue. */
     public QueueSpec overflow(Overflow newOverflow) {
         return with(draft -> draft.overflow = newOverflow);
     }

@@ -35,6 +35,7 @@ public interface Queues {
         return find(queue.name()).isEmpty() && define(queue);
     }
 
+    /** Returns the settings and statistics of a queue; empty if it does not exist. */
     Optional<QueueInfo> find(String queue);
 
     /** Returns a queue with its consumers, blocked groups and bindings. */
@@ -46,6 +47,7 @@ public interface Queues {
     /** Pauses a queue: it accepts messages but delivers none until {@link #resume}. */
     void pause(String queue);
 
+    /** Resumes the deliveries of a paused queue. */
     void resume(String queue);
 
     /**

@@ -10,7 +10,10 @@ import static java.util.Objects.requireNonNull;
 public record Quota(Holder holder, Resource resource, long limit) {
     /** The resource that a quota limits. */
     public enum Resource {
-        /** The current keys and values in the ranges that the holder may write, and the queued messages that it has sent. */
+        /**
+         * The current keys and values in the ranges that the holder may write, and the queued messages that it has
+         * sent.
+         */
         BYTES,
         /** The queued messages that the holder has sent. */
         MESSAGES,
@@ -31,10 +34,12 @@ public record Quota(Holder holder, Resource resource, long limit) {
             requireNonNull(name, "name");
         }
 
+        /** Returns the holder for a user. */
         public static Holder user(String name) {
             return new Holder(Kind.USER, name);
         }
 
+        /** Returns the holder for a role. */
         public static Holder role(String name) {
             return new Holder(Kind.ROLE, name);
         }

@@ -32,6 +32,7 @@ public final class QuotaExceededException extends OutOfSpaceException {
         this.resource = resource;
     }
 
+    /** Returns the resource whose quota is exhausted. */
     public Quota.Resource resource() {
         return resource;
     }

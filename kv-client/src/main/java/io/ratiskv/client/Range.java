@@ -47,10 +47,12 @@ public record Range(
         /** Ascending by key. This is the store's native order, and the only one that can be read in pages. */
         public static final Order BY_KEY = new Order(SortBy.KEY, false);
 
+        /** Returns the ascending order by this attribute. */
         public static Order ascending(SortBy by) {
             return new Order(by, false);
         }
 
+        /** Returns the descending order by this attribute. */
         public static Order descending(SortBy by) {
             return new Order(by, true);
         }
@@ -65,38 +67,47 @@ public record Range(
         }
     }
 
+    /** Returns a request to read these keys. */
     public static Range of(KeyRange keys) {
         return new Range(keys, 0, 0, Order.BY_KEY, false, false, false, 0, 0, 0, 0, Optional.empty(), 0);
     }
 
+    /** Returns a request to read one key. */
     public static Range key(String key) {
         return of(KeyRange.key(key));
     }
 
+    /** Returns a request to read one key. */
     public static Range key(byte[] key) {
         return of(KeyRange.key(key));
     }
 
+    /** Returns a request to read one key. */
     public static Range key(Bytes key) {
         return of(KeyRange.key(key));
     }
 
+    /** Returns a request to read all keys with this prefix. */
     public static Range prefix(String prefix) {
         return of(KeyRange.prefix(prefix));
     }
 
+    /** Returns a request to read all keys with this prefix. */
     public static Range prefix(byte[] prefix) {
         return of(KeyRange.prefix(prefix));
     }
 
+    /** Returns a request to read the keys from {@code start} (inclusive) to {@code end} (exclusive). */
     public static Range between(String start, String end) {
         return of(KeyRange.between(start, end));
     }
 
+    /** Returns a request to read {@code start} and all greater keys. */
     public static Range from(String start) {
         return of(KeyRange.from(start));
     }
 
+    /** Returns a request to read all keys. */
     public static Range all() {
         return of(KeyRange.all());
     }
@@ -106,14 +117,17 @@ public record Range(
         return with(draft -> draft.keys = newKeys);
     }
 
+    /** Sets the maximum number of keys to return; 0 for no limit. */
     public Range limit(long newLimit) {
         return with(draft -> draft.limit = newLimit);
     }
 
+    /** Reads the state at this revision; 0 for the latest. */
     public Range atRevision(long newRevision) {
         return with(draft -> draft.revision = newRevision);
     }
 
+    /** Sets the order of the result. */
     public Range order(Order newOrder) {
         return with(draft -> draft.order = newOrder);
     }
@@ -152,6 +166,7 @@ public record Range(
         });
     }
 
+    /** Sets the consistency of this read, overriding that of the view or client. */
     public Range consistency(Consistency newConsistency) {
         return with(draft -> draft.consistency = Optional.of(newConsistency));
     }

@@ -23,6 +23,7 @@ public record ReceivedMessage(
         requireNonNull(reason, "reason");
     }
 
+    /** Returns the body. */
     public Bytes body() {
         return sent.body();
     }
@@ -32,16 +33,17 @@ public record ReceivedMessage(
         return sent.bodyText();
     }
 
+    /** Returns the value of a header; empty if the message has none with this name. */
     public Optional<String> header(String name) {
         return Optional.ofNullable(sent.headers().get(name));
     }
 
-    /** Empty if it has none. */
+    /** Returns the group, which is empty if the message has none. */
     public String group() {
         return sent.group();
     }
 
-    /** Empty if it has none. */
+    /** Returns the routing key, which is empty if the message has none. */
     public String routingKey() {
         return sent.routingKey();
     }

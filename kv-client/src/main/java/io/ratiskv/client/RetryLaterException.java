@@ -36,6 +36,7 @@ public final class RetryLaterException extends RuntimeException {
         this.delay = Durations.within("retryLater.delay", delay, DELAY_MIN, DELAY_MAX);
     }
 
+    /** Returns the requested delay. */
     public Duration delay() {
         return delay;
     }

@@ -42,6 +42,7 @@ public record Settlement(long token, Kind kind, Duration time, String reason) im
         reason = QueueBounds.cut(reason, QueueBounds.REASON_BYTES_MAX);
     }
 
+    /** Returns a settlement that acknowledges the message. */
     public static Settlement done(ReceivedMessage message) {
         return new Settlement(message.token(), Kind.DONE, Duration.ZERO, "");
     }
@@ -55,6 +56,7 @@ public record Settlement(long token, Kind kind, Duration time, String reason) im
         return new Settlement(message.token(), Kind.RETRY, delay, reason);
     }
 
+    /** Returns a settlement that redelivers the message immediately, without counting a failure. */
     public static Settlement release(ReceivedMessage message) {
         return new Settlement(message.token(), Kind.RELEASE, Duration.ZERO, "");
     }
@@ -70,10 +72,12 @@ public record Settlement(long token, Kind kind, Duration time, String reason) im
         return new Settlement(message.token(), Kind.RELEASE, delay, "");
     }
 
+    /** Returns a settlement that moves the message to the dead-letter queue. */
     public static Settlement dead(ReceivedMessage message, String reason) {
         return new Settlement(message.token(), Kind.DEAD, Duration.ZERO, reason);
     }
 
+    /** Returns a settlement that makes the delivery time out {@code time} from now. */
     public static Settlement extend(ReceivedMessage message, Duration time) {
         return new Settlement(message.token(), Kind.EXTEND, time, "");
     }

@@ -15,10 +15,12 @@ public interface Transaction {
      */
     Optional<KeyValue> get(Bytes key);
 
+    /** See {@link #get(Bytes)}. */
     default Optional<KeyValue> get(String key) {
         return get(Bytes.of(key));
     }
 
+    /** See {@link #get(Bytes)}. */
     default Optional<KeyValue> get(byte[] key) {
         return get(Bytes.of(key));
     }
@@ -43,20 +45,25 @@ public interface Transaction {
         throw new UnsupportedOperationException("putKeepingLease");
     }
 
+    /** See {@link #put(Bytes, Bytes)}. */
     default void put(String key, String value) {
         put(Bytes.of(key), Bytes.of(value));
     }
 
+    /** See {@link #put(Bytes, Bytes)}. */
     default void put(byte[] key, byte[] value) {
         put(Bytes.of(key), Bytes.of(value));
     }
 
+    /** Deletes a key when the transaction commits. */
     void delete(Bytes key);
 
+    /** Deletes a key when the transaction commits. */
     default void delete(String key) {
         delete(Bytes.of(key));
     }
 
+    /** Deletes a key when the transaction commits. */
     default void delete(byte[] key) {
         delete(Bytes.of(key));
     }

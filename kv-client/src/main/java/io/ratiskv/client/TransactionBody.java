@@ -7,5 +7,6 @@ package io.ratiskv.client;
  */
 @FunctionalInterface
 public interface TransactionBody<T> {
+    /** Runs one attempt, and returns the transaction's result. */
     T run(Transaction tx);
 }

@@ -28,6 +28,7 @@ public final class TypedKv<K, V> {
      */
     public record Entry<K, V>(K key, V value, long modRevision) {}
 
+    /** Returns the key's value; empty if it does not exist. */
     public Optional<V> get(K key) {
         return kv.get(keys.encode(key)).map(found -> values.decode(found.value().toArray()));
     }

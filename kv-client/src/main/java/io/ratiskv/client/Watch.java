@@ -65,14 +65,17 @@ public record Watch(
         }
     }
 
+    /** Returns a watch of these keys, with the default settings. */
     public static Watch of(KeyRange keys) {
         return new Watch(keys, 0, false, false, true, true, false, true, Duration.ZERO, 0, "", 0);
     }
 
+    /** Returns a watch of one key. */
     public static Watch key(String key) {
         return of(KeyRange.key(key));
     }
 
+    /** Returns a watch of all keys with this prefix. */
     public static Watch prefix(String prefix) {
         return of(KeyRange.prefix(prefix));
     }
@@ -93,10 +96,12 @@ public record Watch(
         });
     }
 
+    /** Includes the key's previous state in each event. */
     public Watch withPrevious() {
         return with(draft -> draft.previous = true);
     }
 
+    /** Delivers puts but no deletions. */
     public Watch onlyPuts() {
         return with(draft -> {
             draft.puts = true;
@@ -104,6 +109,7 @@ public record Watch(
         });
     }
 
+    /** Delivers deletions but no puts. */
     public Watch onlyDeletes() {
         return with(draft -> {
             draft.puts = false;
@@ -129,14 +135,17 @@ public record Watch(
         return with(draft -> draft.progress = newProgress);
     }
 
+    /** Sets how many bytes a member may send ahead of the application. */
     public Watch window(int newWindowBytes) {
         return with(draft -> draft.windowBytes = newWindowBytes);
     }
 
+    /** Sets the name that operators see. */
     public Watch named(String newName) {
         return with(draft -> draft.name = newName);
     }
 
+    /** Requires the serving member to have applied at least this revision. */
     public Watch minRevision(long newMinRevision) {
         return with(draft -> draft.minRevision = newMinRevision);
     }

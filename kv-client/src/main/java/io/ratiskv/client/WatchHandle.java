@@ -5,6 +5,7 @@ public interface WatchHandle extends AutoCloseable {
     /** Returns the revision up to which the listener has handled all changes; 0 before the first item. */
     long revision();
 
+    /** See {@link WatchStream#requestProgress}. */
     void requestProgress();
 
     /** Closes the watch. A listener call in progress is not interrupted, and {@link WatchListener#ended} follows it. */

@@ -16,6 +16,7 @@ import java.util.List;
  * keys that it holds whenever a part's revision differs from that of the previous part.
  */
 public sealed interface WatchItem {
+    /** Returns the revision that this item belongs to. */
     long revision();
 
     /**

@@ -34,6 +34,7 @@ public interface WatchStream extends AutoCloseable {
     /** Requests a {@link WatchItem.Progress}, which arrives after all changes that the member has applied so far. */
     void requestProgress();
 
+    /** Closes the watch and drops its buffered items. */
     @Override
     void close();
 }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup of one small file, fetched from a member that does not always answer. */
+/** Downloads of a one-file backup from a member that does not always respond. */
 class BackupTest {
     private static final byte[] CONTENT = new byte[300];
 

@@ -13,7 +13,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What callers chain, and the executors that they bring, may take as long as they like. */
+/** Slow callbacks and slow application executors must not delay the client. */
 class CallersCodeTest {
     private final FakeMember member = FakeMember.start(new FakeStore());
     private final CountDownLatch end = new CountDownLatch(1);
@@ -33,7 +33,7 @@ class CallersCodeTest {
 
     @Test
     void an_executor_that_waits_for_space_holds_up_nothing_of_the_client() {
-        // Else the caller itself might hand the answer to the executor.
+        // Otherwise the calling thread might submit the result to the executor itself.
         CountDownLatch asked = new CountDownLatch(1);
         try (KvClient db = client().executor(task -> awaitEnd()).build()) {
             db.put("a", "1");
@@ -76,7 +76,7 @@ class CallersCodeTest {
         while (held < Runtime.getRuntime().availableProcessors()) {
             CompletableFuture<Boolean> holdsUp = new CompletableFuture<>();
             db.async().put("a0", "1").thenAccept(done -> {
-                // An answer that is there already is handled by the caller itself.
+                // A result that has already arrived is handled on the calling thread.
                 boolean byClient = !Thread.currentThread().equals(caller);
                 holdsUp.complete(byClient);
                 if (byClient) {

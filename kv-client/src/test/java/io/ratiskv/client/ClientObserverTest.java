@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What was asked or handled, how often it was tried, and how it ended. */
+/** The observer sees each call and handled message, its attempts and its outcome. */
 class ClientObserverTest extends QueueFixture {
     private static final String TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A closed client is gone. */
+/** Closing a client ends its calls, connections and threads. */
 class CloseTest {
     private static final AtomicInteger COUNT = new AtomicInteger();
 
@@ -166,7 +166,7 @@ class CloseTest {
                 .build()) {
             named.put("a", "1");
             RequestId id = new RequestId("i", 1, 1, 7);
-            // A write that gets no answer, a takeover that waits for it, and a write that waits for the takeover.
+            // A write without a response, a takeover that waits for it, and a write that waits for the takeover.
             member.script(request -> request.hasPut() ? Action.LOSE_REQUEST : Action.SERVE);
             List<CompletableFuture<?>> open = new ArrayList<>();
             open.add(named.async().put("a", "2"));

@@ -17,7 +17,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** Consumers of a queue: how they take messages one by one, end, and outlive their queue or its leader. */
+/** Consumers that take messages one at a time: how they end, and how they survive the loss of their queue or leader. */
 class ConsumerTest extends QueueFixture {
     @Test
     void closing_lets_the_handler_end_and_releases_what_waits() {
@@ -212,7 +212,7 @@ class ConsumerTest extends QueueFixture {
         }
     }
 
-    /** Serves and answers when it may; others on the connection go before. */
+    /** Serves the request once it is released, while later requests on the connection overtake it. */
     private static Action late(CountDownLatch asked, CountDownLatch mayServe) {
         return (member, request, out) -> {
             asked.countDown();

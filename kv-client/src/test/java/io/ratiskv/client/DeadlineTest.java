@@ -18,7 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** Every call ends in time, whoever is there to answer it. */
+/** Every call ends within its deadline, whether or not members respond. */
 class DeadlineTest {
     private static final Duration DEADLINE = Duration.ofMillis(250);
     private static final Duration LATE_MAX = Duration.ofMillis(500);

@@ -16,7 +16,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of a message whose handler throws or whose commit is refused. The members ignore delays, as in log format 4. */
+/**
+ * The outcome of a message whose handler throws or whose commit is rejected. The members ignore delays, as in log
+ * format 4.
+ */
 class HandlerFailuresTest extends QueueFixture {
     @Test
     void an_exception_that_is_not_retried_makes_a_dead_letter_also_as_a_cause() {

@@ -64,7 +64,7 @@ class HandlerTimeTest extends QueueFixture {
             db.txn(Txn.of(Settlement.extend(first.message(), Duration.ofDays(1))));
             extended.countDown();
             eventually().until(() -> store.peeks() > 0);
-            // A round trip after the answer to the peek.
+            // One round trip after the response to the peek.
             db.put("sync", "1");
             first.done();
         }

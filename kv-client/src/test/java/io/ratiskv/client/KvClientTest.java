@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What can be asked of a cluster that is well. */
+/** The operations of a client against a healthy cluster. */
 class KvClientTest {
     private final FakeStore store = new FakeStore();
     private final FakeMember member = FakeMember.start(store);

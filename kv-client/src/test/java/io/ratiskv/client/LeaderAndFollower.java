@@ -19,7 +19,7 @@ abstract class LeaderAndFollower {
         follower.close();
     }
 
-    /** Soon asks again where it is not answered. */
+    /** Retries quickly when it gets no response. */
     static KvClientBuilder builder(FakeMember... members) {
         return TwoMembers.builder(members).attemptTimeout(ATTEMPT);
     }

@@ -21,7 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Leases and fences as they go over the wire. */
+/** The requests and responses of leases and fences. */
 class LeasesTest {
     // Long enough not to end while a busy machine stalls.
     private static final Duration SHORT = Duration.ofSeconds(3);

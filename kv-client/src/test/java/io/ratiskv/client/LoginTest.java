@@ -112,7 +112,7 @@ class LoginTest {
     void a_connection_is_not_given_up_while_its_own_client_takes_long_over_the_password() {
         Duration connectTimeout = Duration.ofSeconds(2);
         AtomicInteger logins = new AtomicInteger();
-        // The time is over once during the password, and once more before the member has answered the proof.
+        // The timeout passes once while the password is fetched, and again before the member responds to the proof.
         member.script(request -> {
             if (request.hasLogin() && logins.get() == 1) {
                 LockSupport.parkNanos(Duration.ofMillis(500).toNanos());

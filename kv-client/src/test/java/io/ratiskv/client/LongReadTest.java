@@ -22,12 +22,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A read that reports progress runs once, and copies that nobody waits for are cancelled. */
+/** A read that reports progress runs once, and redundant attempts are cancelled. */
 class LongReadTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Range COUNT = Range.prefix("k").withCountOnly();
 
-    /** Every copy of a read that a member has received; the test answers them. */
+    /** Every attempt of a read that a member has received; the test responds to them. */
     private final List<Copy> copies = new CopyOnWriteArrayList<>();
 
     private final FakeMember one = member();

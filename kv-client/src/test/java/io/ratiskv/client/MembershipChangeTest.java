@@ -19,7 +19,7 @@ class MembershipChangeTest {
                     .setMembership(MembershipResponse.newBuilder().setDone(true).setWhat("member n4 is in the cluster"))
                     .build());
 
-    /** The change is made, and its answer is lost. */
+    /** The change is made, and its response is lost. */
     private static final Action DO_AND_LOSE_ANSWER =
             (member, request, out) -> member.members(request.getMembership().getAdd());
 

@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Questions that only one member may answer, while that one dies and comes back. */
+/** Requests that only one member can serve, while that member crashes and restarts. */
 class MovedMemberTest {
     @Test
     void a_member_whose_host_died_without_a_word_is_found_over_a_new_connection() {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Ranges of several pages, while nobody answers for longer than a call may take. */
+/** Paged reads across an outage that is longer than the deadline of a call. */
 class OutageTest {
     private static final int KEYS = 300;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What is refused, by the client itself or by a member. */
+/** Queue requests that the client or a member rejects. */
 class QueuesTest extends QueueFixture {
     @Test
     void what_members_would_refuse_is_refused_before_they_are_asked() {

@@ -48,7 +48,7 @@ class RefusalNearDeadlineTest extends TwoMembers {
         assertThat(db.unresolved()).isEmpty();
     }
 
-    /** Both members refuse puts, and have no time to answer the retry that they ask for. */
+    /** Both members reject puts, and have no time to respond to the retry that they ask for. */
     private void refuseUntilJustBeforeTheDeadline(ErrorCode code) {
         Action refuse = (member, request, out) -> {
             int retryAfterMs = request.getDeadlineMs() - LEFT_FOR_RETRY_MS;

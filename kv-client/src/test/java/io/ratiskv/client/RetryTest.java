@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whatever happens on the way, a write happens once and its caller learns of it in time. */
+/** Despite network faults, a write is applied once and its caller learns the outcome in time. */
 class RetryTest extends LeaderAndFollower {
     /** Where silence of a member decides, and not that of a busy machine. */
     private static final Duration LONG_ATTEMPT = Duration.ofMillis(500);
 
-    /** Asks nobody twice only because the machine is busy: for tests that count requests. */
+    /** Does not retry merely because the machine is slow; for tests that count requests. */
     private KvClientBuilder longDeadline(FakeMember... members) {
         return builder(members).attemptTimeout(Duration.ofSeconds(10));
     }

@@ -80,7 +80,7 @@ class SessionTest extends SessionFixture {
             for (int i = 0; i < 5_000; i++) {
                 puts.add(db.async().put("k" + i, "v"));
             }
-            // Nobody can serve the client any more.
+            // No member can serve the client any longer.
             member.welcome(Welcome.newBuilder().setVersion(1).setClusterId("theirs"));
             gone.countDown();
             await().atMost(Duration.ofMinutes(1))

@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** One of the endpoints accepts connections and never answers: the others serve, and calls do not wait for it. */
+/** One endpoint accepts connections and never responds. The others serve the calls, which do not wait for it. */
 class SilentMemberTest extends LeaderAndFollower {
     private final SilentHost silent = SilentHost.start();
 

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Calls that members would refuse for overload do not all reach them. */
+/** The client throttles calls that overloaded members would reject. */
 class ThrottlingTest {
     private static final int CALLS = 1_000;
     private static final Duration LONG = Duration.ofSeconds(30);

@@ -110,7 +110,7 @@ class TlsTest {
         }
     }
 
-    /** From before the answer to the handshake until the client leaves. */
+    /** From before the response to the handshake until the client disconnects. */
     private static Duration waitedAfterLateHandshake(ServerSocket port, Duration late) throws Exception {
         try (SSLSocket socket = (SSLSocket) port.accept()) {
             Thread.sleep(late.toMillis()); // The delay is what is tested; nothing is waited for.

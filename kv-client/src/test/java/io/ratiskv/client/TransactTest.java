@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Read, think, write: as if alone. */
+/** Optimistic transactions are serializable. */
 class TransactTest {
     private final FakeStore store = new FakeStore();
     private final FakeMember member = FakeMember.start(store);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is known of a write after its deadline and after a restart of the client. */
+/** The outcome of a write after its deadline, and after a restart of the client. */
 class UnknownOutcomeTest extends SessionFixture {
     @Test
     void a_write_whose_answers_were_all_lost_is_resolved_to_its_first_answer() {

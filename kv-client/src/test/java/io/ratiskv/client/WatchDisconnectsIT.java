@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A watch whose connection never lasts. */
+/** A watch whose connection breaks repeatedly. */
 @Tag("slow")
 class WatchDisconnectsIT {
     @Test

@@ -18,7 +18,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
-/** Under random faults, whoever follows a watch has what the store has, and receives nothing twice. */
+/** Under random faults, a watch reproduces the store's state and delivers nothing twice. */
 class WatchFaultsTest {
     private static final int WRITES = 150;
     private static final List<Fate> FATES = List.of(Fate.CUT, Fate.SEND_AND_CUT, Fate.TEAR, Fate.STALL);

@@ -19,7 +19,7 @@ class WatchLagTest extends TwoMembers {
 
             await().until(() -> {
                 watch.poll(Duration.ofSeconds(1));
-                db.watchLag(); // Begins to measure.
+                db.watchLag(); // Starts a measurement.
                 watch.poll(Duration.ofSeconds(1));
                 return db.watchLag().compareTo(LATE) < 0;
             });

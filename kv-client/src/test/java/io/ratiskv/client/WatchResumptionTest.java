@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A watch resumes by itself, whatever becomes of members and connections, and delivers nothing twice. */
+/** A watch resumes automatically after member and connection failures, and delivers nothing twice. */
 class WatchResumptionTest extends TwoMembers {
     /** Whatever the connection is doing when it ends. */
     @ParameterizedTest
@@ -163,12 +163,12 @@ class WatchResumptionTest extends TwoMembers {
             db.put("a", "1");
             assertThat(next(watch, 1)).hasSize(1);
             silent.resume();
-            // It learns that nobody listens any more.
+            // The member learns that the watch was abandoned.
             await().until(() -> silent.watches().open() == 0);
         }
     }
 
-    /** Its next report of what was consumed would wait for that answer, and the member for that report. */
+    /** Its next credit would wait for that response, and the member would wait for that credit. */
     @Test
     void a_watch_whose_request_is_never_answered_begins_anew_although_progress_marks_arrive()
             throws InterruptedException {
@@ -184,7 +184,7 @@ class WatchResumptionTest extends TwoMembers {
 
             watch.requestProgress();
 
-            // It goes on only when all that was delivered is taken.
+            // It resumes only after all delivered items are taken.
             await().pollInterval(Duration.ofMillis(10))
                     .until(() -> watch.poll(Duration.ZERO).isEmpty() && opened.get() > 1);
             db.put("a", "1");
@@ -230,7 +230,7 @@ class WatchResumptionTest extends TwoMembers {
             member.script(request ->
                     request.hasWatch() && cancelled.getAndIncrement() == 0 ? WatchItems.CANCELED : Action.SERVE);
         }
-        // It resumes because the member closed it, not because an answer was overdue.
+        // It resumes because the member closed it, not because a response was overdue.
         try (KvClient longDeadline =
                         builder(one, two).attemptTimeout(Duration.ofMinutes(1)).build();
                 WatchStream watch = longDeadline.watch(Watch.key("a"))) {

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What a watch delivers, how it begins and how it ends. */
+/** What a watch delivers, and how it starts and ends. */
 class WatchTest extends TwoMembers {
     @Test
     void changes_are_delivered_revision_by_revision_with_what_was_before() throws InterruptedException {
@@ -265,7 +265,7 @@ class WatchTest extends TwoMembers {
             await().until(() -> member.seen(BodyCase.WATCH).size() == 1);
             watch.close();
             cancelled.join();
-            // The first answer comes after the last item, the second request after whatever that led to.
+            // The first response follows the last item, and the second request follows any effects of that response.
             client.get("a");
             client.get("a");
             assertThat(member.seen(BodyCase.WATCH_CONTROL)).as("cancelled once").hasSize(1);

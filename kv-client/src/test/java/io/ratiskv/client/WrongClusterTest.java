@@ -8,7 +8,7 @@ import io.ratiskv.protocol.Welcome;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Whoever answers for another cluster than the client's is named, and nothing is written there. */
+/** The client reports an endpoint of another cluster, and writes nothing to it. */
 class WrongClusterTest extends LeaderAndFollower {
     @Test
     void a_member_of_another_cluster_is_reported_at_once() {
@@ -37,7 +37,7 @@ class WrongClusterTest extends LeaderAndFollower {
             assertThatThrownBy(() -> db.put("a", "2")).isInstanceOf(WrongClusterException.class);
             assertThat(store.applied()).isEqualTo(1);
 
-            // It goes on when its own cluster is back; a moment later, for it does not connect all the time.
+            // It continues when its own cluster is back, after the delay between connection attempts.
             leader.welcome(Welcome.newBuilder().setVersion(1).setClusterId("first"));
             await().atMost(Duration.ofSeconds(20))
                     .ignoreExceptions()

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param asked whether the cache contacted the store to load or confirm the entry
  */
 public record CachedValue(Optional<KeyValue> entry, Duration age, boolean asked) {
+    /** Returns whether the key exists. */
     public boolean exists() {
         return entry.isPresent();
     }

@@ -44,7 +44,7 @@ public final class NearCache implements AutoCloseable {
     private final KeyRange keys;
     private final long maxAgeNanos;
     private final boolean linearizable;
-    private final Contents contents;
+    private final CacheContents contents;
     private final WatchHandle watch;
     private final LongAdder hits = new LongAdder();
     private final LongAdder confirmed = new LongAdder();
@@ -55,8 +55,8 @@ public final class NearCache implements AutoCloseable {
         this.keys = builder.keys;
         this.maxAgeNanos = builder.maxAge.toNanos();
         this.linearizable = builder.linearizable;
-        this.contents = new Contents(builder.entriesMax, builder.bytesMax);
-        this.watch = client.watch(Watch.of(keys).named("near-cache"), new Follower(contents));
+        this.contents = new CacheContents(builder.entriesMax, builder.bytesMax);
+        this.watch = client.watch(Watch.of(keys).named("near-cache"), new CacheUpdater(contents));
     }
 
     /** Returns a builder for a cache of the range {@code keys}. */
@@ -74,6 +74,7 @@ public final class NearCache implements AutoCloseable {
         return get(key, 0);
     }
 
+    /** See {@link #get(Bytes)}. */
     public CachedValue get(String key) {
         return get(Bytes.of(key));
     }
@@ -88,7 +89,7 @@ public final class NearCache implements AutoCloseable {
         }
         if (!linearizable) {
             // The order matters: a proof applies only to entries that are read after it.
-            Proofs.@Nullable Proof proof = contents.confirmed();
+            FreshnessProofs.@Nullable Proof proof = contents.confirmed();
             long delivered = contents.delivered();
             Entry entry = contents.find(key);
             if (entry != null && Math.max(delivered, entry.revision()) >= minRevision) {
@@ -138,12 +139,13 @@ public final class NearCache implements AutoCloseable {
             loads.increment();
         }
         Entry now = contents.loaded(key, new Entry(state, answer.revision(), askedNanos));
-        if (contents.proved(new Proofs.Proof(answer.revision(), askedNanos))) {
+        if (contents.proved(new FreshnessProofs.Proof(answer.revision(), askedNanos))) {
             watch.requestProgress();
         }
         return new CachedValue(Optional.ofNullable(now.state()), Duration.ZERO, true);
     }
 
+    /** Returns the current statistics. */
     public CacheStatistics statistics() {
         return contents.statistics(hits.sum(), confirmed.sum(), loads.sum());
     }

@@ -109,7 +109,7 @@ final class Attempt implements Exchange {
     }
 
     @Override
-    public void found(RangeAnswer answer) {
+    public void found(DecodedRange answer) {
         if (!frames.isEmpty() || !call.found(this, answer)) {
             response(answer.message());
         }

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 /** Starts calls. It validates and builds a request on the caller's thread, and passes it to the network thread. */
 final class Calls {
     private final ClientThreads threads;
-    private final Gate gate;
+    private final InFlightLimiter gate;
     private final Network network;
     private final SessionKeeper keeper;
 
-    Calls(ClientThreads threads, Gate gate, Network network, SessionKeeper keeper) {
+    Calls(ClientThreads threads, InFlightLimiter gate, Network network, SessionKeeper keeper) {
         this.threads = threads;
         this.gate = gate;
         this.network = network;
@@ -127,9 +127,9 @@ final class Calls {
         Begin<RangeResult> reading = (call, deadlineNanos) -> asking(
                 body,
                 route,
-                new Answering<>(Answers::range, call) {
+                new Answering<>(Responses::range, call) {
                     @Override
-                    public void found(RangeAnswer answer) {
+                    public void found(DecodedRange answer) {
                         call.complete(answer.result());
                     }
                 },
@@ -164,7 +164,7 @@ final class Calls {
     }
 
     /** Completes the call with the response. */
-    private static class Answering<T> implements AnswerSink {
+    private static class Answering<T> implements ResponseSink {
         private final Function<List<Response>, T> decode;
         private final Call<T> call;
 
@@ -196,7 +196,7 @@ final class Calls {
     static Response only(List<Response> frames, Function<Response, Boolean> isWanted) {
         Response frame = frames.get(0);
         if (!isWanted.apply(frame)) {
-            throw Answers.unexpected(frame);
+            throw Responses.unexpected(frame);
         }
         return frame;
     }

@@ -101,11 +101,11 @@ final class ConnectedCluster implements Cluster {
     private final ClientThreads threads;
     private final Callbacks own;
     private final Executor callbacks;
-    private final Gate gate;
+    private final InFlightLimiter gate;
     private final LiveNetwork network;
     private final SessionKeeper keeper;
-    private final Unresolved unresolved = new Unresolved();
-    private final Resolver resolver;
+    private final UnresolvedWrites unresolved = new UnresolvedWrites();
+    private final UnknownOutcomeResolver resolver;
     private final Watches watches;
     private final Calls calls;
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -121,7 +121,7 @@ final class ConnectedCluster implements Cluster {
         @Nullable Tls tls = Tls.of(settings);
         this.settings = settings;
         this.identity = settings.identity().orElseGet(() -> "anonymous-" + UUID.randomUUID());
-        this.gate = new Gate(settings.inFlightMax());
+        this.gate = new InFlightLimiter(settings.inFlightMax());
         this.threads = new ClientThreads(settings.name());
         Dialer dialer = new Dialer(
                 threads.loop(), threads.lookUps(), names, Greeting.hello(settings), settings.connectTimeout(), tls);
@@ -141,7 +141,7 @@ final class ConnectedCluster implements Cluster {
         this.watches = new Watches(network);
         SessionOpener opener = new SessionOpener(network, identity, settings.sessionRetention());
         this.keeper = new SessionKeeper(identity, opener, unresolved, this::windowTight);
-        this.resolver = new Resolver(
+        this.resolver = new UnknownOutcomeResolver(
                 network, identity, keeper, unresolved, settings.deadline().toNanos());
         this.calls = new Calls(threads, gate, network, keeper);
     }
@@ -201,7 +201,7 @@ final class ConnectedCluster implements Cluster {
                 endpoint,
                 request -> request.setStatus(StatusRequest.getDefaultInstance()),
                 Response::hasStatus,
-                frame -> Answers.status(frame.getStatus()),
+                frame -> Responses.status(frame.getStatus()),
                 options);
     }
 
@@ -212,7 +212,7 @@ final class ConnectedCluster implements Cluster {
                 request -> request.setStatus(StatusRequest.newBuilder().setFigures(true)),
                 Response::hasStatus,
                 frame -> new MemberFigures(
-                        Answers.status(frame.getStatus()),
+                        Responses.status(frame.getStatus()),
                         frame.getStatus().getMetrics(),
                         List.copyOf(frame.getStatus().getUnreadyList())),
                 options);
@@ -243,7 +243,7 @@ final class ConnectedCluster implements Cluster {
         return calls.ask(
                 request -> request.setMembership(Requests.membership(change)),
                 Route.LEADER,
-                frames -> Answers.membership(
+                frames -> Responses.membership(
                         Calls.only(frames, Response::hasMembership).getMembership()),
                 options);
     }
@@ -337,7 +337,7 @@ final class ConnectedCluster implements Cluster {
                             Calls.only(frames, Response::hasLeaseTimeToLive).getLeaseTimeToLive();
                     return leaseInfo(
                             answer.getLease(),
-                            answer.getKeysList().stream().map(Answers::bytes).toList());
+                            answer.getKeysList().stream().map(Responses::bytes).toList());
                 },
                 options);
     }
@@ -369,7 +369,7 @@ final class ConnectedCluster implements Cluster {
                 Route.LEADER,
                 frames -> Calls.only(frames, Response::hasProtectedRanges).getProtectedRanges().getRangesList().stream()
                         .map(range -> new ProtectedRange(
-                                new KeyRange(Answers.bytes(range.getKey()), Answers.bytes(range.getRangeEnd())),
+                                new KeyRange(Responses.bytes(range.getKey()), Responses.bytes(range.getRangeEnd())),
                                 range.getNewestToken()))
                         .toList(),
                 options);
@@ -581,8 +581,8 @@ final class ConnectedCluster implements Cluster {
         return calls.ask(
                 request -> request.setStatus(StatusRequest.newBuilder().setFresh(fresh)),
                 Route.ANY,
-                frames ->
-                        Answers.members(Calls.only(frames, Response::hasStatus).getStatus()),
+                frames -> Responses.members(
+                        Calls.only(frames, Response::hasStatus).getStatus()),
                 options);
     }
 
@@ -624,7 +624,7 @@ final class ConnectedCluster implements Cluster {
     }
 
     /** Reads all pages within one deadline. Thread: network. */
-    private final class LeaseListing implements AnswerSink {
+    private final class LeaseListing implements ResponseSink {
         private final Call<List<LeaseInfo>> call;
         private final long deadlineNanos;
         private final List<LeaseInfo> found = new ArrayList<>();
@@ -654,7 +654,7 @@ final class ConnectedCluster implements Cluster {
         public void answered(List<Response> frames) {
             Response frame = frames.get(0);
             if (!frame.hasLeaseList()) {
-                call.completeExceptionally(Answers.unexpected(frame));
+                call.completeExceptionally(Responses.unexpected(frame));
                 return;
             }
             LeaseListResponse answer = frame.getLeaseList();

@@ -266,7 +266,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (closed) {
             return;
         }
-        if (message instanceof RangeAnswer answer) {
+        if (message instanceof DecodedRange answer) {
             Exchange exchange = open.remove(answer.requestId());
             if (exchange != null) {
                 ended(exchange);

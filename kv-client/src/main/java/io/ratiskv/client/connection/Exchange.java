@@ -17,7 +17,7 @@ interface Exchange {
     void response(Response response);
 
     /** Receives the complete response to a read. By default it is handled like any other response. */
-    default void found(RangeAnswer answer) {
+    default void found(DecodedRange answer) {
         response(answer.message());
     }
 

@@ -284,7 +284,7 @@ final class QueueMessages {
         return new Message(
                 sent.getQueue(),
                 sent.getTopic(),
-                Answers.bytes(sent.getBody()),
+                Responses.bytes(sent.getBody()),
                 headers,
                 sent.getGroup(),
                 sent.getPriority(),

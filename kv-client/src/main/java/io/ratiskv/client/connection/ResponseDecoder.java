@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Decodes frames into {@link RangeAnswer}s, {@link RepeatedFrame.Repeat}s and other responses. A frame that is too long
- * or is not a response closes the connection.
+ * Decodes frames into {@link DecodedRange}s, {@link RepeatedFrame.Repeat}s and other responses. A frame that is too
+ * long or is not a response closes the connection.
  */
 final class ResponseDecoder extends ByteToMessageDecoder {
     /** The first bytes of the alert with which a TLS-only server responds to a plaintext frame. */
@@ -48,7 +48,7 @@ final class ResponseDecoder extends ByteToMessageDecoder {
     }
 
     private Object message(byte[] body) throws IOException {
-        RangeAnswer found = RangeAnswer.read(body);
+        DecodedRange found = DecodedRange.read(body);
         if (found != null) {
             return found;
         }

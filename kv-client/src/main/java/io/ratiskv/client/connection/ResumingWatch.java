@@ -71,7 +71,7 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
         this.network = network;
         this.call = call;
         this.gone = gone;
-        this.assembler = new WatchAssembler(watch, new KeyTracking(KeyTracking.KEYS_MAX), events);
+        this.assembler = new WatchAssembler(watch, new DeliveredKeys(DeliveredKeys.KEYS_MAX), events);
         this.progressNanos = watch.progress().isZero()
                 ? PROGRESS_DEFAULT_NANOS
                 : Math.max(PROGRESS_MIN_NANOS, watch.progress().toNanos());

@@ -30,7 +30,7 @@ final class RetryingCall {
     private final Route route;
     private final long deadlineNanos;
     private final Supplier<@Nullable WriteId> writeId;
-    private final AnswerSink sink;
+    private final ResponseSink sink;
     private final @Nullable Throttle throttle;
 
     /** The index of this call in {@link LiveCalls}, which maintains it; negative if it is not there. */
@@ -57,7 +57,7 @@ final class RetryingCall {
             Route route,
             long deadlineNanos,
             Supplier<@Nullable WriteId> writeId,
-            AnswerSink sink) {
+            ResponseSink sink) {
         this.network = network;
         this.template = template;
         this.route = route;
@@ -327,7 +327,7 @@ final class RetryingCall {
     }
 
     /** Returns whether the response could be passed on directly. Otherwise it is handled like any other. */
-    boolean found(Attempt attempt, RangeAnswer answer) {
+    boolean found(Attempt attempt, DecodedRange answer) {
         if (over || !template.hasRange() || answer.bytes() > network.answerBytesMax()) {
             return false;
         }

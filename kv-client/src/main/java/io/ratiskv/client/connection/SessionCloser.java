@@ -51,7 +51,7 @@ final class SessionCloser {
                         .setSessionId(session.id())
                         .setIncarnation(session.incarnation()))
                 .build();
-        AnswerSink sink = new AnswerSink() {
+        ResponseSink sink = new ResponseSink() {
             @Override
             public void answered(List<Response> frames) {
                 closed.complete(true);

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionKeeper {
     private final String identity;
     private final SessionOpener opener;
-    private final Unresolved unresolved;
+    private final UnresolvedWrites unresolved;
     private final Runnable windowTight;
     private final Deque<Write> waiting = new ArrayDeque<>();
     /** Writes that wait for storage space, without blocking other writes. */
@@ -55,7 +55,7 @@ final class SessionKeeper {
     private record Visitor(long deadlineNanos, Consumer<Session> action, Consumer<Failure> failed) {}
 
     /** @param windowTight called when a write with an unknown outcome holds half of the window */
-    SessionKeeper(String identity, SessionOpener opener, Unresolved unresolved, Runnable windowTight) {
+    SessionKeeper(String identity, SessionOpener opener, UnresolvedWrites unresolved, Runnable windowTight) {
         this.identity = identity;
         this.opener = opener;
         this.unresolved = unresolved;
@@ -239,7 +239,7 @@ final class SessionKeeper {
             }
         }
         int window = response.getWindow() > 0 ? response.getWindow() : Session.WINDOW_DEFAULT;
-        UnansweredWindow sequences = new UnansweredWindow(
+        SequenceWindow sequences = new SequenceWindow(
                 before != null && before.id() == response.getSessionId()
                         ? Math.max(first, before.sequences().next())
                         : first,
@@ -297,7 +297,7 @@ final class SessionKeeper {
         inFlight--;
         through.sequences().answered(id.sequence());
         try {
-            write.succeed(Answers.write(response));
+            write.succeed(Responses.write(response));
         } catch (KvException unreadable) {
             write.fail(unreadable);
         }

@@ -54,7 +54,7 @@ final class SessionOpener {
                         .setInstance(instance)
                         .setRetentionMs(retention.toMillis()))
                 .build();
-        AnswerSink sink = new AnswerSink() {
+        ResponseSink sink = new ResponseSink() {
             @Override
             public void answered(List<Response> frames) {
                 asking = null;

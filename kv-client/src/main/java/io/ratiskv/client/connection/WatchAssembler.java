@@ -24,7 +24,7 @@ final class WatchAssembler {
     private static final long NONE = -1;
 
     private final Watch watch;
-    private final KeyTracking tracking;
+    private final DeliveredKeys tracking;
     private final SharedEvents events;
     // Everything up to here was delivered; unknown until the watch is open.
     private long delivered = NONE;
@@ -36,7 +36,7 @@ final class WatchAssembler {
     private boolean resetting;
     private long compactRevision;
 
-    WatchAssembler(Watch watch, KeyTracking tracking, SharedEvents events) {
+    WatchAssembler(Watch watch, DeliveredKeys tracking, SharedEvents events) {
         this.watch = watch;
         this.tracking = tracking;
         this.events = events;
@@ -178,7 +178,8 @@ final class WatchAssembler {
         }
         compactRevision = Math.max(compactRevision, frame.getCompactRevision());
         // The keys of repeated parts still belong to the reset.
-        List<KeyValue> all = frame.getKvsList().stream().map(Answers::keyValue).toList();
+        List<KeyValue> all =
+                frame.getKvsList().stream().map(Responses::keyValue).toList();
         List<KeyValue> entries = part(frame);
         track(() -> tracking.resetPart(all));
         if (frame.getMore()) {
@@ -208,7 +209,7 @@ final class WatchAssembler {
         }
         Bytes after = stateKey;
         List<KeyValue> entries = frame.getKvsList().stream()
-                .map(Answers::keyValue)
+                .map(Responses::keyValue)
                 .filter(entry -> after == null || entry.key().compareTo(after) > 0)
                 .toList();
         if (!entries.isEmpty()) {

@@ -52,8 +52,8 @@ final class WatchMessages {
                     case DELETE -> Event.Type.DELETE;
                     case UNRECOGNIZED -> throw new OutOfOrderException("sent an event of an unknown type");
                 },
-                Answers.keyValue(event.getKv()),
-                event.hasPrevKv() ? Optional.of(Answers.keyValue(event.getPrevKv())) : Optional.empty());
+                Responses.keyValue(event.getKv()),
+                event.hasPrevKv() ? Optional.of(Responses.keyValue(event.getPrevKv())) : Optional.empty());
     }
 
     static WatchList list(WatchListResponse list) {
@@ -66,7 +66,7 @@ final class WatchMessages {
                 watch.getRemote(),
                 watch.getClientName(),
                 watch.getName(),
-                new KeyRange(Answers.bytes(watch.getKey()), Answers.bytes(watch.getRangeEnd())),
+                new KeyRange(Responses.bytes(watch.getKey()), Responses.bytes(watch.getRangeEnd())),
                 watch.getRevision(),
                 watch.getLag(),
                 watch.getSynced(),

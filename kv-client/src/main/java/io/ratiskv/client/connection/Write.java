@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: network.
  */
-final class Write implements AnswerSink {
+final class Write implements ResponseSink {
     private final Network network;
     private final SessionKeeper keeper;
     private final Request template;

@@ -31,8 +31,9 @@ public final class AtomicCounter {
         this.key = key;
     }
 
+    /** Returns the counter that is stored under this key, without contacting the cluster. */
     public static AtomicCounter of(Kv db, String key) {
-        return new AtomicCounter(db, Bytes.of(Line.checkedName(key)));
+        return new AtomicCounter(db, Bytes.of(WaitQueue.checkedName(key)));
     }
 
     /**
@@ -47,6 +48,7 @@ public final class AtomicCounter {
                 .orElse(0L);
     }
 
+    /** Adds one and returns the new value. */
     public long incrementAndGet() {
         return addAndGet(1);
     }
@@ -81,6 +83,7 @@ public final class AtomicCounter {
         });
     }
 
+    /** Sets the value unconditionally. */
     public void set(long value) {
         db.put(key, Bytes.of(Long.toString(value)));
     }

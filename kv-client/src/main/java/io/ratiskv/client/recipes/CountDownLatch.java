@@ -33,8 +33,9 @@ public final class CountDownLatch {
         this.key = key;
     }
 
+    /** Returns the named latch, without contacting the cluster. */
     public static CountDownLatch of(KvClient db, String name) {
-        return new CountDownLatch(db, Bytes.of(Line.checkedName(name) + "/count"));
+        return new CountDownLatch(db, Bytes.of(WaitQueue.checkedName(name) + "/count"));
     }
 
     /** Creates the latch with this count unless it exists, and returns whether it was created. */
@@ -73,16 +74,16 @@ public final class CountDownLatch {
 
     /** Waits until the latch exists and its count is zero. */
     public void await() throws InterruptedException {
-        await(Patience.endless());
+        await(Deadline.endless());
     }
 
     /** Like {@link #await()}, with a timeout. Returns whether the count reached zero. */
     public boolean await(Duration timeout) throws InterruptedException {
-        return await(Patience.of(timeout));
+        return await(Deadline.of(timeout));
     }
 
-    private boolean await(Patience deadline) throws InterruptedException {
-        Watching watching = new Watching(db, KeyRange.key(key), "latch " + key, event -> true, () -> true);
+    private boolean await(Deadline deadline) throws InterruptedException {
+        RangeCondition watching = new RangeCondition(db, KeyRange.key(key), "latch " + key, event -> true, () -> true);
         return watching.until(
                         now -> now.entries().stream()
                                 .filter(entry -> number(entry) == 0)

@@ -36,8 +36,8 @@ public final class DoubleBarrier {
     private final KvClient db;
     private final String name;
     private final int members;
-    private final Line line;
-    private final AtomicReference<@Nullable Place> inside = new AtomicReference<>();
+    private final WaitQueue queue;
+    private final AtomicReference<@Nullable Waiter> inside = new AtomicReference<>();
     /** Set from the start of entering until leaving. Entering twice would count as two participants. */
     private final AtomicBoolean taken = new AtomicBoolean();
 
@@ -48,7 +48,7 @@ public final class DoubleBarrier {
         this.db = db;
         this.name = name;
         this.members = members;
-        this.line = Line.of(db, ttl, Line.checkedName(name) + "/m/");
+        this.queue = WaitQueue.of(db, ttl, WaitQueue.checkedName(name) + "/m/");
     }
 
     /**
@@ -61,7 +61,7 @@ public final class DoubleBarrier {
 
     /** Joins the barrier and waits until all participants are present. */
     public void enter() throws InterruptedException {
-        enter(Patience.endless());
+        enter(Deadline.endless());
     }
 
     /**
@@ -69,18 +69,18 @@ public final class DoubleBarrier {
      * method returns false.
      */
     public boolean enter(Duration timeout) throws InterruptedException {
-        return enter(Patience.of(timeout));
+        return enter(Deadline.of(timeout));
     }
 
-    private boolean enter(Patience deadline) throws InterruptedException {
+    private boolean enter(Deadline deadline) throws InterruptedException {
         if (!taken.compareAndSet(false, true)) {
             throw new IllegalStateException("this participant of '" + name + "' is inside already, or is entering");
         }
-        Line.Wait untilTogether = place ->
-                watching(name + "/", place).until(this::together, deadline).isPresent();
-        Optional<Place> entered = Optional.empty();
+        WaitQueue.Wait untilTogether = waiter ->
+                watching(name + "/", waiter).until(this::together, deadline).isPresent();
+        Optional<Waiter> entered = Optional.empty();
         try {
-            entered = line.joinAndWait(untilTogether, Bytes.of(db.identity()), deadline);
+            entered = queue.joinAndWait(untilTogether, Bytes.of(db.identity()), deadline);
             entered.ifPresent(inside::set);
         } finally {
             taken.set(entered.isPresent());
@@ -88,9 +88,13 @@ public final class DoubleBarrier {
         return entered.isPresent();
     }
 
-    private Watching watching(String prefix, @Nullable Place place) {
-        return new Watching(
-                db, KeyRange.prefix(prefix), "barrier " + name, event -> true, () -> place == null || place.isAlive());
+    private RangeCondition watching(String prefix, @Nullable Waiter waiter) {
+        return new RangeCondition(
+                db,
+                KeyRange.prefix(prefix),
+                "barrier " + name,
+                event -> true,
+                () -> waiter == null || waiter.isAlive());
     }
 
     private Optional<Boolean> together(RangeResult now) {
@@ -105,13 +109,13 @@ public final class DoubleBarrier {
     }
 
     private long present(RangeResult now) {
-        return now.entries().stream().filter(line.blockers()::contains).count();
+        return now.entries().stream().filter(queue.blockers()::contains).count();
     }
 
     /** Returns whether this participant has entered, has not left, and has a lease that is guaranteed to be valid. */
     public boolean isInside() {
-        Place place = inside.get();
-        return place != null && place.isAlive();
+        Waiter waiter = inside.get();
+        return waiter != null && waiter.isAlive();
     }
 
     /**
@@ -120,21 +124,21 @@ public final class DoubleBarrier {
      * @throws IllegalStateException if this participant has not entered
      */
     public void leave() throws InterruptedException {
-        leave(Patience.endless());
+        leave(Deadline.endless());
     }
 
     /** Like {@link #leave()}, with a timeout. Returns whether all participants have left. */
     public boolean leave(Duration timeout) throws InterruptedException {
-        return leave(Patience.of(timeout));
+        return leave(Deadline.of(timeout));
     }
 
-    private boolean leave(Patience deadline) throws InterruptedException {
-        Place place = inside.getAndSet(null);
-        if (place == null) {
+    private boolean leave(Deadline deadline) throws InterruptedException {
+        Waiter waiter = inside.getAndSet(null);
+        if (waiter == null) {
             throw new IllegalStateException("this participant of '" + name + "' is not inside");
         }
         taken.set(false);
-        place.close();
+        waiter.close();
         return watching(name + "/m/", null)
                 .until(now -> present(now) == 0 ? Optional.of(true) : Optional.empty(), deadline)
                 .isPresent();

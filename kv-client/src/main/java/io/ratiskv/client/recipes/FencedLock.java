@@ -42,25 +42,25 @@ import java.util.function.Consumer;
  */
 public final class FencedLock {
     private final String name;
-    private final Line line;
+    private final WaitQueue queue;
     private final BooleanSupplier forbidden;
     // Bounded by the number of threads that hold the lock, or have lost it and not yet unlocked it.
     private final Map<Thread, Hold> holds = new ConcurrentHashMap<>();
 
     /** One thread's hold on the lock. */
     private static final class Hold {
-        final Place place;
+        final Waiter waiter;
         int count = 1;
 
-        Hold(Place place) {
-            this.place = place;
+        Hold(Waiter waiter) {
+            this.waiter = waiter;
         }
     }
 
     /** @param forbidden whether the current thread would deadlock by waiting for this lock */
-    FencedLock(String name, Line line, BooleanSupplier forbidden) {
+    FencedLock(String name, WaitQueue queue, BooleanSupplier forbidden) {
         this.name = name;
-        this.line = line;
+        this.queue = queue;
         this.forbidden = forbidden;
     }
 
@@ -71,9 +71,10 @@ public final class FencedLock {
      *     the holder may be cut off. Use several seconds, because any process pause longer than this loses the lock
      */
     public static FencedLock of(KvClient db, String name, Duration ttl) {
-        return new FencedLock(name, Line.of(db, ttl, Line.checkedName(name) + "/q/"), () -> false);
+        return new FencedLock(name, WaitQueue.of(db, ttl, WaitQueue.checkedName(name) + "/q/"), () -> false);
     }
 
+    /** Returns the name of the lock. */
     public String name() {
         return name;
     }
@@ -88,38 +89,38 @@ public final class FencedLock {
      * @throws LockLostException if this thread has lost the lock and has not unlocked it since
      */
     public long lockAndGetFence() throws InterruptedException {
-        return lock(Patience.endless()).orElseThrow();
+        return lock(Deadline.endless()).orElseThrow();
     }
 
     /** Like {@link #lockAndGetFence} if the lock is free. Otherwise returns empty without joining the queue. */
     public OptionalLong tryLock() throws InterruptedException {
-        return lock(Patience.of(Duration.ZERO));
+        return lock(Deadline.of(Duration.ZERO));
     }
 
     /** Like {@link #lockAndGetFence}, but returns empty if the lock is not acquired within the timeout. */
     public OptionalLong tryLock(Duration timeout) throws InterruptedException {
-        return lock(Patience.of(timeout));
+        return lock(Deadline.of(timeout));
     }
 
-    private OptionalLong lock(Patience deadline) throws InterruptedException {
+    private OptionalLong lock(Deadline deadline) throws InterruptedException {
         Thread thread = Thread.currentThread();
         Hold held = holds.get(thread);
         if (held != null) {
-            if (!held.place.isAlive()) {
+            if (!held.waiter.isAlive()) {
                 throw new LockLostException(
-                        name, held.place.revision(), "was lost; unlock it before you lock it again");
+                        name, held.waiter.revision(), "was lost; unlock it before you lock it again");
             }
             held.count++;
-            return OptionalLong.of(held.place.revision());
+            return OptionalLong.of(held.waiter.revision());
         }
         if (forbidden.getAsBoolean()) {
             throw new IllegalMonitorStateException("thread '" + thread.getName() + "' holds the other side of '" + name
                     + "' and would wait for itself");
         }
-        Bytes who = Bytes.of(line.db().identity() + " " + thread.getName());
-        Optional<Place> place = line.enter(who, deadline);
-        place.ifPresent(first -> holds.put(thread, new Hold(first)));
-        return place.isPresent() ? OptionalLong.of(place.get().revision()) : OptionalLong.empty();
+        Bytes who = Bytes.of(queue.db().identity() + " " + thread.getName());
+        Optional<Waiter> waiter = queue.enter(who, deadline);
+        waiter.ifPresent(first -> holds.put(thread, new Hold(first)));
+        return waiter.isPresent() ? OptionalLong.of(waiter.get().revision()) : OptionalLong.empty();
     }
 
     /**
@@ -132,7 +133,7 @@ public final class FencedLock {
         Hold hold = mine();
         if (--hold.count == 0) {
             holds.remove(Thread.currentThread());
-            hold.place.close();
+            hold.waiter.close();
         }
     }
 
@@ -142,7 +143,7 @@ public final class FencedLock {
      */
     public boolean isHeld() {
         Hold hold = holds.get(Thread.currentThread());
-        return hold != null && hold.place.isAlive();
+        return hold != null && hold.waiter.isAlive();
     }
 
     /**
@@ -151,7 +152,7 @@ public final class FencedLock {
      */
     public Duration remaining() {
         Hold hold = holds.get(Thread.currentThread());
-        return hold == null ? Duration.ZERO : hold.place.lease().remaining();
+        return hold == null ? Duration.ZERO : hold.waiter.lease().remaining();
     }
 
     /**
@@ -160,12 +161,12 @@ public final class FencedLock {
      * @throws IllegalMonitorStateException if the current thread does not hold the lock
      */
     public Fence fence() {
-        return Fence.of(mine().place.revision());
+        return Fence.of(mine().waiter.revision());
     }
 
     /** Like {@link #fence()}, but only for the protected range that starts with {@code range}. */
     public Fence fence(String range) {
-        return Fence.of(range, mine().place.revision());
+        return Fence.of(range, mine().waiter.revision());
     }
 
     /**
@@ -174,7 +175,7 @@ public final class FencedLock {
      * @throws IllegalMonitorStateException if the current thread does not hold the lock
      */
     public void onState(Consumer<Lease.State> listener) {
-        mine().place.lease().onState(listener);
+        mine().waiter.lease().onState(listener);
     }
 
     /**
@@ -188,7 +189,7 @@ public final class FencedLock {
     public <T> T whileHeld(HeldTask<T> task) throws Exception {
         lockAndGetFence();
         try {
-            return Guard.run(name, mine().place, task);
+            return TaskGuard.run(name, mine().waiter, task);
         } finally {
             unlock();
         }

@@ -15,10 +15,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the table of a {@link JdbcInbox} or {@link JdbcFence}, and verifies its definition on MySQL and MariaDB. There, a table
- * with the default column types treats different keys as equal without reporting an error.
+ * Names the table of a {@link JdbcInbox} or {@link JdbcFence}, and verifies its definition on MySQL and MariaDB. There,
+ * a table with the default column types treats different keys as equal without reporting an error.
  *
- * <p>The table is verified at its first use in each database, because a migration tool may have created it. Thread-safe.
+ * <p>The table is verified at its first use in each database, because a migration tool may have created it.
+ * Thread-safe.
  */
 final class JdbcTable {
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*(\\.[A-Za-z_][A-Za-z0-9_]*)?");
@@ -85,8 +86,8 @@ final class JdbcTable {
     }
 
     /**
-     * Avoids {@code information_schema} and {@code SHOW COLUMNS}. On MySQL they start the snapshot of the caller's transaction,
-     * which would then not see the changes of a transaction that it waits for at the key's row.
+     * Avoids {@code information_schema} and {@code SHOW COLUMNS}. On MySQL they start the snapshot of the caller's
+     * transaction, which would then not see the changes of a transaction that it waits for at the key's row.
      */
     private void verifyOnMysql(Statement statement) throws SQLException {
         String definition = value(statement, "SHOW CREATE TABLE " + name, 2);

@@ -28,16 +28,16 @@ import java.util.Optional;
  */
 public final class LeaderElection {
     private final String name;
-    private final Line line;
+    private final WaitQueue queue;
 
-    private LeaderElection(String name, Line line) {
+    private LeaderElection(String name, WaitQueue queue) {
         this.name = name;
-        this.line = line;
+        this.queue = queue;
     }
 
     /** Returns the named election, without contacting the cluster. For {@code ttl} see {@link FencedLock#of}. */
     public static LeaderElection of(KvClient db, String name, Duration ttl) {
-        return new LeaderElection(name, Line.of(db, ttl, Line.checkedName(name) + "/c/"));
+        return new LeaderElection(name, WaitQueue.of(db, ttl, WaitQueue.checkedName(name) + "/c/"));
     }
 
     /** Joins the election and waits until this candidate is the leader. */
@@ -45,8 +45,9 @@ public final class LeaderElection {
         return campaign(Bytes.of(proposal));
     }
 
+    /** See {@link #campaign(String)}. */
     public Leadership campaign(Bytes proposal) throws InterruptedException {
-        return new Leadership(name, line.enter(proposal, Patience.endless()).orElseThrow());
+        return new Leadership(name, queue.enter(proposal, Deadline.endless()).orElseThrow());
     }
 
     /**
@@ -54,12 +55,12 @@ public final class LeaderElection {
      * method returns empty.
      */
     public Optional<Leadership> campaign(Bytes proposal, Duration timeout) throws InterruptedException {
-        return line.enter(proposal, Patience.of(timeout)).map(place -> new Leadership(name, place));
+        return queue.enter(proposal, Deadline.of(timeout)).map(waiter -> new Leadership(name, waiter));
     }
 
     /** Returns the current leader, or empty if there is none. The read is linearizable. */
     public Optional<Leader> leader() {
-        return line.blockers().first(line.db()).map(LeaderElection::leader);
+        return queue.blockers().first(queue.db()).map(LeaderElection::leader);
     }
 
     /**
@@ -67,12 +68,12 @@ public final class LeaderElection {
      * the handle.
      */
     public WatchHandle observe(Observer<Optional<Leader>> observer) {
-        return Mirror.open(line.db(), line.blockers().range(), "election " + name, this::first, observer);
+        return RangeMirror.open(queue.db(), queue.blockers().range(), "election " + name, this::first, observer);
     }
 
     private Optional<Leader> first(Collection<KeyValue> candidates) {
         return candidates.stream()
-                .filter(line.blockers()::contains)
+                .filter(queue.blockers()::contains)
                 .min(Comparator.comparingLong(KeyValue::createRevision))
                 .map(LeaderElection::leader);
     }

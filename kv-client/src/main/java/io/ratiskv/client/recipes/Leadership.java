@@ -8,31 +8,31 @@ import java.util.function.Consumer;
 /** The leadership of an elected candidate, which lasts until it resigns or loses its lease. Thread-safe. */
 public final class Leadership implements AutoCloseable {
     private final String name;
-    private final Place place;
+    private final Waiter waiter;
 
-    Leadership(String name, Place place) {
+    Leadership(String name, Waiter waiter) {
         this.name = name;
-        this.place = place;
+        this.waiter = waiter;
     }
 
     /** Returns the fencing token, which is greater than that of every earlier leader. */
     public long token() {
-        return place.revision();
+        return waiter.revision();
     }
 
     /** Returns the fence to send with writes to protected ranges. */
     public Fence fence() {
-        return Fence.of(place.revision());
+        return Fence.of(waiter.revision());
     }
 
     /** Returns whether this candidate is guaranteed to be the leader. Once false, it stays false. */
     public boolean isLeader() {
-        return place.isAlive();
+        return waiter.isAlive();
     }
 
     /** Returns how long the leadership is guaranteed to last even if the store stops responding. */
     public Duration remaining() {
-        return place.lease().remaining();
+        return waiter.lease().remaining();
     }
 
     /**
@@ -40,17 +40,17 @@ public final class Leadership implements AutoCloseable {
      * is at risk.
      */
     public void onState(Consumer<Lease.State> listener) {
-        place.lease().onState(listener);
+        waiter.lease().onState(listener);
     }
 
     /** Runs {@code task} on this thread like {@link FencedLock#whileHeld}, but does not resign afterwards. */
     public <T> T whileLeading(HeldTask<T> task) throws Exception {
-        return Guard.run(name, place, task);
+        return TaskGuard.run(name, waiter, task);
     }
 
     /** Ends the leadership, so that the next candidate becomes leader. */
     public void resign() {
-        place.close();
+        waiter.close();
     }
 
     /** Calls {@link #resign}. */

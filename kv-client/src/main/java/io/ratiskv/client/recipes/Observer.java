@@ -11,6 +11,7 @@ import java.util.Optional;
  */
 @FunctionalInterface
 public interface Observer<T> {
+    /** Receives the current state. */
     void told(T state);
 
     /**

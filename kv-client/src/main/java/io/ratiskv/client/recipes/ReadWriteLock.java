@@ -25,10 +25,11 @@ public final class ReadWriteLock {
     private final FencedLock write;
 
     private ReadWriteLock(KvClient db, String name, Duration ttl) {
-        String all = Line.checkedName(name) + "/rw/";
-        Members writers = Members.of(all + "w/");
-        this.read = new FencedLock(name, new Line(db, ttl, all + "r/", writers), this::writes);
-        this.write = new FencedLock(name, new Line(db, ttl, all + "w/", Members.of(all, "r/", "w/")), this::reads);
+        String all = WaitQueue.checkedName(name) + "/rw/";
+        Participants writers = Participants.of(all + "w/");
+        this.read = new FencedLock(name, new WaitQueue(db, ttl, all + "r/", writers), this::writes);
+        this.write =
+                new FencedLock(name, new WaitQueue(db, ttl, all + "w/", Participants.of(all, "r/", "w/")), this::reads);
     }
 
     /** Returns the named lock, without contacting the cluster. For {@code ttl} see {@link FencedLock#of}. */
@@ -44,10 +45,12 @@ public final class ReadWriteLock {
         return read.isMine();
     }
 
+    /** Returns the shared lock, for readers. */
     public FencedLock readLock() {
         return read;
     }
 
+    /** Returns the exclusive lock, for writers. */
     public FencedLock writeLock() {
         return write;
     }

@@ -34,13 +34,13 @@ public final class Semaphore {
     private static final System.Logger LOG = System.getLogger(Semaphore.class.getPackageName());
 
     private final String name;
-    private final Line line;
+    private final WaitQueue queue;
     private final Bytes total;
     private final AtomicBoolean warned = new AtomicBoolean();
 
     private Semaphore(KvClient db, String name, Duration ttl) {
         this.name = name;
-        this.line = Line.of(db, ttl, Line.checkedName(name) + "/q/");
+        this.queue = WaitQueue.of(db, ttl, WaitQueue.checkedName(name) + "/q/");
         this.total = Bytes.of(name + "/permits");
     }
 
@@ -51,7 +51,7 @@ public final class Semaphore {
 
     /** Sets the number of permits unless it is already set, and returns the number in effect. */
     public int init(int permits) {
-        return line.db()
+        return queue.db()
                 .putIfAbsent(total, number(permits))
                 .current()
                 .map(Semaphore::number)
@@ -60,12 +60,12 @@ public final class Semaphore {
 
     /** Changes the number of permits. Permits that are held stay held. */
     public void set(int permits) {
-        line.db().put(total, number(permits));
+        queue.db().put(total, number(permits));
     }
 
     /** Returns the total number of permits, including those that are held; 0 if it was never set. */
     public int permits() {
-        return line.db().range(Range.key(total).consistency(Consistency.LINEARIZABLE)).entries().stream()
+        return queue.db().range(Range.key(total).consistency(Consistency.LINEARIZABLE)).entries().stream()
                 .findFirst()
                 .map(Semaphore::number)
                 .orElse(0);
@@ -81,23 +81,23 @@ public final class Semaphore {
      * never called, the method logs a warning and waits until the number is raised.
      */
     public Permit acquire(int permits) throws InterruptedException {
-        return acquire(permits, Patience.endless()).orElseThrow();
+        return acquire(permits, Deadline.endless()).orElseThrow();
     }
 
     /** Like {@link #acquire(int)}, but returns empty if the permits are not acquired within the timeout. */
     public Optional<Permit> tryAcquire(int permits, Duration timeout) throws InterruptedException {
-        return acquire(permits, Patience.of(timeout));
+        return acquire(permits, Deadline.of(timeout));
     }
 
-    private Optional<Permit> acquire(int permits, Patience deadline) throws InterruptedException {
+    private Optional<Permit> acquire(int permits, Deadline deadline) throws InterruptedException {
         if (permits < 1) {
             throw new InvalidArgumentException("permits", "must be positive, is " + permits);
         }
-        Line.Wait untilItFits = place -> new Watching(
-                        line.db(), KeyRange.prefix(name + "/"), "semaphore " + name, this::frees, place::isAlive)
-                .until(now -> fits(now, place.revision(), permits), deadline)
+        WaitQueue.Wait untilItFits = waiter -> new RangeCondition(
+                        queue.db(), KeyRange.prefix(name + "/"), "semaphore " + name, this::frees, waiter::isAlive)
+                .until(now -> fits(now, waiter.revision(), permits), deadline)
                 .isPresent();
-        return line.joinAndWait(untilItFits, number(permits), deadline).map(place -> new Permit(place, permits));
+        return queue.joinAndWait(untilItFits, number(permits), deadline).map(waiter -> new Permit(waiter, permits));
     }
 
     /** Only a departure or a change to the total can free permits; an arrival cannot. */
@@ -112,7 +112,7 @@ public final class Semaphore {
         for (KeyValue entry : now.entries()) {
             if (entry.key().equals(total)) {
                 all = number(entry);
-            } else if (entry.createRevision() <= revision && line.blockers().contains(entry)) {
+            } else if (entry.createRevision() <= revision && queue.blockers().contains(entry)) {
                 wanted += number(entry);
             }
         }

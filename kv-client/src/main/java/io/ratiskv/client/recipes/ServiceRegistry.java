@@ -49,7 +49,7 @@ public final class ServiceRegistry {
      * @param ttl how long a crashed instance stays listed
      */
     public static ServiceRegistry of(KvClient db, String name, Duration ttl) {
-        return new ServiceRegistry(db, Line.checkedName(name), ttl);
+        return new ServiceRegistry(db, WaitQueue.checkedName(name), ttl);
     }
 
     /** Registers an instance. Close the returned registration to remove it. */
@@ -57,8 +57,9 @@ public final class ServiceRegistry {
         return register(service, id, Bytes.of(payload));
     }
 
+    /** See {@link #register(String, String, String)}. */
     public Registration register(String service, String id, Bytes payload) {
-        return Registration.open(db, Bytes.of(prefix(service) + Line.checkedName(id)), ttl, payload);
+        return Registration.open(db, Bytes.of(prefix(service) + WaitQueue.checkedName(id)), ttl, payload);
     }
 
     /** Returns the current instances of a service, sorted by id. */
@@ -74,7 +75,7 @@ public final class ServiceRegistry {
      * handle.
      */
     public WatchHandle subscribe(String service, Observer<List<ServiceInstance>> observer) {
-        return Mirror.open(
+        return RangeMirror.open(
                 db,
                 KeyRange.prefix(prefix(service)),
                 "service " + service,
@@ -86,7 +87,7 @@ public final class ServiceRegistry {
         if (service.contains("/")) {
             throw new InvalidArgumentException("service", "must not contain '/', is '" + service + "'");
         }
-        return name + "/" + Line.checkedName(service) + "/";
+        return name + "/" + WaitQueue.checkedName(service) + "/";
     }
 
     private List<ServiceInstance> instances(String service, Collection<KeyValue> entries) {

@@ -8,7 +8,9 @@ import java.sql.SQLException;
 /** The databases for which {@link JdbcInbox} and {@link JdbcFence} use different SQL. */
 enum SqlDialect {
     POSTGRESQL,
-    /** MySQL and MariaDB. Their collations ignore case, accents or trailing spaces, so keys are stored as UTF-8 bytes. */
+    /**
+     * MySQL and MariaDB. Their collations ignore case, accents or trailing spaces, so keys are stored as UTF-8 bytes.
+     */
     MYSQL,
     STANDARD;
 

@@ -15,6 +15,7 @@ public final class StaleFenceException extends RuntimeException {
         this.newest = newest;
     }
 
+    /** Returns the name of the resource. */
     public String resource() {
         return resource;
     }

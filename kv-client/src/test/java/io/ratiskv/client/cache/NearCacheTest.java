@@ -37,7 +37,7 @@ import net.jqwik.api.ShrinkingMode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The cache's model, line by line. */
+/** Each documented guarantee of the cache. */
 class NearCacheTest {
     private static final Duration LONG = Duration.ofMinutes(10);
 
@@ -117,7 +117,7 @@ class NearCacheTest {
         }
     }
 
-    /** The classic fault: the answer was read before the change, and arrives after the cache has applied the change. */
+    /** The classic race: the result was read before the change, and arrives after the cache has applied the change. */
     @Test
     void an_answer_that_was_overtaken_by_a_change_is_not_kept() throws Exception {
         writer.put("k1", "old");
@@ -130,7 +130,7 @@ class NearCacheTest {
             member.script(request -> Action.SERVE);
             awaitRevision(cache, writer.put("k1", "new").revision());
             overtaken.countDown();
-            // Asked for before the change, so it may well be answered.
+            // The read started before the change, so it may return the old value.
             assertThat(text(loading.get())).contains("old");
 
             assertThat(text(cache.get("k1"))).contains("new");
@@ -357,7 +357,7 @@ class NearCacheTest {
         assertThatThrownBy(() -> cache.get("k1")).isInstanceOf(KvException.class);
     }
 
-    /** Writers count upwards, and delete now and then; nobody may ever see a key's count go down. */
+    /** Writers increment counters and sometimes delete them. No reader may ever see a count decrease. */
     @Property(tries = 5, shrinking = ShrinkingMode.OFF)
     void no_key_ever_goes_back_whatever_happens_to_the_watch(@ForAll long seed) {
         Random random = new Random(seed);

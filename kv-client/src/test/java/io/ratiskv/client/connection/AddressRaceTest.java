@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** A host name with several addresses, of which only some answer. */
+/** A host name with several addresses, of which only some respond. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "others have one loopback address, not a range of them")
 class AddressRaceTest {
-    /** Whoever waits for one that is silent waits longer than its call may take. */
+    /** Waiting for an unresponsive address would exceed the deadline of the call. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     private final FakeStore store = new FakeStore();
@@ -35,7 +35,7 @@ class AddressRaceTest {
         try (FakeMember member = FakeMember.start(store, loopback(4), 0);
                 SilentHost hangs = SilentHost.start(loopback(2), member.port());
                 SilentHost gone = SilentHost.dropping(loopback(3), member.port())) {
-            // The order is drawn anew each time.
+            // The order is random each time.
             for (int i = 0; i < 5; i++) {
                 assertThat(ask(member.port(), CONNECT_TIMEOUT.minusSeconds(1), loopback(2), loopback(3), loopback(4))
                                 .entries())
@@ -59,7 +59,8 @@ class AddressRaceTest {
 
     @Test
     void when_a_member_falls_silent_the_next_address_is_asked() {
-        // Whoever waits out the three seconds of a host with one address fails every time, a busy machine now and then.
+        // A client that waited the three seconds of a single-address host would fail every time; a busy machine fails
+        // only occasionally.
         await().atMost(Duration.ofSeconds(40))
                 .pollInSameThread()
                 .ignoreExceptionsMatching(failure -> failure.getCause() instanceof UnavailableException)

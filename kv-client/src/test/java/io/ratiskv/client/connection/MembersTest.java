@@ -19,7 +19,7 @@ class MembersTest {
     private static final Endpoint THREE = Endpoint.parse("three.example:7101");
 
     private final List<Runnable> lookUps = new ArrayList<>();
-    // Names are looked up for ever: whoever is dialled stays silent until the test closes the connection.
+    // Lookups never finish, so a dialed endpoint stays silent until the test closes the connection.
     private final Dialer dialer = new Dialer(
             new EmbeddedChannel().eventLoop(),
             lookUps::add,

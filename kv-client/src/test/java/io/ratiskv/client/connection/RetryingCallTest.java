@@ -23,7 +23,7 @@ class RetryingCallTest {
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final EventLoop loop = channel.eventLoop();
-    // Names are looked up for ever: whoever is dialled stays silent until the test closes the connection.
+    // Lookups never finish, so a dialed endpoint stays silent until the test closes the connection.
     private final Dialer dialer = new Dialer(
             loop, lookUp -> {}, InetAddress::getAllByName, Hello.getDefaultInstance(), Duration.ofMinutes(1), null);
     private final Members members = new Members(List.of(ONE, TWO), dialer);
@@ -93,7 +93,7 @@ class RetryingCallTest {
 
     private RetryingCall call(Network network, long deadlineNanos) {
         return new RetryingCall(
-                network, Request.getDefaultInstance(), Route.LEADER, deadlineNanos, () -> null, new AnswerSink() {
+                network, Request.getDefaultInstance(), Route.LEADER, deadlineNanos, () -> null, new ResponseSink() {
                     @Override
                     public void answered(List<Response> frames) {
                         throw new AssertionError("nobody can have answered: " + frames);

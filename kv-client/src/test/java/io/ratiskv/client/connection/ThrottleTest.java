@@ -106,7 +106,7 @@ class ThrottleTest {
         return through;
     }
 
-    /** Steps in each of which so many are wanted, and members take so many at most; answers how many were sent. */
+    /** Runs steps with a given demand and member capacity, and returns how many calls were sent. */
     private int sent(int steps, int wanted, int takenMax) {
         int total = 0;
         for (int i = 0; i < steps; i++) {

@@ -17,7 +17,7 @@ final class TlsFailureTest {
     private final TlsFailure refused =
             TlsFailure.of(new SSLHandshakeException("Received fatal alert: certificate_unknown"));
 
-    /** Which is not for good: watches go on once the files are replaced. */
+    /** The failure is not permanent: watches resume once the files are replaced. */
     @Test
     void a_client_is_told_that_its_own_certificate_has_ended() {
         Certificate ended = USERS.issue(TestCertificates.ecKeys(), "CN=ann", false, Duration.ofDays(-1))

@@ -19,7 +19,7 @@ class WatchAssemblerTest {
     private final WatchAssembler assembler = assembler(Watch.prefix("k"));
 
     private static WatchAssembler assembler(Watch watch) {
-        WatchAssembler assembler = new WatchAssembler(watch, new KeyTracking(3), new SharedEvents());
+        WatchAssembler assembler = new WatchAssembler(watch, new DeliveredKeys(3), new SharedEvents());
         assembler.items(frame(Kind.CREATED, 10).build());
         return assembler;
     }

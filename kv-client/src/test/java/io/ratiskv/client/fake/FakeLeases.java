@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Leases and protected ranges as far as their requests go: time stands still, keys do not hang on them. */
+/** Serves the requests for leases and protected ranges. Time stands still, and no keys are attached. */
 public final class FakeLeases {
     /** Entries of a page of the list. */
     public static final int PAGE = 2;
@@ -63,7 +63,7 @@ public final class FakeLeases {
         ttls.remove(id);
     }
 
-    /** From now on grants have no number, and requests must not name one: as members answer that are older. */
+    /** Behaves like an older member: grants have no number, and requests must not contain one. */
     public synchronized void numberNoGrants() {
         numbersGrants = false;
     }

@@ -35,7 +35,7 @@ import javax.net.ssl.SSLSocket;
 public final class FakeMember implements AutoCloseable {
     /** What to do with a request. */
     public interface Action {
-        /** Serve it and answer. */
+        /** Serves the request and responds. */
         Action SERVE = (member, request, out) -> {
             if (request.hasTake()) {
                 start(() -> member.take(request, out), "fake-take");
@@ -49,11 +49,11 @@ public final class FakeMember implements AutoCloseable {
                 member.answer(out, request, member.store.serve(request));
             }
         };
-        /** Serve it; the answer is lost. */
+        /** Serves the request and loses the response. */
         Action LOSE_ANSWER = (member, request, out) -> member.store.serve(request);
         /** The request is lost. */
         Action LOSE_REQUEST = (member, request, out) -> {};
-        /** The network delivers it twice, and so the answer. */
+        /** The network duplicates the request, and so the response. */
         Action TWICE = (member, request, out) -> {
             SERVE.run(member, request, out);
             SERVE.run(member, request, out);
@@ -62,12 +62,12 @@ public final class FakeMember implements AutoCloseable {
         Action BREAK = (member, request, out) -> {
             throw new IOException("told to break");
         };
-        /** It is served, and the connection breaks before the answer. */
+        /** Serves the request, and breaks the connection before the response. */
         Action SERVE_AND_BREAK = (member, request, out) -> {
             member.store.serve(request);
             throw new IOException("told to break");
         };
-        /** Half an answer, then the end. */
+        /** Sends half of the response and closes the connection. */
         Action TEAR = (member, request, out) -> {
             out.writeInt(1_000);
             out.write(new byte[10]);
@@ -313,12 +313,12 @@ public final class FakeMember implements AutoCloseable {
         try {
             answer(out, request, store.take(request));
         } catch (IOException | InterruptedException over) {
-            // The connection is gone; whoever asked asks elsewhere.
+            // The connection is gone, and the client retries elsewhere.
             return;
         }
     }
 
-    /** What the store answers. */
+    /** Returns the store's response. */
     public Response serve(Request request) {
         return store.serve(request);
     }

@@ -26,8 +26,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Queues as far as their requests go: first in, first out, without groups, times and dead letters. A message that failed comes again
- * at once. Guarded by the store.
+ * Serves the requests for queues: first in, first out, without groups, times or dead letters. A failed message is
+ * redelivered immediately. Guarded by the store.
  */
 public final class FakeQueues {
     private static final long HANDLER_MILLIS_DEFAULT = 600_000;

@@ -35,7 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/** The state that fake members share: every revision in full, for it never grows large. */
+/** The state that fake members share. It keeps a full copy of every revision, because it stays small. */
 public final class FakeStore {
     private static final ByteString TO_THE_LAST = ByteString.copyFrom(new byte[] {0});
 
@@ -113,10 +113,10 @@ public final class FakeStore {
         return events;
     }
 
-    /** Answers the request as a leader would. */
+    /** Serves the request as a leader would. */
     public synchronized Response serve(Request request) {
         try {
-            // Whoever watches.
+            // Wakes the watches.
             notifyAll();
             if (request.hasWriteId()) {
                 return sessions.once(request.getWriteId(), () -> caught(request));
@@ -127,7 +127,7 @@ public final class FakeStore {
         }
     }
 
-    /** Answers as soon as the consumer has got or lost something, or at the deadline. */
+    /** Responds as soon as the consumer has gained or lost a delivery, or at the deadline. */
     synchronized Response take(Request request) throws InterruptedException {
         long endNanos = System.nanoTime()
                 + TimeUnit.MILLISECONDS.toNanos(request.getTake().getWaitMs());

@@ -29,7 +29,7 @@ public final class FakeWatches {
         STALL
     }
 
-    /** Lets nobody pass while the member is paused. */
+    /** Blocks while the member is paused. */
     interface Pause {
         void await() throws InterruptedException;
     }
@@ -106,7 +106,7 @@ public final class FakeWatches {
                 .build();
     }
 
-    /** No more fit into an answer. */
+    /** No more fit into a response. */
     public void listedMax(int max) {
         listedMax = max;
     }

@@ -8,7 +8,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A host that never answers: connections are accepted, by the system, and nothing is read. */
+/** A host that never responds: the operating system accepts connections, and nothing reads from them. */
 public final class SilentHost implements AutoCloseable {
     private final ServerSocket socket;
     private final List<Socket> fill = new ArrayList<>();
@@ -26,7 +26,7 @@ public final class SilentHost implements AutoCloseable {
         return start(address, port, 100);
     }
 
-    /** As a host that is gone: packets to it are dropped, for Linux does so while nobody takes the connections that wait. */
+    /** Behaves like a host that is gone. Linux drops packets while the backlog of connections is full. */
     public static SilentHost dropping(InetAddress address, int port) {
         SilentHost host = start(address, port, 1);
         try {

@@ -83,7 +83,7 @@ class HeldTaskTest {
                     return "not cancelled";
                 });
             } catch (LockLostException innerIsLost) {
-                // Tidies up, and would go on for long.
+                // Cleans up, and would continue for a long time.
                 Thread.sleep(Duration.ofMinutes(1).toMillis());
             }
             return "not cancelled";

@@ -105,7 +105,7 @@ class JdbcInboxTest {
             execute(tx, "UPDATE stock SET left_over = left_over - 1");
             assertThat(other).isNotDone();
             tx.commit();
-            // Refused if it has waited for the row; answered false if it has looked after the commit.
+            // It fails if it waited for the row, and returns false if it read after the commit.
             assertThat(other.handle((isNew, refusal) -> refusal == null ? isNew : !isOfTheDatabase(refusal))
                             .join())
                     .isFalse();
@@ -150,7 +150,7 @@ class JdbcInboxTest {
         assertThat(inbox.forgetSteps(keepsItOpen, Duration.ofDays(366))).isEqualTo(1);
     }
 
-    /** One call of a step in a transaction of its own: what it does or answers, or why it is refused. */
+    /** Makes one call for a step in its own transaction, and returns its effect, result or rejection. */
     private String call(String kind, String key) throws SQLException {
         try (Connection tx = transaction()) {
             StringBuilder ran = new StringBuilder();

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Recipes ask for the newest state, also of a client whose reads are local by default: a lock that is looked up at a
- * member that lags behind is held by two.
+ * Recipes use linearizable reads even if the client's default is local. Reading a lock from a lagging member would give
+ * it two holders.
  */
 class LinearizableRecipesTest {
     private static final Duration TTL = Duration.ofSeconds(10);

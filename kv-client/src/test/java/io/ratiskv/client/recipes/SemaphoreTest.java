@@ -71,7 +71,7 @@ class SemaphoreTest {
         assertThat(waiting.join().isHeld()).isTrue();
     }
 
-    /** Perhaps nobody was meant to set the number but those who wait. */
+    /** The waiters may be the only ones that could set the number. */
     @Test
     void whoever_waits_for_more_than_there_are_leaves_one_warning() throws Exception {
         List<String> warnings = new CopyOnWriteArrayList<>();

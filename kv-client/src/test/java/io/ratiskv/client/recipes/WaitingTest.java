@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 
-/** Those who wait for their turn: when they are interrupted, and when the store is away. */
+/** Waiters that are interrupted, or whose store is unreachable. */
 class WaitingTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration LONG = Duration.ofMinutes(1);
@@ -58,7 +58,7 @@ class WaitingTest {
                 .max()
                 .orElseThrow();
         bob.cut(true);
-        // It looks again now, and nobody answers.
+        // It reads again now, and gets no response.
         alices.unlock();
         await().until(() -> db.openWatches().isEmpty());
         await().pollDelay(Duration.ofMillis(250)).until(() -> !waiting.isDone());

@@ -12,7 +12,8 @@ import java.util.concurrent.ExecutionException;
 
 /**
  * Runs an asynchronous handler and waits for its stage on the worker's thread, so that commits, conflicts, timeouts and
- * traces follow the same rules as for a blocking handler. The wait ends with the interrupt of a delivery that timed out.
+ * traces follow the same rules as for a blocking handler. The wait ends with the interrupt of a delivery that timed
+ * out.
  */
 public final class AwaitingHandler implements MessageHandler {
     private final AsyncMessageHandler handler;

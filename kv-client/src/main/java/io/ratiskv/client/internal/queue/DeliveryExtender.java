@@ -124,8 +124,9 @@ final class DeliveryExtender {
     }
 
     /**
-     * Finds the handler time for older members, which do not send it with their deliveries. It peeks at a message that has
-     * been held since the last check, because reading the queue's settings needs a permission that a consumer may lack.
+     * Finds the handler time for older members, which do not send it with their deliveries. It peeks at a message that
+     * has been held since the last check, because reading the queue's settings needs a permission that a consumer may
+     * lack.
      */
     void lookUpHandlerTime(long nowNanos) {
         HeldMessage oldest;

@@ -15,13 +15,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deliveries that a consumer holds, as far as this client knows, bounded by its prefetch. The application takes them
- * in the order of their tokens, because the members regard the oldest ones as running.
+ * The deliveries that a consumer holds, as far as this client knows, bounded by its prefetch. The application takes
+ * them in the order of their tokens, because the members regard the oldest ones as running.
  *
  * <p>Not thread-safe.
  */
 final class HeldMessages {
-    /** The consumer asks for no more while this much, and a whole batch, is waiting. One response has 2 MiB, or one message. */
+    /**
+     * The consumer asks for no more while this much, and a whole batch, is waiting. One response has 2 MiB, or one
+     * message.
+     */
     private static final long WAITING_BYTES_MAX = 4 << 20;
 
     private final int batchSize;

@@ -383,7 +383,9 @@ final class OpenConsumer {
                 : Math.min(QueueBounds.PREFETCH_MAX, ConsumerSettings.capacity(consume) + held.returnedEarly());
     }
 
-    /** Called under the lock, so that no later registration overtakes it. Returns what remains to do without the lock. */
+    /**
+     * Called under the lock, so that no later registration overtakes it. Returns what remains to do without the lock.
+     */
     private Runnable unregister() {
         Call<Taken> unwanted = asking;
         changes.leave(id, consume.queue());

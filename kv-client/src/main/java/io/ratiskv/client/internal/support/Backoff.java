@@ -13,7 +13,9 @@ public record Backoff(Duration first, Duration max) {
         return Duration.ofNanos(ceilingNanos(retry));
     }
 
-    /** Returns a random delay in the upper half of {@link #delay}, so that clients do not all retry at the same time. */
+    /**
+     * Returns a random delay in the upper half of {@link #delay}, so that clients do not all retry at the same time.
+     */
     public long equalJitterNanos(int retry, RandomGenerator random) {
         long ceiling = ceilingNanos(retry);
         return random.nextLong(ceiling / 2, ceiling);

@@ -30,7 +30,7 @@ class LeaseKeeperTest {
     private final LeaseKeeper keeper = new LeaseKeeper(world, () -> world.nanos, new SplittableRandom(7));
     private final List<Lease.State> states = new ArrayList<>();
 
-    /** A clock, timers, and requests that the test answers. */
+    /** A clock, timers, and requests that the test responds to. */
     private static final class ManualWorld implements LeaseKeeper.World {
         record Timer(long atNanos, Runnable task) {}
 
@@ -135,11 +135,11 @@ class LeaseKeeperTest {
     void its_time_counts_from_when_the_answered_request_was_sent() {
         Lease lease = granted(1);
         world.pass(Duration.ofSeconds(1));
-        // Sent by now; the answer takes 1.3 s.
+        // Sent by now; the response takes 1.3 s.
         world.pass(Duration.ofMillis(1_300));
         world.answerLast();
         assertThat(lease.remaining()).isBetween(Duration.ofMillis(1_590), Duration.ofMillis(1_700));
-        // And so it is due again at once.
+        // So it is due again immediately.
         world.pass(Duration.ofMillis(2));
         assertThat(world.asked).hasSize(2);
     }
@@ -158,7 +158,7 @@ class LeaseKeeperTest {
         Lease lease = granted(1);
         world.pass(Duration.ofSeconds(2));
         world.stall(Duration.ofSeconds(1));
-        // Asked for 2 s ago, answered, and read too late: by the store's clock it is valid for another second.
+        // Sent 2 s ago, and the response was read too late: by the store's clock the lease is valid for another second.
         world.answerLast();
         assertThat(lease.state()).isEqualTo(LOST);
         world.pass(Duration.ofMinutes(1));

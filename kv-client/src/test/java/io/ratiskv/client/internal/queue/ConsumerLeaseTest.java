@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
-/** Consumers whose lease is lost, over a cluster that answers at once. */
+/** Consumers that lose their lease, against a cluster that responds immediately. */
 class ConsumerLeaseTest {
     private final List<Long> leases = new ArrayList<>();
     private long granted;
@@ -29,7 +29,7 @@ class ConsumerLeaseTest {
                 switch (method.getName()) {
                     case "grantLease" -> {
                         granted++;
-                        // The first one is over before anybody has it.
+                        // The first lease expires before any consumer gets it.
                         Duration ttl = granted == 1 ? Duration.ofNanos(1) : ConsumerLease.TTL;
                         return answered(new GrantResult(granted, ttl, granted));
                     }

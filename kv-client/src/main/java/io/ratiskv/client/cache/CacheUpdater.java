@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Applies the items of the watch to the cache. */
-final class Follower implements WatchListener {
-    private final Contents contents;
+final class CacheUpdater implements WatchListener {
+    private final CacheContents contents;
 
-    Follower(Contents contents) {
+    CacheUpdater(CacheContents contents) {
         this.contents = contents;
     }
 

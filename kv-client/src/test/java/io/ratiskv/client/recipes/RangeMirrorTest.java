@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class MirrorTest {
+class RangeMirrorTest {
     private final List<List<String>> states = new ArrayList<>();
-    private final Mirror<List<String>> mirror =
-            new Mirror<>(entries -> entries.stream().map(KeyValue::keyText).toList(), new Observer<>() {
+    private final RangeMirror<List<String>> mirror =
+            new RangeMirror<>(entries -> entries.stream().map(KeyValue::keyText).toList(), new Observer<>() {
                 @Override
                 public void told(List<String> now) {
                     states.add(now);

@@ -27,13 +27,13 @@ import net.jqwik.api.constraints.Size;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Answers to ranges as they are read by hand, against protobuf. */
-class RangeAnswerTest {
+/** Compares the hand-written decoder of range responses with protobuf. */
+class DecodedRangeTest {
     private static final int UNKNOWN_FIELD = 90;
 
     @Property
     void whole_answers_are_read_as_protobuf_reads_them(@ForAll("answers") Response response) {
-        RangeAnswer read = RangeAnswer.read(response.toByteArray());
+        DecodedRange read = DecodedRange.read(response.toByteArray());
         assertThat(read).isNotNull();
         assertThat(read.requestId()).isEqualTo(response.getRequestId());
         assertThat(read.result()).isEqualTo(byProtobuf(response));
@@ -49,7 +49,7 @@ class RangeAnswerTest {
                 .toByteString()
                 .concat(shuffled(Response.RANGE_FIELD_NUMBER, response.getRange(), random))
                 .toByteArray();
-        RangeAnswer read = RangeAnswer.read(body);
+        DecodedRange read = DecodedRange.read(body);
         assertThat(read).isNotNull();
         assertThat(read.result()).isEqualTo(byProtobuf(response));
     }
@@ -60,7 +60,7 @@ class RangeAnswerTest {
             @ForAll @Size(min = 1, max = 4) List<@From("damages") Damage> damages) {
         byte[] body = response.toByteArray();
         damages.forEach(damage -> damage.doTo(body));
-        RangeAnswer read = RangeAnswer.read(body);
+        DecodedRange read = DecodedRange.read(body);
         if (read != null) {
             Response message = parsed(body);
             assertThat(message).as("protobuf reads it, too").isNotNull();
@@ -72,11 +72,11 @@ class RangeAnswerTest {
     @Test
     void parts_of_answers_and_answers_to_others_are_left_to_protobuf() {
         Response.Builder response = Response.newBuilder().setRequestId(7);
-        assertThat(RangeAnswer.read(response.build().toByteArray())).isNull();
-        assertThat(RangeAnswer.read(
+        assertThat(DecodedRange.read(response.build().toByteArray())).isNull();
+        assertThat(DecodedRange.read(
                         response.setError(Error.getDefaultInstance()).build().toByteArray()))
                 .isNull();
-        assertThat(RangeAnswer.read(response.setRange(RangeResponse.getDefaultInstance())
+        assertThat(DecodedRange.read(response.setRange(RangeResponse.getDefaultInstance())
                         .setContinues(true)
                         .build()
                         .toByteArray()))
@@ -91,7 +91,7 @@ class RangeAnswerTest {
     }
 
     private static RangeResult byProtobuf(Response response) {
-        return Answers.range(List.of(response));
+        return Responses.range(List.of(response));
     }
 
     private static @Nullable Response parsed(byte[] body) {
@@ -102,7 +102,10 @@ class RangeAnswerTest {
         }
     }
 
-    /** The message as that field, its own fields in any order but for those of one number, and one that nobody knows. */
+    /**
+     * Encodes the message as that field, with an unknown field added and its fields shuffled, except among those of one
+     * number.
+     */
     private static ByteString shuffled(int number, Message message, Random random) {
         List<ByteString> fields = new ArrayList<>();
         fields.add(field(UNKNOWN_FIELD, UnknownFieldSet.Field.newBuilder().addFixed64(random.nextLong())));

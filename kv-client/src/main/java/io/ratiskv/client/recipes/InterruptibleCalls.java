@@ -13,11 +13,11 @@ import java.util.function.Supplier;
  * Makes calls for recipes that wait for their turn. An interrupt surfaces as {@link InterruptedException}, and an
  * unreachable store is retried.
  */
-final class Asking {
+final class InterruptibleCalls {
     // Some calls fail immediately, for example at an overloaded member or in a client that is cut off.
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    private Asking() {}
+    private InterruptibleCalls() {}
 
     /**
      * Makes one call, which is aborted if the thread is interrupted.
@@ -44,7 +44,7 @@ final class Asking {
      * @param continues whether the result is still needed; if not, this method returns empty
      * @throws UnavailableException if there was no response before the deadline
      */
-    static <T> Optional<T> again(Supplier<T> call, BooleanSupplier continues, Patience deadline)
+    static <T> Optional<T> again(Supplier<T> call, BooleanSupplier continues, Deadline deadline)
             throws InterruptedException {
         while (true) {
             try {

@@ -4,7 +4,7 @@ import io.ratiskv.protocol.Response;
 import java.util.List;
 
 /** Receives the outcome of a {@link RetryingCall}, once. Thread: network. */
-interface AnswerSink {
+interface ResponseSink {
     /** Called each time the request is sent to a member. */
     default void sent() {}
 
@@ -12,7 +12,7 @@ interface AnswerSink {
     void answered(List<Response> frames);
 
     /** Receives the complete response to a read. By default it is handled like any other. */
-    default void found(RangeAnswer answer) {
+    default void found(DecodedRange answer) {
         answered(List.of(answer.message()));
     }
 

@@ -3,27 +3,27 @@ package io.ratiskv.client.recipes;
 import java.time.Duration;
 
 /** The point in time at which a recipe stops waiting. */
-final class Patience {
+final class Deadline {
     // A waiter wakes this often to check whether its own lease has ended.
     private static final Duration SLICE_MAX = Duration.ofSeconds(1);
 
     private final boolean endless;
     private final long endNanos;
 
-    private Patience(boolean endless, long endNanos) {
+    private Deadline(boolean endless, long endNanos) {
         this.endless = endless;
         this.endNanos = endNanos;
     }
 
-    static Patience endless() {
-        return new Patience(true, 0);
+    static Deadline endless() {
+        return new Deadline(true, 0);
     }
 
-    static Patience of(Duration timeout) {
+    static Deadline of(Duration timeout) {
         // Longer than any process runs, and small enough not to overflow.
         Duration most = Duration.ofDays(36_500);
         Duration capped = timeout.compareTo(most) > 0 ? most : timeout;
-        return new Patience(false, System.nanoTime() + Math.max(0, capped.toNanos()));
+        return new Deadline(false, System.nanoTime() + Math.max(0, capped.toNanos()));
     }
 
     boolean isOver() {

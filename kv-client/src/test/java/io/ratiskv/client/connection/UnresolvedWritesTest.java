@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class UnresolvedTest {
-    private final Unresolved unresolved = new Unresolved();
+class UnresolvedWritesTest {
+    private final UnresolvedWrites unresolved = new UnresolvedWrites();
 
     private static RequestId id(long sequence) {
         return new RequestId("i", 1, 1, sequence);
@@ -18,11 +18,11 @@ class UnresolvedTest {
 
     @Test
     void beyond_its_bound_the_oldest_goes_and_is_handed_back_so_that_the_cluster_may_forget_it() {
-        for (int i = 0; i < Unresolved.REMEMBERED_MAX; i++) {
+        for (int i = 0; i < UnresolvedWrites.REMEMBERED_MAX; i++) {
             assertThat(unresolved.add(id(i))).isEmpty();
         }
-        assertThat(unresolved.add(id(Unresolved.REMEMBERED_MAX))).contains(id(0));
-        assertThat(unresolved.all()).hasSize(Unresolved.REMEMBERED_MAX).doesNotContain(id(0));
+        assertThat(unresolved.add(id(UnresolvedWrites.REMEMBERED_MAX))).contains(id(0));
+        assertThat(unresolved.all()).hasSize(UnresolvedWrites.REMEMBERED_MAX).doesNotContain(id(0));
         assertThat(unresolved.sequencesOf(1)).doesNotContain(0L);
     }
 

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * keys, cached or not. A result that is older than its slot is returned to the caller, whose read started before the
  * change, but is not cached.
  */
-final class Contents {
+final class CacheContents {
     private static final int SLOTS = 4_096;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Cache<Bytes, Entry> entries;
     private final long[] changedAt = new long[SLOTS];
-    private final Proofs proofs = new Proofs();
-    private final Questions questions = new Questions();
+    private final FreshnessProofs proofs = new FreshnessProofs();
+    private final PendingReads questions = new PendingReads();
     private final LongAdder bytes = new LongAdder();
     private final LongAdder evictions = new LongAdder();
     private boolean following;
@@ -38,7 +38,7 @@ final class Contents {
     private long uncached;
     private long resets;
 
-    Contents(long entriesMax, long bytesMax) {
+    CacheContents(long entriesMax, long bytesMax) {
         // One weight limit enforces both bounds: each entry weighs at least its share of the bytes, so at most
         // entriesMax fit.
         long share = Math.max(1, bytesMax / entriesMax);
@@ -66,7 +66,7 @@ final class Contents {
         return entries.getIfPresent(key);
     }
 
-    Proofs.@Nullable Proof confirmed() {
+    FreshnessProofs.@Nullable Proof confirmed() {
         return proofs.confirmed();
     }
 
@@ -119,7 +119,7 @@ final class Contents {
     }
 
     /** Returns whether the watch should report its progress. */
-    boolean proved(Proofs.Proof proof) {
+    boolean proved(FreshnessProofs.Proof proof) {
         lock.lock();
         try {
             return following && proofs.add(proof, delivered);

@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param prefix the prefix of the keys of processes that join this queue
  * @param blockers the participants that a joining process must wait for, if they joined earlier
  */
-record Line(KvClient db, Duration ttl, String prefix, Members blockers) {
+record WaitQueue(KvClient db, Duration ttl, String prefix, Participants blockers) {
     private static final int JOIN_ATTEMPTS_MAX = 10;
 
     static String checkedName(String name) {
@@ -30,22 +30,22 @@ record Line(KvClient db, Duration ttl, String prefix, Members blockers) {
     }
 
     /** Returns a queue in which each process waits for all earlier ones. */
-    static Line of(KvClient db, Duration ttl, String prefix) {
-        return new Line(db, ttl, prefix, Members.of(prefix));
+    static WaitQueue of(KvClient db, Duration ttl, String prefix) {
+        return new WaitQueue(db, ttl, prefix, Participants.of(prefix));
     }
 
     /** Joins the end of the queue. */
-    Place join(Bytes value) throws InterruptedException {
+    Waiter join(Bytes value) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
-            Lease lease = Asking.once(() -> db.leases().grant(ttl));
-            Bytes key = Bytes.of(prefix + Members.id(lease.id()));
+            Lease lease = InterruptibleCalls.once(() -> db.leases().grant(ttl));
+            Bytes key = Bytes.of(prefix + Participants.id(lease.id()));
             boolean joined = false;
             try {
                 Txn txn = Txn.when(Compare.absent(key)).then(Put.of(key, value).withLease(lease.id()));
-                TxnResult put = Asking.once(() -> db.txn(txn));
+                TxnResult put = InterruptibleCalls.once(() -> db.txn(txn));
                 if (put.succeeded()) {
                     joined = true;
-                    return new Place(db, blockers, key, lease, put.revision());
+                    return new Waiter(db, blockers, key, lease, put.revision());
                 }
             } catch (LeaseNotFoundException ended) {
                 // Joining took longer than the lease's time to live. The next attempt finds the connection established.
@@ -61,24 +61,24 @@ record Line(KvClient db, Duration ttl, String prefix, Members blockers) {
     }
 
     /** Joins the queue and waits until it is first; empty if the deadline passes. */
-    Optional<Place> enter(Bytes value, Patience deadline) throws InterruptedException {
-        if (deadline.isOver() && Asking.once(this::isTaken)) {
+    Optional<Waiter> enter(Bytes value, Deadline deadline) throws InterruptedException {
+        if (deadline.isOver() && InterruptibleCalls.once(this::isTaken)) {
             return Optional.empty();
         }
         while (true) {
-            Place place = join(value);
-            Place.Turn turn = Place.Turn.LATE;
+            Waiter waiter = join(value);
+            Waiter.Turn turn = Waiter.Turn.LATE;
             try {
-                turn = place.awaitTurn(deadline);
+                turn = waiter.awaitTurn(deadline);
             } finally {
-                if (turn != Place.Turn.FIRST) {
-                    place.close();
+                if (turn != Waiter.Turn.FIRST) {
+                    waiter.close();
                 }
             }
-            if (turn == Place.Turn.FIRST) {
-                return Optional.of(place);
+            if (turn == Waiter.Turn.FIRST) {
+                return Optional.of(waiter);
             }
-            if (turn == Place.Turn.LATE || deadline.isOver()) {
+            if (turn == Waiter.Turn.LATE || deadline.isOver()) {
                 return Optional.empty();
             }
         }
@@ -87,27 +87,27 @@ record Line(KvClient db, Duration ttl, String prefix, Members blockers) {
     /** Waits, as a member of the queue, for a recipe's condition. */
     interface Wait {
         /** Returns false if the waiter's lease was lost or the deadline has passed. */
-        boolean reached(Place place) throws InterruptedException;
+        boolean reached(Waiter waiter) throws InterruptedException;
     }
 
     /**
      * Joins the queue, again after a lost lease, and stays in it if the wait succeeds; empty if the deadline passes.
      */
-    Optional<Place> joinAndWait(Wait wait, Bytes value, Patience deadline) throws InterruptedException {
+    Optional<Waiter> joinAndWait(Wait wait, Bytes value, Deadline deadline) throws InterruptedException {
         while (true) {
-            Place place = join(value);
+            Waiter waiter = join(value);
             boolean kept = false;
             boolean gone;
             try {
-                kept = wait.reached(place) && place.isAlive();
-                gone = !place.isAlive();
+                kept = wait.reached(waiter) && waiter.isAlive();
+                gone = !waiter.isAlive();
             } finally {
                 if (!kept) {
-                    place.close();
+                    waiter.close();
                 }
             }
             if (kept) {
-                return Optional.of(place);
+                return Optional.of(waiter);
             }
             if (!gone || deadline.isOver()) {
                 return Optional.empty();

@@ -23,16 +23,21 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Thread: network.
  */
-final class Resolver {
+final class UnknownOutcomeResolver {
     private final Network network;
     private final String identity;
     private final SessionKeeper keeper;
-    private final Unresolved unresolved;
+    private final UnresolvedWrites unresolved;
     private final long ownDeadlineNanos;
     private boolean settling;
 
     /** @param ownDeadlineNanos the timeout of a resolution that the client starts by itself */
-    Resolver(Network network, String identity, SessionKeeper keeper, Unresolved unresolved, long ownDeadlineNanos) {
+    UnknownOutcomeResolver(
+            Network network,
+            String identity,
+            SessionKeeper keeper,
+            UnresolvedWrites unresolved,
+            long ownDeadlineNanos) {
         this.network = network;
         this.identity = identity;
         this.keeper = keeper;
@@ -130,7 +135,7 @@ final class Resolver {
                             .setSessionId(id.sessionId())
                             .setSequence(id.sequence()))
                     .build();
-            new RetryingCall(network, request, Route.LEADER, deadlineNanos, () -> null, new AnswerSink() {
+            new RetryingCall(network, request, Route.LEADER, deadlineNanos, () -> null, new ResponseSink() {
                         @Override
                         public void answered(List<Response> frames) {
                             resolved(frames.get(0).getResolve());
@@ -165,8 +170,8 @@ final class Resolver {
                     KvException rejection = Errors.decided(answer.getError(), false, id);
                     call.complete(new Resolution(id, Outcome.NOT_APPLIED, Optional.empty(), Optional.of(rejection)));
                 } else {
-                    call.complete(
-                            new Resolution(id, Outcome.APPLIED, Optional.of(Answers.write(answer)), Optional.empty()));
+                    call.complete(new Resolution(
+                            id, Outcome.APPLIED, Optional.of(Responses.write(answer)), Optional.empty()));
                 }
             } catch (InvalidProtocolBufferException e) {
                 fail("the stored response cannot be read: " + e.getMessage());

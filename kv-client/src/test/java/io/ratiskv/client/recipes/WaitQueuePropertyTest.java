@@ -19,10 +19,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 /**
- * The line under any schedule: processes join, look, leave, stand still, are cut off and come back in any order, while
- * time passes in any steps.
+ * The wait queue under any schedule: processes join, check, leave, pause, are cut off and return in any order, while
+ * time passes in arbitrary steps.
  */
-class LinePropertyTest {
+class WaitQueuePropertyTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final int CLIENTS = 4;
 
@@ -39,14 +39,14 @@ class LinePropertyTest {
 
     record Step(What what, int client, int millis) {}
 
-    /** One participant, and the answers that it got. */
+    /** One participant, and the results that it got. */
     private static final class Member {
-        final Place place;
+        final Waiter place;
         final int client;
         boolean first;
         boolean left;
 
-        Member(Place place, int client) {
+        Member(Waiter place, int client) {
             this.place = place;
             this.client = client;
         }
@@ -89,13 +89,13 @@ class LinePropertyTest {
             switch (step.what()) {
                 case JOIN -> {
                     if (acts) {
-                        members.add(new Member(Line.of(client, TTL, "l/").join(Bytes.EMPTY), who));
+                        members.add(new Member(WaitQueue.of(client, TTL, "l/").join(Bytes.EMPTY), who));
                     }
                 }
                 case LOOK -> {
                     for (Member member : members) {
                         if (acts && member.client == who && !member.left && !member.first) {
-                            member.first = member.place.awaitTurn(Patience.of(Duration.ZERO)) == Place.Turn.FIRST;
+                            member.first = member.place.awaitTurn(Deadline.of(Duration.ZERO)) == Waiter.Turn.FIRST;
                             if (member.first) {
                                 assertThat(member.place.revision()).isGreaterThan(newestFence);
                                 newestFence = member.place.revision();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the derived state
  */
-final class Mirror<T> implements WatchListener {
+final class RangeMirror<T> implements WatchListener {
     private final Function<Collection<KeyValue>, T> derive;
     private final Observer<? super T> observer;
     private NavigableMap<Bytes, KeyValue> entries = new TreeMap<>();
@@ -32,7 +32,7 @@ final class Mirror<T> implements WatchListener {
     private long arrivingRevision;
     private @Nullable T reported;
 
-    Mirror(Function<Collection<KeyValue>, T> derive, Observer<? super T> observer) {
+    RangeMirror(Function<Collection<KeyValue>, T> derive, Observer<? super T> observer) {
         this.derive = derive;
         this.observer = observer;
     }
@@ -43,7 +43,7 @@ final class Mirror<T> implements WatchListener {
             String name,
             Function<Collection<KeyValue>, T> derive,
             Observer<? super T> observer) {
-        return db.watch(Watch.of(keys).fromSnapshot().named(name), new Mirror<T>(derive, observer));
+        return db.watch(Watch.of(keys).fromSnapshot().named(name), new RangeMirror<T>(derive, observer));
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.TreeSet;
  *
  * <p>Thread: network.
  */
-final class UnansweredWindow {
+final class SequenceWindow {
     private final TreeSet<Long> open;
     // Completed sequences above the oldest open one, which the members still store.
     private final TreeSet<Long> answered = new TreeSet<>();
@@ -20,7 +20,7 @@ final class UnansweredWindow {
      * @param first the first sequence to allocate
      * @param open older sequences that must not be discarded
      */
-    UnansweredWindow(long first, Collection<Long> open) {
+    SequenceWindow(long first, Collection<Long> open) {
         this.next = first;
         this.open = new TreeSet<>(open);
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: any, under the cache's lock, except for {@link #confirmed}.
  */
-final class Proofs {
+final class FreshnessProofs {
     /** Everything acknowledged before {@code nanos} is at or below {@code revision}. */
     record Proof(long revision, long nanos) {}
 

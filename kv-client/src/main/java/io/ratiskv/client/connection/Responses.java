@@ -41,8 +41,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Converts protocol responses to the client's records. */
-final class Answers {
-    private Answers() {}
+final class Responses {
+    private Responses() {}
 
     /** Converts the response to any kind of write. */
     static WriteResult write(Response response) {
@@ -107,7 +107,7 @@ final class Answers {
         return new DeleteResult(
                 delete.getRevision(),
                 delete.getDeleted(),
-                delete.getPrevKvsList().stream().map(Answers::keyValue).toList());
+                delete.getPrevKvsList().stream().map(Responses::keyValue).toList());
     }
 
     private static TxnResult txn(TxnResponse txn) {
@@ -125,7 +125,7 @@ final class Answers {
                 range(
                         result.getRange(),
                         result.getRange().getKvsList().stream()
-                                .map(Answers::keyValue)
+                                .map(Responses::keyValue)
                                 .toList());
             case PUT -> put(result.getPut());
             case DELETE_RANGE -> delete(result.getDeleteRange());

@@ -10,12 +10,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** Limits the number of calls in flight, and rejects all calls once it is shut. Thread-safe. */
-final class Gate {
+final class InFlightLimiter {
     private final int max;
     private final Semaphore permits;
     private volatile boolean shut;
 
-    Gate(int max) {
+    InFlightLimiter(int max) {
         this.max = max;
         this.permits = new Semaphore(max);
     }

@@ -20,15 +20,15 @@ import java.util.function.Predicate;
  * @param matters whether a change requires another read
  * @param continues whether to keep waiting; false once the caller's own lease has ended
  */
-record Watching(KvClient db, KeyRange keys, String name, Predicate<Event> matters, BooleanSupplier continues) {
+record RangeCondition(KvClient db, KeyRange keys, String name, Predicate<Event> matters, BooleanSupplier continues) {
 
     /**
      * Returns the first non-empty result of {@code decide} for the latest state; empty if the deadline passes or the
      * lease ends first. The function may make idempotent writes.
      */
-    <T> Optional<T> until(Function<RangeResult, Optional<T>> decide, Patience deadline) throws InterruptedException {
+    <T> Optional<T> until(Function<RangeResult, Optional<T>> decide, Deadline deadline) throws InterruptedException {
         while (true) {
-            Optional<Look<T>> look = Asking.again(() -> look(decide), continues, deadline);
+            Optional<Look<T>> look = InterruptibleCalls.again(() -> look(decide), continues, deadline);
             if (look.isEmpty()) {
                 return Optional.empty();
             }
@@ -47,7 +47,7 @@ record Watching(KvClient db, KeyRange keys, String name, Predicate<Event> matter
         return new Look<>(now.revision(), decide.apply(now));
     }
 
-    private void awaitChange(long seenAt, Patience deadline) throws InterruptedException {
+    private void awaitChange(long seenAt, Deadline deadline) throws InterruptedException {
         try (WatchStream stream = db.watch(Watch.of(keys).from(seenAt + 1).named(name))) {
             while (!deadline.isOver() && continues.getAsBoolean()) {
                 Optional<WatchItem> item = stream.poll(deadline.slice());

@@ -17,17 +17,17 @@ import net.jqwik.api.state.ActionChain;
 import net.jqwik.api.state.ActionChainArbitrary;
 import net.jqwik.api.state.Transformer;
 
-/** The window against a model that remembers every sequence there ever was, and forgets nothing by itself. */
-class UnansweredWindowTest {
+/** Compares the window with a model that remembers every sequence. */
+class SequenceWindowTest {
     /** Window and model, side by side. */
     private static final class Both {
         private final TreeMap<Long, Boolean> answeredBySequence = new TreeMap<>();
-        private final UnansweredWindow window;
+        private final SequenceWindow window;
         private long next;
         private long lastOldest;
 
         Both(long first, List<Long> pinned) {
-            window = new UnansweredWindow(first, pinned);
+            window = new SequenceWindow(first, pinned);
             next = first;
             pinned.forEach(sequence -> answeredBySequence.put(sequence, false));
         }
@@ -101,7 +101,7 @@ class UnansweredWindowTest {
     @Property
     void once_all_are_answered_everything_may_be_forgotten(
             @ForAll @Size(min = 1, max = 50) List<@IntRange(min = 0, max = 1_000) Integer> order) {
-        UnansweredWindow window = new UnansweredWindow(1, List.of());
+        SequenceWindow window = new SequenceWindow(1, List.of());
         List<Long> open = new ArrayList<>();
         order.forEach(i -> open.add(window.allocate()));
         for (int i : order) {

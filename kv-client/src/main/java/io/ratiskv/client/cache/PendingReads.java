@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: any, under the cache's lock.
  */
-final class Questions {
+final class PendingReads {
     private final Map<Bytes, Asked> open = new HashMap<>();
 
     private static final class Asked {

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Answers that overtake each other; which of them was shown first is for the later one to respect. */
-class ContentsTest {
+/** Responses that overtake each other must not move a key back in time. */
+class CacheContentsTest {
     private static final Bytes KEY = Bytes.of("k");
 
-    private final Contents contents = new Contents(10, 1_000);
+    private final CacheContents contents = new CacheContents(10, 1_000);
 
     private static KeyValue state(long revision) {
         return new KeyValue(KEY, Bytes.of("at " + revision), 1, revision, 1, 0);
@@ -67,7 +67,8 @@ class ContentsTest {
         contents.loaded(KEY, answer(6));
         contents.answered(KEY);
         contents.asks(KEY);
-        // The store is asked for at least what was shown, so this is no answer of it; it shows that the memory is gone.
+        // A real store never returns this, because reads ask for at least the revision shown. It proves that the record
+        // is gone.
         assertThat(contents.loaded(KEY, answer(5))).isEqualTo(answer(5));
         contents.answered(KEY);
     }

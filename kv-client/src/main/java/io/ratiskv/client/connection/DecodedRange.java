@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Decodes a single-frame range response directly into the result. These responses are so frequent and short that
  * intermediate protobuf messages would cost more than all other work on them.
  */
-final class RangeAnswer {
+final class DecodedRange {
     // A tag combines a field number and a wire type.
     private static final int NUMBER = WireFormat.WIRETYPE_VARINT;
     private static final int BYTES = WireFormat.WIRETYPE_LENGTH_DELIMITED;
@@ -45,7 +45,7 @@ final class RangeAnswer {
     private final RangeResult result;
     private final byte[] body;
 
-    private RangeAnswer(long requestId, RangeResult result, byte[] body) {
+    private DecodedRange(long requestId, RangeResult result, byte[] body) {
         this.requestId = requestId;
         this.result = result;
         this.body = body;
@@ -55,7 +55,7 @@ final class RangeAnswer {
      * Returns null if the frame is another response or is not encoded as members encode it. Protobuf must then decode
      * it.
      */
-    static @Nullable RangeAnswer read(byte[] body) {
+    static @Nullable DecodedRange read(byte[] body) {
         CodedInputStream in = CodedInputStream.newInstance(body);
         try {
             if (in.readTag() != REQUEST_ID) {
@@ -66,7 +66,7 @@ final class RangeAnswer {
                 return null;
             }
             RangeResult result = range(in, body);
-            return result == null ? null : new RangeAnswer(requestId, result, body);
+            return result == null ? null : new DecodedRange(requestId, result, body);
         } catch (InvalidProtocolBufferException e) {
             // Protobuf finds the same error, and reports it properly.
             return null;

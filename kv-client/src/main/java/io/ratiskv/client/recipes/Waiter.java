@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A process's entry in a {@link Line}: a key attached to a lease. Entries with older keys are ahead of it. */
-final class Place implements AutoCloseable {
+/** A process's entry in a {@link WaitQueue}: a key attached to a lease. Entries with older keys are ahead of it. */
+final class Waiter implements AutoCloseable {
     /** The outcome of waiting. */
     enum Turn {
         /** No entry is ahead of it, and its lease is guaranteed to be valid. */
@@ -26,7 +26,7 @@ final class Place implements AutoCloseable {
     }
 
     private final KvClient db;
-    private final Members blockers;
+    private final Participants blockers;
     private final Bytes key;
     private final Lease lease;
     private final long revision;
@@ -34,11 +34,11 @@ final class Place implements AutoCloseable {
      * The tasks that currently rely on it. One listener on the lease serves all of them, so listeners do not
      * accumulate.
      */
-    private final Set<Guard> guards = ConcurrentHashMap.newKeySet();
+    private final Set<TaskGuard> guards = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean guarding = new AtomicBoolean();
 
-    Place(KvClient db, Members blockers, Bytes key, Lease lease, long revision) {
+    Waiter(KvClient db, Participants blockers, Bytes key, Lease lease, long revision) {
         this.db = db;
         this.blockers = blockers;
         this.key = key;
@@ -60,7 +60,7 @@ final class Place implements AutoCloseable {
     }
 
     /** Passes the current state of the lease and every change to the guard. */
-    void guardedBy(Guard guard) {
+    void guardedBy(TaskGuard guard) {
         guards.add(guard);
         if (guarding.compareAndSet(false, true)) {
             lease.onStateAtOnce(state -> guards.forEach(one -> one.changed(state)));
@@ -68,7 +68,7 @@ final class Place implements AutoCloseable {
         guard.changed(lease.state());
     }
 
-    void notGuardedBy(Guard guard) {
+    void notGuardedBy(TaskGuard guard) {
         guards.remove(guard);
     }
 
@@ -76,9 +76,9 @@ final class Place implements AutoCloseable {
         return lease.state() == Lease.State.ALIVE || lease.state() == Lease.State.AT_RISK;
     }
 
-    Turn awaitTurn(Patience deadline) throws InterruptedException {
+    Turn awaitTurn(Deadline deadline) throws InterruptedException {
         while (true) {
-            Optional<Members.Last> earlier = Asking.again(this::earlier, this::isAlive, deadline);
+            Optional<Participants.Last> earlier = InterruptibleCalls.again(this::earlier, this::isAlive, deadline);
             // Checked after the response: only an entry whose lease is still valid has been first ever since the read.
             if (earlier.isEmpty() || !isAlive()) {
                 return Turn.GONE;
@@ -95,11 +95,11 @@ final class Place implements AutoCloseable {
     }
 
     /** Returns its immediate predecessor. When that one leaves, earlier entries may still exist. */
-    Members.Last earlier() {
+    Participants.Last earlier() {
         return blockers.lastBefore(db, revision);
     }
 
-    private void awaitEnd(Bytes other, long seenAt, Patience deadline) throws InterruptedException {
+    private void awaitEnd(Bytes other, long seenAt, Deadline deadline) throws InterruptedException {
         Watch watch = Watch.of(KeyRange.key(other)).from(seenAt + 1).onlyDeletes();
         try (WatchStream stream = db.watch(watch.named("line " + other))) {
             while (!deadline.isOver() && isAlive()) {

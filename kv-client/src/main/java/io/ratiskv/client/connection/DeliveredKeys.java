@@ -12,7 +12,7 @@ import java.util.Set;
  *
  * <p>Thread: network.
  */
-final class KeyTracking {
+final class DeliveredKeys {
     /**
      * The maximum number of tracked keys; beyond it nothing is known until the next reset. This is about 1 MiB, because
      * an application may have thousands of watches.
@@ -26,7 +26,7 @@ final class KeyTracking {
     private Set<Bytes> resetKeys = new HashSet<>();
     private boolean resetKeysKnown = true;
 
-    KeyTracking(int keysMax) {
+    DeliveredKeys(int keysMax) {
         this.keysMax = keysMax;
     }
 

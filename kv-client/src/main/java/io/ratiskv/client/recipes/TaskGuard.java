@@ -6,17 +6,17 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Interrupts a task's thread when the lease that the task relies on is at risk, but never after the task has ended. */
-final class Guard {
-    private static final ThreadLocal<@Nullable Guard> INNERMOST = new ThreadLocal<>();
+final class TaskGuard {
+    private static final ThreadLocal<@Nullable TaskGuard> INNERMOST = new ThreadLocal<>();
 
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable Thread running = Thread.currentThread();
     private boolean cancelled;
 
     /** The guard of the enclosing task, if any. */
-    private final @Nullable Guard outer = INNERMOST.get();
+    private final @Nullable TaskGuard outer = INNERMOST.get();
 
-    private Guard() {}
+    private TaskGuard() {}
 
     /**
      * Runs {@code task} on this thread. Its result is returned if the lease is still valid afterwards. Its exception
@@ -24,20 +24,20 @@ final class Guard {
      *
      * @throws LockLostException if the task threw after being cancelled, or if the lease was lost
      */
-    static <T> T run(String name, Place place, HeldTask<T> task) throws Exception {
-        Guard guard = new Guard();
+    static <T> T run(String name, Waiter waiter, HeldTask<T> task) throws Exception {
+        TaskGuard guard = new TaskGuard();
         T value;
         try {
             INNERMOST.set(guard);
-            place.guardedBy(guard);
-            value = task.run(Fence.of(place.revision()));
+            waiter.guardedBy(guard);
+            value = task.run(Fence.of(waiter.revision()));
         } catch (Exception failure) {
             if (guard.end()) {
-                throw new LockLostException(name, place.revision(), "was at risk, so the task was cancelled", failure);
+                throw new LockLostException(name, waiter.revision(), "was at risk, so the task was cancelled", failure);
             }
             throw failure;
         } finally {
-            place.notGuardedBy(guard);
+            waiter.notGuardedBy(guard);
             guard.end();
             if (guard.outer == null) {
                 INNERMOST.remove();
@@ -45,8 +45,8 @@ final class Guard {
                 INNERMOST.set(guard.outer);
             }
         }
-        if (!place.isAlive()) {
-            throw new LockLostException(name, place.revision(), "was lost before the task had ended");
+        if (!waiter.isAlive()) {
+            throw new LockLostException(name, waiter.revision(), "was lost before the task had ended");
         }
         return value;
     }
@@ -85,7 +85,7 @@ final class Guard {
     }
 
     private boolean isAroundCancelled() {
-        for (Guard around = outer; around != null; around = around.outer) {
+        for (TaskGuard around = outer; around != null; around = around.outer) {
             if (around.isCancelled()) {
                 return true;
             }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: network.
  */
-final class Unresolved {
+final class UnresolvedWrites {
     /** The maximum number of each. Beyond it the oldest are dropped. */
     static final int REMEMBERED_MAX = 4_096;
 

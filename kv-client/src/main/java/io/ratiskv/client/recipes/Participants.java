@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Selects the keys of the processes in a {@link Line}. Such a key is exactly one of the prefixes followed by the lease
- * in 16 hexadecimal digits. The range may also contain keys of a recipe with a longer name, such as {@code dir/q} for
- * {@code dir}, which are skipped.
+ * Selects the keys of the processes in a {@link WaitQueue}. Such a key is exactly one of the prefixes followed by the
+ * lease in 16 hexadecimal digits. The range may also contain keys of a recipe with a longer name, such as {@code dir/q}
+ * for {@code dir}, which are skipped.
  *
  * @param range the range that contains the keys
  */
-record Members(KeyRange range, List<Bytes> prefixes) {
+record Participants(KeyRange range, List<Bytes> prefixes) {
     private static final int ID_DIGITS = 16;
 
     /** The number of keys read at a time, in case the range contains unrelated ones. */
@@ -28,13 +28,13 @@ record Members(KeyRange range, List<Bytes> prefixes) {
     record Last(Optional<KeyValue> member, long revision) {}
 
     /** Returns the participants with this prefix. */
-    static Members of(String prefix) {
-        return new Members(KeyRange.prefix(prefix), List.of(Bytes.of(prefix)));
+    static Participants of(String prefix) {
+        return new Participants(KeyRange.prefix(prefix), List.of(Bytes.of(prefix)));
     }
 
     /** Returns the participants with either of two prefixes that have a common start. */
-    static Members of(String begin, String one, String other) {
-        return new Members(KeyRange.prefix(begin), List.of(Bytes.of(begin + one), Bytes.of(begin + other)));
+    static Participants of(String begin, String one, String other) {
+        return new Participants(KeyRange.prefix(begin), List.of(Bytes.of(begin + one), Bytes.of(begin + other)));
     }
 
     static String id(long lease) {
