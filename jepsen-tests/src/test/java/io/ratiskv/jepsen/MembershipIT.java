@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -196,6 +197,42 @@ class MembershipIT {
             assertThat(client.admin().change(MembershipChange.remove(alive.id())))
                     .isTrue();
             refused(client, MembershipChange.remove(leader.id()), MembershipException.Reason.LAST_VOTER);
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void the_history_stays_linearizable_while_members_are_added_replaced_and_removed() {
+        try (LocalCluster cluster = cluster("linearizable", 6);
+                Scenario scenario = new Scenario()) {
+            KvClient operator = scenario.client(cluster);
+            List<Member> current = new CopyOnWriteArrayList<>(cluster.members().subList(0, 3));
+            scenario.assertConsistentDuring(cluster, () -> current, () -> {
+                for (Member added : cluster.members().subList(3, 5)) {
+                    operator.admin().change(adding(added));
+                    current.add(added);
+                }
+                operator.admin().change(MembershipChange.moveLeader("n4"));
+
+                Member dead = cluster.member("n1");
+                Member replacement = cluster.member("n6");
+                dead.kill();
+                replacement.killAndWipe();
+                replacement.set("member.id", dead.id()).start();
+                Poll.until("the replacement to listen", LONG, replacement::status);
+                operator.admin()
+                        .change(MembershipChange.replace(
+                                dead.id(), replacement.raftEndpoint(), replacement.endpoint()));
+                current.set(0, replacement);
+
+                // The leader, then a follower.
+                for (String removed : List.of("n4", "n2")) {
+                    operator.admin().change(MembershipChange.remove(removed));
+                    current.remove(cluster.member(removed));
+                }
+                current.forEach(member -> cluster.awaitServing(member, LONG));
+            });
+            assertThat(names(operator)).containsExactly("n1", "n3", "n5");
         }
     }
 

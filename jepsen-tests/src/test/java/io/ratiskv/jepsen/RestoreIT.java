@@ -23,6 +23,7 @@ import io.ratiskv.client.cache.NearCache;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.RestoreProcess;
+import io.ratiskv.jepsen.load.Load;
 import io.ratiskv.jepsen.proxy.ProxyFaults;
 import io.ratiskv.jepsen.wire.WireConnection;
 import io.ratiskv.jepsen.workload.Clients;
@@ -35,8 +36,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -213,6 +216,66 @@ class RestoreIT {
             assertThat(RestoreProcess.verify(file, directory.resolve("work")).exitCode())
                     .isZero();
         }
+    }
+
+    /** Prints how long each step takes. {@code -Dbackup.keys} sets the size. */
+    @Test
+    @Tag("soak")
+    void a_large_backup_taken_under_load_restores_every_key_to_five_members() {
+        int keys = Integer.getInteger("backup.keys", 200_000);
+        int valueBytes = 256;
+        try (LocalCluster old = LocalCluster.start(Scenario.spec("restore-large"));
+                Scenario scenario = new Scenario()) {
+            KvClient client = scenario.client(old);
+            Load.concurrent(256, keys, n -> client.async().put(Put.of(Load.key("key/", n), Load.value(n, valueBytes))))
+                    .await()
+                    .requireNoFailure();
+            Path file;
+            try (Load load = Load.concurrent(
+                    64,
+                    Load.UNLIMITED,
+                    n -> client.async().put(Put.of(Load.key("load/", n % 10_000), Load.value(n, valueBytes))))) {
+                await().atMost(PATIENCE).until(() -> load.succeeded() > 640);
+                file = timed("backup", () -> save(scenario.client(old), "large"));
+                System.out.println("puts during the backup: " + load.stop().requireNoFailure());
+            }
+            assertThat(timed("verification", () -> RestoreProcess.verify(file, directory.resolve("work")))
+                            .exitCode())
+                    .isZero();
+            NearCache cache = NearCache.of(client, KeyRange.prefix("load/"))
+                    .maxAge(Duration.ofHours(1))
+                    .build();
+            await().atMost(PATIENCE)
+                    .until(() -> cache.get(Load.key("load/", 0)).entry().isPresent()
+                            && cache.statistics().entries() > 0);
+            old.close();
+
+            try (cache;
+                    LocalCluster five =
+                            timed("restore and start", () -> restored("restore-five", file, 5, "renamed", old));
+                    KvClient fresh = Clients.open(five.endpoints(), "new")) {
+                AtomicLong found = new AtomicLong();
+                fresh.scan(Range.prefix("key/")).forEach(entry -> {
+                    long number = found.getAndIncrement();
+                    assertThat(entry.keyText()).isEqualTo(Load.key("key/", number));
+                    assertThat(entry.value().toArray()).isEqualTo(Load.value(number, valueBytes));
+                });
+                assertThat(found).hasValue(keys);
+                five.awaitSameState(LONG);
+                assertThatThrownBy(() -> client.get("key")).isInstanceOf(WrongClusterException.class);
+                await("the old cluster's near cache to stop")
+                        .atMost(LONG)
+                        .until(() -> !cache.statistics().watching()
+                                && cache.statistics().entries() == 0);
+            }
+        }
+    }
+
+    private static <T> T timed(String step, Supplier<T> action) {
+        long start = System.nanoTime();
+        T result = action.get();
+        System.out.println(step + ": " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) + " ms");
+        return result;
     }
 
     private LocalCluster restored(String name, Path file, int members, String clusterId, LocalCluster old) {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One of three members comes back without its disk, with an old one, or after it was removed. Each test leaves three whole ones. */
@@ -99,5 +100,32 @@ class ReturningMemberIT {
         cluster.awaitServing(away, PATIENCE);
         cluster.awaitSameState(PATIENCE);
         assertThat(MembershipIT.incarnations(away)).containsEntry(away.id(), incarnation);
+    }
+
+    @Test
+    @Tag("soak")
+    void an_idle_follower_that_lost_its_disk_recovers_and_recovers_again_when_all_restart_with_its_old_disk() {
+        client.put("idle", "before");
+        cluster.members().forEach(member -> client.admin().snapshot(member.endpoint()));
+        Member member = cluster.follower();
+        Path oldDisk = member.dataDirectory().resolveSibling("old-incarnation");
+        member.kill();
+        Directories.move(member.dataDirectory(), oldDisk);
+        member.start();
+        cluster.awaitServing(member, PATIENCE);
+        client.put("idle", "after");
+        cluster.awaitSameState(PATIENCE);
+
+        cluster.members().forEach(Member::kill);
+        Directories.delete(member.dataDirectory());
+        Directories.move(oldDisk, member.dataDirectory());
+        cluster.members().forEach(Member::start);
+
+        // The outdated incarnation exits when it learns that it was replaced. A supervisor would restart it.
+        assertThat(member.process().awaitExit(PATIENCE)).isPresent();
+        member.start();
+        cluster.awaitServing(PATIENCE);
+        cluster.awaitSameState(PATIENCE);
+        assertThat(client.get("idle").orElseThrow().valueText()).isEqualTo("after");
     }
 }

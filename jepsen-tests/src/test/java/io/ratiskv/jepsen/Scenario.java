@@ -1,25 +1,41 @@
 package io.ratiskv.jepsen;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.KvClient;
 import io.ratiskv.jepsen.checker.RegisterZones;
 import io.ratiskv.jepsen.checker.RevisionOrder;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
+import io.ratiskv.jepsen.cluster.Distribution;
 import io.ratiskv.jepsen.cluster.LocalCluster;
+import io.ratiskv.jepsen.cluster.Lookout;
+import io.ratiskv.jepsen.cluster.Member;
+import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.history.Completion;
 import io.ratiskv.jepsen.history.EdnWriter;
 import io.ratiskv.jepsen.history.History;
 import io.ratiskv.jepsen.history.Operation.Kind;
 import io.ratiskv.jepsen.workload.Clients;
+import io.ratiskv.jepsen.workload.LedgerWorkload;
+import io.ratiskv.jepsen.workload.Meter;
+import io.ratiskv.jepsen.workload.RegisterWorkload;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** What the tests have in common: small members, clients that end with the test, and checks of histories. */
 final class Scenario implements AutoCloseable {
     /** Virtual disks were seen to hold every sync for a minute; nobody waits longer than it takes. */
     static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    /** The limit that docs/operations.md states. */
+    private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(30);
 
     private final List<KvClient> clients = new ArrayList<>();
 
@@ -54,6 +70,61 @@ final class Scenario implements AutoCloseable {
         assertThat(RegisterZones.check(history)).as(history.summary()).isEmpty();
         assertThat(history.count(Kind.READ, Completion.OK)).isGreaterThan(50);
         assertThat(history.count(Kind.WRITE, Completion.OK)).isGreaterThan(50);
+    }
+
+    /**
+     * Runs the register and ledger workloads during the steps. Afterwards, requests must succeed again, the history
+     * must be linearizable, no acknowledged write may be lost, and the members must have formed one cluster throughout.
+     */
+    void assertConsistentDuring(LocalCluster cluster, Supplier<List<Member>> members, Runnable steps) {
+        List<KvClient> writers = clients(cluster, 2);
+        Meter meter = new Meter(100, 60_000);
+        RegisterWorkload registers = RegisterWorkload.start(writers, 4, 8, 1, meter);
+        LedgerWorkload ledger = LedgerWorkload.start("ledger/", writers, 2);
+        try (Lookout lookout = Lookout.over(members)) {
+            awaitProgress(meter);
+            steps.run();
+            awaitProgress(meter);
+            assertThat(lookout.verdict().violations()).isEmpty();
+        } finally {
+            meter.stop();
+            ledger.stop();
+        }
+        assertLinearizable(registers.stop(), cluster);
+        assertThat(ledger.verify(writers.get(0))).as(ledger.summary()).isEmpty();
+    }
+
+    private static void awaitProgress(Meter meter) {
+        long target = meter.counts().ok() + 150;
+        await("requests to succeed").atMost(PATIENCE).until(() -> meter.counts().ok() > target);
+    }
+
+    /** Restarts a member with this command as an operator does, and requires a timely, clean shutdown. */
+    static void restartAs(LocalCluster cluster, Member member, ServerCommand next) {
+        restartAs(cluster, member, next, Set.of(0));
+    }
+
+    static void restartAs(LocalCluster cluster, Member member, ServerCommand next, Set<Integer> exitCodes) {
+        member.process().terminate();
+        OptionalInt exit = member.process().awaitExit(SHUTDOWN_MAX);
+        assertThat(exit)
+                .as("%s exits within %s of SIGTERM", member.id(), SHUTDOWN_MAX)
+                .isPresent();
+        assertThat(exit.getAsInt()).as("the exit code of %s", member.id()).isIn(exitCodes);
+        member.startNextAs(next).start();
+        cluster.awaitServing(member, PATIENCE);
+    }
+
+    /** Returns the client's default deadline, or {@code -Dclient.deadline-ms} on a machine that is too slow for it. */
+    static Duration clientDeadline() {
+        return Duration.ofMillis(Long.getLong("client.deadline-ms", 2_000));
+    }
+
+    /** Returns the build in the directory {@code -Dold.build}, if that property is set. */
+    static Optional<Distribution> oldBuild() {
+        return Optional.ofNullable(System.getProperty("old.build"))
+                .map(Path::of)
+                .map(Distribution::in);
     }
 
     @Override

@@ -1,25 +1,42 @@
 package io.ratiskv.jepsen.cluster;
 
 /**
- * Where a member listens.
+ * The addresses of a member.
  *
- * @param host numeric address of the member itself
- * @param clientPort for clients
- * @param raftPort for the other members
- * @param advertisedHost the address that clients are given: the proxy's, if there is one
- * @param advertisedPort the same
+ * @param host the IP address on which the member listens
+ * @param clientPort the port on which it listens for clients
+ * @param raftPort the port on which it listens for Raft traffic
+ * @param advertisedHost the host to which clients connect: the member's IP address, its host name or its proxy
+ * @param advertisedPort the port to which clients connect
+ * @param raftHost the host to which other members send Raft traffic: the member's IP address or its host name
  */
-record Address(String host, int clientPort, int raftPort, String advertisedHost, int advertisedPort) {
-    /** An entry of {@code cluster.peers}. */
+record Address(String host, int clientPort, int raftPort, String advertisedHost, int advertisedPort, String raftHost) {
+    Address(String host, int clientPort, int raftPort, String advertisedHost, int advertisedPort) {
+        this(host, clientPort, raftPort, advertisedHost, advertisedPort, host);
+    }
+
+    /** Returns the member's entry in {@code cluster.peers}. */
     String peer(String id) {
-        return id + "=" + host + ":" + raftPort + "/" + advertised();
+        return id + "=" + raft() + "/" + advertised();
     }
 
     String raft() {
-        return host + ":" + raftPort;
+        return raftHost + ":" + raftPort;
     }
 
     String advertised() {
         return advertisedHost + ":" + advertisedPort;
+    }
+
+    String clientListen() {
+        return host + ":" + clientPort;
+    }
+
+    String raftListen() {
+        return host + ":" + raftPort;
+    }
+
+    Address movedTo(String newHost) {
+        return new Address(newHost, clientPort, raftPort, advertisedHost, advertisedPort, raftHost);
     }
 }

@@ -25,6 +25,7 @@ public final class ClusterSpec {
     int founders;
     boolean proxied;
     boolean hosts;
+    boolean hostNames;
     boolean secured;
     String host = "";
     int firstPort;
@@ -63,11 +64,6 @@ public final class ClusterSpec {
     /** The directory for archives of the members' classes, which JVMs with runs of their own can share; or {@code none}. */
     public static String classArchives() {
         return System.getProperty("jepsen.class-archives", RUNS.toString());
-    }
-
-    /** Flags of members' JVMs that run briefly. */
-    public static List<String> usualFlags() {
-        return named("").jvmFlags();
     }
 
     private ClusterSpec(String name) {
@@ -186,6 +182,16 @@ public final class ClusterSpec {
     /** Each member on a host of its own, unless {@link Hosts#unavailable} has a reason why not. */
     public ClusterSpec hosts() {
         hosts = true;
+        return this;
+    }
+
+    /**
+     * Addresses the members by host name, so that their IP addresses can change; see {@link MovingHosts}. Removes the
+     * proxies, which forward to fixed addresses.
+     */
+    public ClusterSpec hostNames() {
+        hostNames = true;
+        proxied = false;
         return this;
     }
 

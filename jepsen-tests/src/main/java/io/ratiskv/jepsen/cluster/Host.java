@@ -4,6 +4,8 @@ import io.ratiskv.jepsen.fault.Commands;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One host of {@link Hosts}: a network namespace with an address and a packet filter of its own. Filtered packets are
@@ -35,7 +37,7 @@ public final class Host {
             """.formatted(Hosts.CLIENT_PORT, Hosts.RAFT_PORT);
 
     private final String namespace;
-    private final String address;
+    private volatile String address;
 
     Host(String namespace, String address) {
         this.namespace = namespace;
@@ -126,6 +128,32 @@ public final class Host {
     /** Accepts all packets and loses none. */
     public void open() {
         nft("flush set inet rkv deaf\nflush set inet rkv rejected\nflush chain inet rkv loss\n");
+    }
+
+    /** Takes the host's network interface down. */
+    void disconnect() {
+        ip("link set eth0 down\n");
+    }
+
+    /** Brings the host's network interface up with this address. */
+    void connectAt(String newAddress) {
+        ip("link set eth0 down\nlink set eth0 address " + macAddress(newAddress) + "\naddr flush dev eth0\naddr add "
+                + newAddress + "/24 dev eth0\nlink set eth0 up\n");
+        address = newAddress;
+    }
+
+    /**
+     * Derives the MAC address from the IP address. Other hosts cache the mapping for half a minute, and the single
+     * announcement that a host sends when it takes over an address may be lost.
+     */
+    private static String macAddress(String ipAddress) {
+        return Stream.of(ipAddress.split("\\."))
+                .map(number -> String.format("%02x", Integer.parseInt(number)))
+                .collect(Collectors.joining(":", "02:00:", ""));
+    }
+
+    private void ip(String script) {
+        Commands.feed(script, List.of("ip", "-n", namespace, "-batch", "-"));
     }
 
     private String nft(String script) {

@@ -126,7 +126,7 @@ public final class Hosts implements AutoCloseable {
         return script.toString();
     }
 
-    private String network() {
+    String network() {
         return HostClaims.network(number);
     }
 

@@ -44,6 +44,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Map<String, Member> members = new LinkedHashMap<>();
     private final @Nullable Hosts hosts;
     private final boolean secured;
+    private @Nullable MovingHosts movingHosts;
     private List<Address> addresses = List.of();
 
     private LocalCluster(ClusterSpec spec) {
@@ -57,7 +58,8 @@ public final class LocalCluster implements AutoCloseable {
         Directories.delete(directory);
         this.hosts = spec.hosts ? Hosts.up(spec.members, spec.proxied) : null;
         try {
-            this.addresses = addresses(spec);
+            this.movingHosts = spec.hostNames ? new MovingHosts(directory, spec.members, hosts) : null;
+            this.addresses = movingHosts == null ? addresses(spec) : movingHosts.initialAddresses();
             addMembers(spec, addresses);
             if (spec.backup != null) {
                 RestoreProcess.restore(spec.backup, clusterId, members(), spec.jvmFlags());
@@ -174,11 +176,12 @@ public final class LocalCluster implements AutoCloseable {
         settings.put("member.id", id);
         settings.put("cluster.id", clusterId);
         settings.put("member.data-directory", data.toString());
-        settings.put("client.listen", own.host() + ":" + own.clientPort());
+        settings.put("client.listen", own.clientListen());
         settings.put("cluster.peers", peers.toString());
+        if (spec.founders > 0 || spec.hostNames) {
+            settings.put("raft.listen", own.raftListen());
+        }
         if (spec.founders > 0) {
-            // The list does not name those who come later.
-            settings.put("raft.listen", own.raft());
             settings.put("cluster.bootstrap", Boolean.toString(index < founders));
         }
         settings.putAll(spec.settings);
@@ -186,7 +189,10 @@ public final class LocalCluster implements AutoCloseable {
         List<String> arguments = settings.entrySet().stream()
                 .map(e -> "--" + e.getKey() + "=" + e.getValue())
                 .toList();
-        return ServerCommand.ofMember(spec.mainClass, spec.jvmFlags(), List.of(), arguments);
+        List<String> ownFlags = movingHosts == null
+                ? List.of()
+                : List.of(NameService.flag(movingHosts.names().hostsFileOf(id)));
+        return ServerCommand.ofMember(spec.mainClass, spec.jvmFlags(), ownFlags, arguments);
     }
 
     /**
@@ -232,6 +238,11 @@ public final class LocalCluster implements AutoCloseable {
     /** The hosts that members run on; empty: all are on loopback. */
     public Optional<Hosts> hosts() {
         return Optional.ofNullable(hosts);
+    }
+
+    /** Returns the control over the members' addresses, if the cluster has {@link ClusterSpec#hostNames}. */
+    public Optional<MovingHosts> movingHosts() {
+        return Optional.ofNullable(movingHosts);
     }
 
     /** The host of this member; fails if the cluster is on loopback. */
@@ -384,6 +395,9 @@ public final class LocalCluster implements AutoCloseable {
         }
         if (secured) {
             Identity.forget();
+        }
+        if (movingHosts != null) {
+            movingHosts.close();
         }
         if (hosts != null) {
             hosts.close();

@@ -25,7 +25,7 @@ public final class Lookout implements AutoCloseable {
     private static final long EVERY_MILLIS = 500;
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
 
-    private final Supplier<? extends List<? extends Witness>> members;
+    private final Supplier<List<Member>> members;
     private final OneCluster seen = new OneCluster();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread own = new Thread(task, "lookout");
@@ -33,26 +33,26 @@ public final class Lookout implements AutoCloseable {
         return own;
     });
 
-    private Lookout(Supplier<? extends List<? extends Witness>> members) {
+    private Lookout(Supplier<List<Member>> members) {
         this.members = members;
     }
 
     /** Begins; the members may change. */
-    public static Lookout over(Supplier<? extends List<? extends Witness>> members) {
+    public static Lookout over(Supplier<List<Member>> members) {
         Lookout lookout = new Lookout(members);
         lookout.thread.scheduleWithFixedDelay(lookout::look, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
         return lookout;
     }
 
     private void look() {
-        for (Witness member : members.get()) {
+        for (Member member : members.get()) {
             if (member.isUp() && !Thread.currentThread().isInterrupted()) {
                 ask(member);
             }
         }
     }
 
-    private void ask(Witness member) {
+    private void ask(Member member) {
         try (WireConnection connection = member.connect(ASK_TIMEOUT)) {
             StatusResponse before = connection.status();
             StatusResponse after = connection.status();

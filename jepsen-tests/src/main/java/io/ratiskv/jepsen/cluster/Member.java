@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: any, one call at a time.
  */
-public final class Member implements Witness, AutoCloseable {
+public final class Member implements AutoCloseable {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
     private final String id;
-    private final Address address;
+    private volatile Address address;
     private final Path dataDirectory;
     private final ServerProcess process;
     private final Attachments attachments;
@@ -60,9 +60,18 @@ public final class Member implements Witness, AutoCloseable {
         this.command = command;
     }
 
-    @Override
     public String id() {
         return id;
+    }
+
+    Address address() {
+        return address;
+    }
+
+    /** Makes the member listen on this IP address from its next start on. */
+    void moveTo(String host) {
+        address = address.movedTo(host);
+        set("client.listen", address.clientListen()).set("raft.listen", address.raftListen());
     }
 
     /** Its own client port, behind the proxy if there is one. */
@@ -176,13 +185,12 @@ public final class Member implements Witness, AutoCloseable {
         record().ifPresent(DiskRecord::isDurable);
     }
 
-    @Override
+    /** Returns whether the process is running and not paused. */
     public boolean isUp() {
         return process.isAlive() && !process.isPaused();
     }
 
     /** Opens a connection to the member itself, past its proxy. */
-    @Override
     public WireConnection connect(Duration timeout) throws IOException {
         return WireConnection.open(
                 new InetSocketAddress(address.host(), address.clientPort()),

@@ -1,98 +1,110 @@
 package io.ratiskv.jepsen.cluster;
 
-import io.ratiskv.jepsen.fault.Commands;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
 
 /**
- * {@link Hosts} whose addresses change. A host that is cut off is gone silently: no connection is closed, and whoever
- * connects to its address gets no answer.
+ * Gives members stable host names and changing IP addresses, as a container orchestrator does. All members use the
+ * same ports and there are few spare addresses, so a connection to a member's old address may reach another member.
  *
- * <p>Thread: any, one call at a time per host.
+ * <p>In network namespaces, a member that goes offline disappears silently: its connections stay open and new ones
+ * time out. On loopback addresses, the kernel closes and refuses them.
+ *
+ * <p>Not thread-safe.
  */
 public final class MovingHosts implements AutoCloseable {
-    /** Addresses that no host has at first, in the last of the four numbers. */
-    public static final int FIRST = 150;
+    private static final Duration DNS_DELAY = Duration.ofMillis(500);
+    private static final int SPARE_ADDRESSES = 2;
+    private static final int FIRST_ADDRESS = 150;
 
-    public static final int LAST = 250;
+    private final NameService names;
+    private final @Nullable Hosts hosts;
+    private final List<Address> initial = new ArrayList<>();
+    private final List<String> free = new ArrayList<>();
 
-    private final Hosts hosts;
-
-    private MovingHosts(Hosts hosts) {
-        this.hosts = hosts;
-    }
-
-    /** Brings up so many, none of them reachable, unless {@link Hosts#unavailable} has a reason why not. */
-    public static MovingHosts up(int count) {
-        MovingHosts moving = new MovingHosts(Hosts.up(count, false));
+    /** @param hosts the members' network namespaces, or null to use loopback addresses */
+    MovingHosts(Path directory, int members, @Nullable Hosts hosts) {
+        if (NameService.ownFile().isEmpty()) {
+            throw new IllegalStateException(
+                    "this JVM cannot resolve the members' names; call NameService.installInThisJvm() at startup");
+        }
         try {
-            for (int i = 0; i < count; i++) {
-                moving.cut(i);
-            }
-            return moving;
-        } catch (RuntimeException e) {
-            moving.close();
-            throw e;
+            this.names = new NameService(Files.createDirectories(directory), DNS_DELAY);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        this.hosts = hosts;
+        String network = hosts == null ? randomLoopbackNetwork() : hosts.network();
+        List<Integer> ports = hosts == null ? Ports.free(2) : List.of(Hosts.CLIENT_PORT, Hosts.RAFT_PORT);
+        for (int i = 0; i < members + SPARE_ADDRESSES; i++) {
+            free.add(network + "." + (FIRST_ADDRESS + i));
+        }
+        for (int i = 0; i < members; i++) {
+            String name = "n" + (i + 1) + ".jepsen.test";
+            initial.add(new Address(free.remove(0), ports.get(0), ports.get(1), name, ports.get(0), name));
+            connect(i, initial.get(i));
         }
     }
 
-    /** A process on this host, not started. */
-    public ServerProcess process(int host, String name, Path directory) {
-        return new ServerProcess(name, directory, Place.inNamespace(namespace(host)));
+    /** Does not depend on the seed, because a concurrent run may have the same seed. */
+    private static String randomLoopbackNetwork() {
+        Random random = new Random();
+        return "127." + (1 + random.nextInt(254)) + "." + random.nextInt(256);
     }
 
-    /** From now on the host is reached at this address, of the hosts' network. */
-    public void move(int host, String address) {
-        ip(
-                host,
-                "link set eth0 down\nlink set eth0 address " + linkAddress(address) + "\naddr flush dev eth0\naddr add "
-                        + address + "/24 dev eth0\nlink set eth0 up\n");
+    List<Address> initialAddresses() {
+        return List.copyOf(initial);
     }
 
-    /**
-     * The same for the same address, whoever has it: others remember for half a minute which link address belongs to
-     * it, and the one announcement that a host sends when it comes up with another one may be lost.
-     */
-    static String linkAddress(String address) {
-        return "02:00:"
-                + Stream.of(address.split("\\."))
-                        .map(number -> String.format("%02x", Integer.parseInt(number)))
-                        .collect(Collectors.joining(":"));
+    public NameService names() {
+        return names;
     }
 
-    /** Nothing goes out or comes in. */
-    public void cut(int host) {
-        ip(host, "link set eth0 down\n");
+    /** Disconnects and kills the member, as if its machine had failed, and releases its address. */
+    public void takeOffline(Member member) {
+        if (hosts != null) {
+            hosts.all().get(indexOf(member)).disconnect();
+        }
+        member.kill();
+        names.unregister(member.address().raftHost(), member.address().host());
+        free.add(member.address().host());
     }
 
-    /** Drops all packets from this address; packets to it still arrive there. */
-    public void dropFrom(int host, String from) {
-        hosts.all().get(host).dropFrom(from);
+    /** Starts a member that is offline at a different address, and returns that address. */
+    public String startElsewhere(Member member, Random random) {
+        List<String> others =
+                free.stream().filter(ip -> !ip.equals(member.address().host())).toList();
+        String chosen = others.get(random.nextInt(others.size()));
+        free.remove(chosen);
+        member.moveTo(chosen);
+        connect(indexOf(member), member.address());
+        member.start();
+        return chosen;
     }
 
-    /** Accepts them again. */
-    public void acceptFrom(int host, String from) {
-        hosts.all().get(host).acceptFrom(from);
+    private void connect(int index, Address address) {
+        if (hosts != null) {
+            hosts.all().get(index).connectAt(address.host());
+        }
+        names.register(address.raftHost(), address.host());
     }
 
-    /** The first three of the four numbers of every host's address, with dots. */
-    public String network() {
-        String any = hosts.all().get(0).address();
-        return any.substring(0, any.lastIndexOf('.') + 1);
-    }
-
-    private String namespace(int host) {
-        return hosts.all().get(host).namespace();
-    }
-
-    private void ip(int host, String script) {
-        Commands.feed(script, List.of("ip", "-n", namespace(host), "-batch", "-"));
+    private int indexOf(Member member) {
+        return initial.stream()
+                .map(Address::raftHost)
+                .toList()
+                .indexOf(member.address().raftHost());
     }
 
     @Override
     public void close() {
-        hosts.close();
+        names.close();
     }
 }

@@ -58,11 +58,7 @@ public final class DecisionRun implements AutoCloseable {
      * @param settled how long after the last fault the databases had nothing prepared any more
      * @param prepared branches that were left then
      */
-    public record Outcome(NumberWriter.Counts counts, List<String> wrong, Duration settled, int prepared) {
-        public boolean isValid() {
-            return wrong.isEmpty() && prepared == 0 && counts.done() > 0;
-        }
-    }
+    public record Outcome(NumberWriter.Counts counts, List<String> wrong, Duration settled, int prepared) {}
 
     /**
      * An outage.

@@ -100,11 +100,6 @@ public final class HolderHistory {
         return calls;
     }
 
-    /** Which of the holder processes made the call. */
-    public static int holderOf(Recorded call) {
-        return call.process() / THREADS_MAX;
-    }
-
     private static Call<LockRequest, LockAnswer> call(Open open, long beganNanos) {
         List<String> words = open.words;
         String function = words.get(1);

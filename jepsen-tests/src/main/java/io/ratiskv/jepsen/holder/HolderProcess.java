@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.holder;
 
+import io.ratiskv.jepsen.cluster.NameService;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.jepsen.wire.Identity;
@@ -27,11 +28,9 @@ public final class HolderProcess implements AutoCloseable {
      * @param protects prefix of the keys that they protect, with the same numbers
      * @param count of locks
      * @param ttl of the holders' leases
-     * @param fenced whether writes carry fences
      * @param directory where the holders' files are
      */
-    public record Plan(
-            String endpoints, String locks, String protects, int count, Duration ttl, boolean fenced, Path directory) {}
+    public record Plan(String endpoints, String locks, String protects, int count, Duration ttl, Path directory) {}
 
     private HolderProcess(ServerProcess process, Path events) {
         this.process = process;
@@ -51,7 +50,6 @@ public final class HolderProcess implements AutoCloseable {
                         plan.protects(),
                         Integer.toString(plan.count()),
                         Long.toString(plan.ttl().toMillis()),
-                        Boolean.toString(plan.fenced()),
                         Long.toString(seed)));
     }
 
@@ -75,6 +73,7 @@ public final class HolderProcess implements AutoCloseable {
         List<String> flags =
                 new ArrayList<>(List.of("-Xmx96m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto"));
         flags.addAll(Identity.jvmFlags());
+        flags.addAll(NameService.jvmFlags());
         process.start(new ServerCommand(main.getName(), flags, all, ServerCommand.ownClassPath()));
         return new HolderProcess(process, events);
     }

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * naive: it never looks whether it still holds a lock before it writes. Now and then it writes with a fence that it had long ago.
  *
  * <p>Arguments: endpoints, its name, prefix of the locks, prefix of what they protect, number of locks, time to live in
- * milliseconds, whether writes carry fences, seed, file for events. Ends on SIGTERM, after what is under way.
+ * milliseconds,  seed, file for events. Ends on SIGTERM, after what is under way.
  */
 public final class LockHolder implements Runnable {
     private static final Duration LOCK_PATIENCE = Duration.ofSeconds(5);
@@ -40,7 +40,6 @@ public final class LockHolder implements Runnable {
     private final String lockName;
     private final String protectedKey;
     private final FencedLock lock;
-    private final boolean fenced;
     private final Random random;
     private final EventFile events;
     private long oldFence;
@@ -52,7 +51,6 @@ public final class LockHolder implements Runnable {
             String lockName,
             String protectedKey,
             Duration ttl,
-            boolean fenced,
             Random random,
             EventFile events) {
         this.client = client;
@@ -60,7 +58,6 @@ public final class LockHolder implements Runnable {
         this.lockName = lockName;
         this.protectedKey = protectedKey;
         this.lock = FencedLock.of(client, lockName, ttl);
-        this.fenced = fenced;
         this.random = random;
         this.events = events;
     }
@@ -69,13 +66,13 @@ public final class LockHolder implements Runnable {
         String name = args[1];
         int locks = Integer.parseInt(args[4]);
         Duration ttl = Duration.ofMillis(Long.parseLong(args[5]));
-        long seed = Long.parseLong(args[7]);
+        long seed = Long.parseLong(args[6]);
         List<Thread> threads = new ArrayList<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             stopping = true;
             threads.forEach(LockHolder::join);
         }));
-        try (EventFile events = new EventFile(Path.of(args[8]));
+        try (EventFile events = new EventFile(Path.of(args[7]));
                 KvClient client = Identity.of(KvClient.builder())
                         .endpoints(List.of(args[0].split(",")))
                         .name(name)
@@ -84,14 +81,8 @@ public final class LockHolder implements Runnable {
                         .build()) {
             for (int i = 0; i < locks; i++) {
                 LockHolder one = new LockHolder(
-                        client,
-                        name + "-" + i,
-                        args[2] + i,
-                        args[3] + i,
-                        ttl,
-                        Boolean.parseBoolean(args[6]),
-                        new Random(seed * 31 + i),
-                        events);
+                        client, name + "-" + i, args[2] + i, args[3] + i, ttl, new Random(seed * 31 + i), events);
+
                 threads.add(new Thread(one, "holder-" + i));
             }
             threads.forEach(Thread::start);
@@ -152,7 +143,7 @@ public final class LockHolder implements Runnable {
                 events.end(release, "info", e.getClass().getSimpleName());
             }
         }
-        if (fenced && oldFence > 0 && random.nextInt(STALE_EVERY) == 0) {
+        if (oldFence > 0 && random.nextInt(STALE_EVERY) == 0) {
             write(oldFence);
         }
         oldFence = mine;
@@ -163,7 +154,7 @@ public final class LockHolder implements Runnable {
         String value = fence + ":" + holder + ":" + ++writes;
         long write = events.begin(holder, "write", lockName, Long.toString(fence), value);
         try {
-            Kv kv = fenced ? client.withFences(Fence.of(fence)) : client;
+            Kv kv = client.withFences(Fence.of(fence));
             events.end(write, "ok", Long.toString(kv.put(protectedKey, value).revision()));
         } catch (KvException e) {
             events.end(

@@ -6,6 +6,7 @@ import io.ratiskv.jepsen.nemesis.FaultSpan;
 import io.ratiskv.jepsen.run.RunOutcome;
 import io.ratiskv.jepsen.run.RunPlan;
 import io.ratiskv.jepsen.run.Runner;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
  *
  * <p>Thread: one.
  */
-final class KillMatrix {
+public final class KillMatrix {
     /** At work in one run after the other, each with the next seed: the budget of one mutant is their sum, a minute. */
     static final List<Duration> RUNS = List.of(Duration.ofSeconds(10), Duration.ofSeconds(20), Duration.ofSeconds(30));
 
@@ -39,6 +40,24 @@ final class KillMatrix {
         this.firstSeed = firstSeed;
         this.runs = List.copyOf(runs);
         this.report = report;
+    }
+
+    /**
+     * Runs each mutant until it is caught, then the same plans without sabotage, and prints the tables.
+     *
+     * @param names the mutants to run; all if empty
+     * @param cleanSeeds the number of runs of each plan without sabotage
+     * @return whether every mutant was caught and no clean run found a violation
+     * @throws IllegalArgumentException if a mutant does not exist
+     */
+    public static boolean run(Set<String> names, int cleanSeeds, long seed, PrintStream out) {
+        List<Mutant> mutants = Mutants.named(names);
+        MatrixTable table = new MatrixTable(out);
+        KillMatrix matrix = new KillMatrix(seed, RUNS, table::line);
+        List<Trial> broken = mutants.stream().map(matrix::kill).toList();
+        List<Trial> clean = matrix.clean(mutants, cleanSeeds);
+        table.markdown(broken, clean);
+        return broken.stream().allMatch(Trial::asItShouldBe) && clean.stream().allMatch(Trial::asItShouldBe);
     }
 
     /** Breaks this mechanism, run after run until a checker objects. */
@@ -65,7 +84,7 @@ final class KillMatrix {
         for (Mutant mutant : mutants) {
             for (int i = 0; i < seeds; i++) {
                 RunPlan plan = mutant.clean(firstSeed + i, CLEAN);
-                if (done.add(withoutName(plan))) {
+                if (done.add(plan.named(""))) {
                     RunOutcome outcome = run(plan);
                     Trial trial = trial(mutant, false, outcome, seconds(outcome.took()));
                     report.accept(trial);
@@ -84,23 +103,6 @@ final class KillMatrix {
             return new RunOutcome(
                     plan, plan.root(), Duration.ZERO, List.of(), List.of(), List.of(), List.of("not run: " + e));
         }
-    }
-
-    private static RunPlan withoutName(RunPlan plan) {
-        return new RunPlan(
-                "",
-                plan.root(),
-                plan.members(),
-                plan.seed(),
-                plan.duration(),
-                plan.workloads(),
-                plan.faults(),
-                plan.faultInterval(),
-                plan.hosts(),
-                plan.opsPerSecond(),
-                plan.sabotage(),
-                plan.settings(),
-                plan.secure());
     }
 
     private static Trial trial(Mutant mutant, boolean sabotaged, RunOutcome outcome, double seconds) {

@@ -13,8 +13,6 @@ import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.money.MoneyService.Settings;
-import io.ratiskv.jepsen.money.SagaInput.Kind;
-import io.ratiskv.jepsen.money.SagaInput.Response;
 import io.ratiskv.jepsen.money.Transfer.Protocol;
 import io.ratiskv.jepsen.money.Transfer.Report;
 import io.ratiskv.jepsen.workload.Clients;
@@ -117,19 +115,9 @@ public final class MoneyRun implements AutoCloseable {
             int leaderKills,
             int pauses,
             Duration finished) {
-        public boolean isValid() {
-            return unreachedSteps.isEmpty() && verdicts.stream().allMatch(Verdict::valid);
-        }
-
         public long count(Protocol protocol, Report report) {
             return history.transfers().stream()
                     .filter(transfer -> transfer.protocol() == protocol && transfer.report() == report)
-                    .count();
-        }
-
-        public long count(Kind kind, Response response) {
-            return history.inputs().stream()
-                    .filter(input -> input.kind() == kind && input.response() == response)
                     .count();
         }
     }

@@ -1,6 +1,5 @@
 package io.ratiskv.jepsen.money;
 
-import java.util.Locale;
 import java.util.Set;
 
 /** One mechanism that the services do without, to see that the checkers notice. */
@@ -35,11 +34,6 @@ public enum Sabotage {
     /** Checkers of which one must object. Another one's objection has another cause. */
     public Set<String> noticedBy() {
         return noticedBy;
-    }
-
-    /** As options name it. */
-    public String word() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Whether this process is to do without it. */

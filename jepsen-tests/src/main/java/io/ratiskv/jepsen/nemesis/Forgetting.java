@@ -4,7 +4,6 @@ import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.fault.FileDamage;
-import io.ratiskv.protocol.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,9 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,31 +109,11 @@ final class Forgetting implements Nemesis {
         chosen.kill();
         List<Member> others =
                 cluster.members().stream().filter(m -> m != chosen).toList();
-        Poll.until("the others to agree without " + chosen.id(), SETTLE_TIMEOUT, () -> agreed(others));
+        Poll.until("the others to agree without " + chosen.id(), SETTLE_TIMEOUT, () -> Processes.agreed(others));
         String what = chosen.id() + ": " + damage.apply(chosen, random);
         damaged = true;
         seen = what;
         return what;
-    }
-
-    /** One leader and one term among them, and everybody has what the leader had committed when it was asked. */
-    private static Optional<Boolean> agreed(List<Member> members) {
-        List<StatusResponse> before = statuses(members);
-        List<StatusResponse> after = statuses(members);
-        if (before.size() < members.size() || after.size() < members.size()) {
-            return Optional.empty();
-        }
-        Set<Long> terms = after.stream().map(StatusResponse::getTerm).collect(Collectors.toSet());
-        Set<String> leaders = after.stream().map(StatusResponse::getLeaderId).collect(Collectors.toSet());
-        boolean led = after.stream().anyMatch(s -> s.getRole() == StatusResponse.Role.LEADER);
-        long committed =
-                before.stream().mapToLong(StatusResponse::getCommitIndex).max().orElse(0);
-        boolean caughtUp = after.stream().allMatch(s -> s.getAppliedIndex() >= committed);
-        return led && terms.size() == 1 && leaders.size() == 1 && caughtUp ? Optional.of(true) : Optional.empty();
-    }
-
-    private static List<StatusResponse> statuses(List<Member> members) {
-        return members.stream().flatMap(member -> member.status().stream()).toList();
     }
 
     @Override
@@ -153,7 +130,7 @@ final class Forgetting implements Nemesis {
             back.start();
         }
         cluster.awaitServing(back, SETTLE_TIMEOUT);
-        Poll.until(back.id() + " to catch up", SETTLE_TIMEOUT, () -> agreed(cluster.members()));
+        Poll.until(back.id() + " to catch up", SETTLE_TIMEOUT, () -> Processes.agreed(cluster.members()));
     }
 
     /** Whether it serves rather than ends. */

@@ -18,28 +18,26 @@ import java.util.TreeMap;
  */
 public final class Nemeses {
     private static final Map<String, List<String>> GROUPS = new TreeMap<>(Map.of(
-            "process", List.of("kill-leader", "kill-one", "kill-majority", "kill-all", "pause-leader", "pause-one"),
+            "process",
+            List.of("kill-leader", "kill-one", "kill-majority", "kill-all", "pause-leader", "pause-one"),
             "partition",
-                    List.of(
-                            "partition-half",
-                            "partition-one-way",
-                            "partition-leader",
-                            "partition-ring",
-                            "partition-reject"),
-            "packets", List.of("net-delay", "net-loss", "net-duplicate", "net-reorder"),
-            "proxy", List.of("proxy-lossy", "proxy-cut", "proxy-silence"),
-            "clock", List.of("clock-step", "clock-hour", "clock-drift"),
-            "disk", List.of("slow-fsync", "failing-fsync", "disk-full", "power-cut"),
-            "damage", List.of("torn-tail", "bit-flip", "wipe-one", "wipe-leader"),
+            List.of("partition-half", "partition-one-way", "partition-leader", "partition-ring", "partition-reject"),
+            "packets",
+            List.of("net-delay", "net-loss", "net-duplicate", "net-reorder"),
+            "proxy",
+            List.of("proxy-lossy", "proxy-cut", "proxy-silence"),
+            "clock",
+            List.of("clock-step", "clock-hour", "clock-drift"),
+            "disk",
+            List.of("slow-fsync", "failing-fsync", "disk-full", "power-cut"),
+            "damage",
+            List.of("torn-tail", "bit-flip", "wipe-one", "wipe-leader"),
             "members",
-                    List.of(
-                            "move-leader",
-                            "remove-member",
-                            "swap-disks",
-                            "stale-disk",
-                            "forgotten-vote",
-                            "taken-address"),
-            "upkeep", List.of("snapshot-now", "compact", "rolling-restart", "snapshot-install")));
+            List.of("move-leader", "remove-member", "swap-disks", "stale-disk", "forgotten-vote", "taken-address"),
+            "dns",
+            List.of("address-change", "slow-dns"),
+            "upkeep",
+            List.of("snapshot-now", "compact", "rolling-restart", "snapshot-install")));
 
     /** Groups of groups. */
     private static final Map<String, List<String>> WIDER =
@@ -87,6 +85,8 @@ public final class Nemeses {
         add(WrongDisks.stale(cluster));
         add(new ForgottenVote(cluster));
         add(new TakenAddress(cluster));
+        add(AddressChange.plain(cluster));
+        add(AddressChange.withSlowDns(cluster));
         add(ProxyFault.lossy(cluster));
         add(ProxyFault.cut(cluster));
         add(ProxyFault.silence(cluster));

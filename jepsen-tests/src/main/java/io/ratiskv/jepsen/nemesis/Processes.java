@@ -2,12 +2,15 @@ package io.ratiskv.jepsen.nemesis;
 
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
+import io.ratiskv.protocol.StatusResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Whom a fault meets, and how a process is brought back. */
 final class Processes {
@@ -61,5 +64,25 @@ final class Processes {
         return members.isEmpty()
                 ? "nobody"
                 : String.join(", ", members.stream().map(Member::id).toList());
+    }
+
+    /** One leader and one term among them, and everybody has what the leader had committed when it was asked. */
+    static Optional<Boolean> agreed(List<Member> members) {
+        List<StatusResponse> before = statuses(members);
+        List<StatusResponse> after = statuses(members);
+        if (before.size() < members.size() || after.size() < members.size()) {
+            return Optional.empty();
+        }
+        Set<Long> terms = after.stream().map(StatusResponse::getTerm).collect(Collectors.toSet());
+        Set<String> leaders = after.stream().map(StatusResponse::getLeaderId).collect(Collectors.toSet());
+        boolean led = after.stream().anyMatch(s -> s.getRole() == StatusResponse.Role.LEADER);
+        long committed =
+                before.stream().mapToLong(StatusResponse::getCommitIndex).max().orElse(0);
+        boolean caughtUp = after.stream().allMatch(s -> s.getAppliedIndex() >= committed);
+        return led && terms.size() == 1 && leaders.size() == 1 && caughtUp ? Optional.of(true) : Optional.empty();
+    }
+
+    static List<StatusResponse> statuses(List<Member> members) {
+        return members.stream().flatMap(member -> member.status().stream()).toList();
     }
 }

@@ -32,7 +32,8 @@ final class LogCheck {
     private static final Set<String> WRONG_DISKS = Set.of("swap-disks");
 
     /** Members are stopped while others continue. */
-    private static final Set<String> STOPS = Set.of("rolling-restart", "remove-member", "stale-disk");
+    private static final Set<String> STOPS =
+            Set.of("rolling-restart", "remove-member", "stale-disk", "address-change", "slow-dns");
 
     /** Faults that make a leader step down while it applies entries. */
     private static final Set<String> STEP_DOWNS =

@@ -2,27 +2,30 @@ package io.ratiskv.jepsen.run;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * What a run shall be. Immutable; the methods answer changed copies.
+ * Describes a run. A plan is immutable; its methods return modified copies.
  *
- * @param name of the run's directory below {@code root}; an older run of that name is deleted at the start
- * @param root where runs are kept
+ * @param name the run's directory below {@code root}; an earlier run with this name is deleted at the start
+ * @param root the directory that contains all runs
  * @param members 1, 3 or 5
- * @param seed of every choice: what is asked, and which fault begins when
- * @param duration with workloads and faults at work; starting, healing and checking come on top
- * @param workloads names, as in {@code Workloads.names()}
- * @param faults names, as in {@code Nemeses}; empty: none
- * @param faultInterval mean time between the begins of two faults
- * @param hosts members as hosts in network namespaces; needs root. Else all on loopback
- * @param opsPerSecond of all workloads together, at most; 0: as fast as answers come, within {@link #OPERATIONS_MAX}
- * @param sabotage the mechanism that the members shall do without; empty: the product's own main class
- * @param settings of every member, on top of those of all runs
- * @param secure members have certificates, and want them of clients
+ * @param seed determines all random choices of the workloads and the fault schedule
+ * @param duration how long workloads and faults are active, excluding startup, recovery and checking
+ * @param workloads names from {@link Workloads#names()}
+ * @param faults names of faults and groups, as {@link io.ratiskv.jepsen.nemesis.Nemeses#names} accepts them
+ * @param faultInterval the mean time between the starts of two faults
+ * @param hosts whether each member runs in its own network namespace, which needs root, instead of on loopback
+ * @param hostNames whether members are addressed by host name; enables the DNS faults and disables the proxy faults
+ * @param opsPerSecond the maximum rate of all workloads together; with 0, only {@link #OPERATIONS_MAX} limits it
+ * @param sabotage the mechanism that is disabled in the members, if any
+ * @param settings settings of every member, which override those that all runs use
+ * @param secure whether members use TLS and require client certificates
  */
 public record RunPlan(
         String name,
@@ -34,18 +37,19 @@ public record RunPlan(
         List<String> faults,
         Duration faultInterval,
         boolean hosts,
+        boolean hostNames,
         double opsPerSecond,
         Optional<String> sabotage,
         Map<String, String> settings,
         boolean secure) {
-    /** Most calls that a run records. Workloads are paced so that they last for the whole duration, and stop there. */
+    /** The maximum number of calls that a run records. Workloads are paced to spread them over the whole duration. */
     public static final int OPERATIONS_MAX = 100_000;
 
     public RunPlan {
         workloads = List.copyOf(workloads);
         faults = List.copyOf(faults);
-        // Map.copyOf would forget the order.
-        settings = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(settings));
+        // Map.copyOf would lose the order.
+        settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
         if (members != 1 && members != 3 && members != 5) {
             throw new IllegalArgumentException("members must be 1, 3 or 5, not " + members);
         }
@@ -56,11 +60,15 @@ public record RunPlan(
             throw new IllegalArgumentException("the duration must be positive and at most a day, not " + duration);
         }
         if (faultInterval.toMillis() < 100) {
-            throw new IllegalArgumentException("the interval of faults must be at least 100 ms, not " + faultInterval);
+            throw new IllegalArgumentException("the fault interval must be at least 100 ms, not " + faultInterval);
+        }
+        if (secure && hostNames) {
+            throw new IllegalArgumentException(
+                    "a secure run cannot use host names, because its certificates name fixed IP addresses");
         }
     }
 
-    /** Three members on loopback for a minute, these workloads, no faults, nothing sabotaged. */
+    /** Returns a plan that runs these workloads for a minute on three members on loopback, without faults. */
     public static RunPlan of(String name, long seed, List<String> workloads) {
         return new RunPlan(
                 name,
@@ -72,47 +80,14 @@ public record RunPlan(
                 List.of(),
                 Duration.ofSeconds(5),
                 false,
+                false,
                 0,
                 Optional.empty(),
                 Map.of(),
                 false);
     }
 
-    public RunPlan named(String newName) {
-        return new RunPlan(
-                newName,
-                root,
-                members,
-                seed,
-                duration,
-                workloads,
-                faults,
-                faultInterval,
-                hosts,
-                opsPerSecond,
-                sabotage,
-                settings,
-                secure);
-    }
-
-    public RunPlan seed(long newSeed) {
-        return new RunPlan(
-                name,
-                root,
-                members,
-                newSeed,
-                duration,
-                workloads,
-                faults,
-                faultInterval,
-                hosts,
-                opsPerSecond,
-                sabotage,
-                settings,
-                secure);
-    }
-
-    /** What replays this plan: the same choices; what the machine makes of them is another matter. */
+    /** Returns the command that repeats this plan. It makes the same choices, but timing differs between runs. */
     public String command() {
         StringBuilder command = new StringBuilder("bin/jepsen run --seed=" + seed);
         command.append(" --seconds=" + Math.max(1, duration.toSeconds()))
@@ -122,151 +97,100 @@ public record RunPlan(
                 .append(" --faults=" + (faults.isEmpty() ? "none" : String.join(",", faults)))
                 .append(" --interval-ms=" + faultInterval.toMillis())
                 .append(" --hosts=" + (hosts ? "yes" : "no"))
-                .append(" --rate=" + (long) opsPerSecond);
+                .append(" --rate=" + (long) opsPerSecond)
+                .append(hostNames ? " --host-names" : "");
+        settings.forEach((key, value) -> command.append(" --setting=" + key + "=" + value));
         sabotage.ifPresent(mechanism -> command.append(" --sabotage=" + mechanism));
-        if (secure) {
-            command.append(" --secure");
-        }
-        return command.toString();
+        return command.append(secure ? " --secure" : "").toString();
+    }
+
+    public RunPlan named(String newName) {
+        return with(copy -> copy.name = newName);
+    }
+
+    public RunPlan seed(long newSeed) {
+        return with(copy -> copy.seed = newSeed);
     }
 
     public RunPlan members(int count) {
-        return new RunPlan(
-                name,
-                root,
-                count,
-                seed,
-                duration,
-                workloads,
-                faults,
-                faultInterval,
-                hosts,
-                opsPerSecond,
-                sabotage,
-                settings,
-                secure);
+        return with(copy -> copy.members = count);
     }
 
     public RunPlan lasting(Duration newDuration) {
-        return new RunPlan(
-                name,
-                root,
-                members,
-                seed,
-                newDuration,
-                workloads,
-                faults,
-                faultInterval,
-                hosts,
-                opsPerSecond,
-                sabotage,
-                settings,
-                secure);
+        return with(copy -> copy.duration = newDuration);
     }
 
-    /** These faults, one beginning about every interval. */
+    public RunPlan workloads(List<String> names) {
+        return with(copy -> copy.workloads = names);
+    }
+
     public RunPlan faults(List<String> names, Duration interval) {
-        return new RunPlan(
-                name,
-                root,
-                members,
-                seed,
-                duration,
-                workloads,
-                names,
-                interval,
-                hosts,
-                opsPerSecond,
-                sabotage,
-                settings,
-                secure);
+        return with(copy -> {
+            copy.faults = names;
+            copy.faultInterval = interval;
+        });
     }
 
     public RunPlan onHosts(boolean inNamespaces) {
-        return new RunPlan(
-                name,
-                root,
-                members,
-                seed,
-                duration,
-                workloads,
-                faults,
-                faultInterval,
-                inNamespaces,
-                opsPerSecond,
-                sabotage,
-                settings,
-                secure);
+        return with(copy -> copy.hosts = inNamespaces);
     }
 
-    public RunPlan opsPerSecond(double most) {
-        return new RunPlan(
-                name,
-                root,
-                members,
-                seed,
-                duration,
-                workloads,
-                faults,
-                faultInterval,
-                hosts,
-                most,
-                sabotage,
-                settings,
-                secure);
+    public RunPlan hostNames(boolean byName) {
+        return with(copy -> copy.hostNames = byName);
     }
 
+    public RunPlan opsPerSecond(double max) {
+        return with(copy -> copy.opsPerSecond = max);
+    }
+
+    /** Disables this mechanism in the members; an empty name disables none. */
     public RunPlan sabotage(String mechanism) {
-        return new RunPlan(
-                name,
-                root,
-                members,
-                seed,
-                duration,
-                workloads,
-                faults,
-                faultInterval,
-                hosts,
-                opsPerSecond,
-                mechanism.isEmpty() ? Optional.empty() : Optional.of(mechanism),
-                settings,
-                secure);
+        return with(copy -> copy.sabotage = Optional.of(mechanism).filter(text -> !text.isEmpty()));
     }
 
     public RunPlan secure(boolean withCertificates) {
-        return new RunPlan(
-                name,
-                root,
-                members,
-                seed,
-                duration,
-                workloads,
-                faults,
-                faultInterval,
-                hosts,
-                opsPerSecond,
-                sabotage,
-                settings,
-                withCertificates);
+        return with(copy -> copy.secure = withCertificates);
     }
 
-    /** One more setting of every member, stronger than those of all runs. */
+    /** Adds a setting of every member. */
     public RunPlan setting(String key, String value) {
-        Map<String, String> more = new LinkedHashMap<>(settings);
-        more.put(key, value);
+        return with(copy -> copy.settings.put(key, value));
+    }
+
+    private RunPlan with(Consumer<Copy> change) {
+        Copy copy = new Copy();
+        change.accept(copy);
         return new RunPlan(
-                name,
+                copy.name,
                 root,
-                members,
-                seed,
-                duration,
-                workloads,
-                faults,
-                faultInterval,
-                hosts,
-                opsPerSecond,
-                sabotage,
-                more,
-                secure);
+                copy.members,
+                copy.seed,
+                copy.duration,
+                copy.workloads,
+                copy.faults,
+                copy.faultInterval,
+                copy.hosts,
+                copy.hostNames,
+                copy.opsPerSecond,
+                copy.sabotage,
+                copy.settings,
+                copy.secure);
+    }
+
+    /** A mutable copy of the enclosing plan. */
+    private final class Copy {
+        String name = name();
+        int members = members();
+        long seed = seed();
+        Duration duration = duration();
+        List<String> workloads = workloads();
+        List<String> faults = faults();
+        Duration faultInterval = faultInterval();
+        boolean hosts = hosts();
+        boolean hostNames = hostNames();
+        double opsPerSecond = opsPerSecond();
+        Optional<String> sabotage = sabotage();
+        final Map<String, String> settings = new LinkedHashMap<>(settings());
+        boolean secure = secure();
     }
 }

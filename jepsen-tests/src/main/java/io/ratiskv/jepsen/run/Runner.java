@@ -72,6 +72,16 @@ public final class Runner {
     public Runner(RunPlan plan, Consumer<Progress> progress) {
         this.plan = plan;
         this.progress = progress;
+        validate(plan);
+    }
+
+    /**
+     * Checks that the plan can run on this machine.
+     *
+     * @throws IllegalArgumentException if it names an unknown workload or fault, or needs unavailable namespaces
+     */
+    public static void validate(RunPlan plan) {
+        Nemeses.names(String.join(",", plan.faults()));
         if (plan.hosts()) {
             Hosts.unavailable().ifPresent(why -> {
                 throw new IllegalArgumentException("no hosts of their own: " + why);
@@ -114,6 +124,9 @@ public final class Runner {
         } else if (!plan.faults().isEmpty()) {
             Set<String> kinds = Nemeses.names(String.join(",", plan.faults()));
             spec.everyFaultOnLoopback(plan.seed(), anyOf("clock", kinds), anyOf("disk", kinds));
+        }
+        if (plan.hostNames()) {
+            spec.hostNames();
         }
         if (plan.secure()) {
             spec.secured();

@@ -9,20 +9,26 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** In small; {@code bin/jepsen show-decisions} does it a thousand times. */
+/**
+ * Runs transactions over two databases and the store while leaders are killed, and then without a majority. {@code
+ * -Ddecisions.kills} and {@code -Ddecisions.outage-seconds} set the size.
+ */
 @Tag("soak")
 final class DecisionRunIT {
     @Test
     void whoever_leads_and_whether_anybody_does_all_places_have_what_was_reported() throws Exception {
         ClusterSpec spec = ClusterSpec.named("decisions").setting("storage.min-free-bytes", "0");
         try (DecisionRun run = new DecisionRun(spec, 8)) {
-            assertThat(run.killLeaders(10, Duration.ofMinutes(5))).isEqualTo(10);
-            Outage outage = run.loseMajority(Duration.ofSeconds(40));
+            int kills = Integer.getInteger("decisions.kills", 10);
+            assertThat(run.killLeaders(kills, Duration.ofSeconds(30).multipliedBy(kills)))
+                    .isEqualTo(kills);
+            Outage outage = run.loseMajority(Duration.ofSeconds(Long.getLong("decisions.outage-seconds", 40)));
             assertThat(outage.prepared()).isPositive();
             assertThat(outage.guessed()).isEmpty();
             Outcome outcome = run.finish();
             assertThat(outcome.wrong()).isEmpty();
             assertThat(outcome.prepared()).isZero();
+            assertThat(outcome.counts().done()).isPositive();
         }
     }
 }

@@ -24,6 +24,6 @@ class KillMatrixIT {
     @Test
     @Tag("soak")
     void every_broken_mechanism_is_noticed_and_nothing_else() {
-        assertThat(MatrixCommand.run("", 1, 1, System.out)).isTrue();
+        assertThat(KillMatrix.run(Set.of(), 1, 1, System.out)).isTrue();
     }
 }

@@ -11,17 +11,19 @@ import io.ratiskv.jepsen.money.Transfer.Protocol;
 import io.ratiskv.jepsen.money.Transfer.Report;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Takes a minute and a half; FaultsIT of the module of transactions kills roots at each step in seconds. */
+/**
+ * Runs the money transfers under faults, with and without a disabled mechanism. {@code -Dmoney.seconds} sets the
+ * duration. {@code FaultsIT} in the transactions module kills the root at each step and takes only seconds.
+ */
 @Tag("soak")
 class MoneyIT {
-    @Test
-    void no_money_is_made_or_lost_while_services_and_leaders_are_killed_and_a_shared_database_fails() throws Exception {
-        Plan plan =
-                new Plan(Databases.SHARED, Duration.ofSeconds(25), Duration.ofSeconds(6), 6, false, 1, Sabotage.NONE);
-
-        Outcome outcome = MoneyRun.run(plan, ClusterSpec.named("money").setting("storage.min-free-bytes", "0"));
+    @ParameterizedTest
+    @EnumSource(Databases.class)
+    void money_is_conserved_while_services_leaders_and_databases_fail(Databases databases) throws Exception {
+        Outcome outcome = run(databases, Sabotage.NONE, 120);
 
         assertThat(outcome.verdicts()).allMatch(Verdict::valid);
         for (Protocol protocol : Protocol.values()) {
@@ -30,5 +32,24 @@ class MoneyIT {
         assertThat(outcome.deaths()).isNotEmpty();
         assertThat(outcome.unreachedSteps()).isEmpty();
         assertThat(outcome.switchovers()).isPositive();
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = Sabotage.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    void every_disabled_mechanism_is_detected_by_its_checker(Sabotage sabotage) throws Exception {
+        Outcome outcome = run(Databases.SHARED, sabotage, 60);
+
+        assertThat(outcome.verdicts().stream()
+                        .filter(verdict -> verdict.result() == Verdict.Result.INVALID)
+                        .map(Verdict::checker))
+                .as("the checkers that detect that %s", sabotage.breaks())
+                .containsAnyElementsOf(sabotage.noticedBy());
+    }
+
+    private static Outcome run(Databases databases, Sabotage sabotage, long defaultSeconds) throws Exception {
+        Duration duration = Duration.ofSeconds(Long.getLong("money.seconds", defaultSeconds));
+        Plan plan =
+                new Plan(databases, duration, Duration.ofSeconds(7), 12, true, Long.getLong("money.seed", 1), sabotage);
+        return MoneyRun.run(plan, ClusterSpec.named("money").setting("storage.min-free-bytes", "0"));
     }
 }

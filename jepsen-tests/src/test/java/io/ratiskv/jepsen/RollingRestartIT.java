@@ -1,0 +1,48 @@
+package io.ratiskv.jepsen;
+
+import static io.ratiskv.jepsen.Scenario.PATIENCE;
+
+import io.ratiskv.jepsen.cluster.ClusterSpec;
+import io.ratiskv.jepsen.cluster.LocalCluster;
+import io.ratiskv.jepsen.cluster.Member;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Restarts all members one at a time under load. Each must shut down cleanly, and no client request may fail. */
+class RollingRestartIT {
+    /** Uses a long deadline, so that the result does not depend on how busy the build machine is. */
+    @Test
+    void a_rolling_restart_under_load_fails_no_request() throws InterruptedException {
+        restartUnderLoad(ClusterSpec.named("rolling-restart"), 1, 100, 25, Duration.ofSeconds(30));
+    }
+
+    @Test
+    @Tag("soak")
+    @Tag("alone")
+    void repeated_rolling_restarts_fail_no_request_of_clients_with_default_settings() throws InterruptedException {
+        restartUnderLoad(
+                ClusterSpec.named("rolling-restarts").inEarnest("512m"),
+                Integer.getInteger("rolling.rounds", 5),
+                400,
+                600,
+                Scenario.clientDeadline());
+    }
+
+    private static void restartUnderLoad(
+            ClusterSpec spec, int rounds, double perSecond, int putsBetween, Duration deadline)
+            throws InterruptedException {
+        try (LocalCluster cluster = LocalCluster.start(spec);
+                ApplicationTraffic traffic = new ApplicationTraffic(cluster, perSecond, deadline)) {
+            traffic.awaitPuts(putsBetween);
+            for (int round = 0; round < rounds; round++) {
+                for (Member member : cluster.members()) {
+                    Scenario.restartAs(cluster, member, member.command());
+                    traffic.awaitPuts(putsBetween);
+                }
+            }
+            traffic.stopAndVerify();
+            cluster.awaitSameState(PATIENCE);
+        }
+    }
+}
