@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Members that must not start log the reason and end; one that is asked to stop does so without breaking a promise. */
+/** A member that must not start logs the reason and exits. A member that is asked to stop violates no guarantee. */
 class BadStartIT {
     private static final int FAULT = 1;
     private static final int BAD_CONFIGURATION = 2;

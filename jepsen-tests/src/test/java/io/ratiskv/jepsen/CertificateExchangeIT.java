@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members with certificates and clients that write all the time, while everybody gets other certificates. */
+/** Replaces all certificates of three secured members and their clients while the clients write continuously. */
 @Tag("soak")
 class CertificateExchangeIT {
     private static final Duration SOON = Duration.ofSeconds(60);

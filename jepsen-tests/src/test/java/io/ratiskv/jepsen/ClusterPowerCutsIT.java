@@ -27,9 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The power of a whole cluster goes, again and again: while a member is filled, and while it acknowledges writes that
- * nobody else has but the leader, whose machine does not come back. The disks of all members are recorded together,
- * once; each cut is built from that. {@code -Dtests.cuts} sets how many for each way of filling.
+ * Simulates repeated power cuts of a whole cluster: while a member catches up, and while it acknowledges writes that
+ * only it and the leader have, after which the leader does not return. The disks of all members are recorded together
+ * once, and each cut is reconstructed from that recording. {@code -Dtests.cuts} sets the number of cuts for each way of
+ * catching up.
  */
 @Tag("soak")
 class ClusterPowerCutsIT {

@@ -33,9 +33,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Some of everything that a store can hold, and requests about it with the answers of the build that made it: lines
- * {@code name request answer} in hexadecimal digits. The requests change nothing that others of them ask for; those
- * about the whole state come first when they are asked again, and came last when they were recorded.
+ * Stores a sample of every kind of data, and records requests about it with the responses of the build that stored it,
+ * as lines of {@code name request answer} in hexadecimal. No request changes data that another reads. Requests about
+ * the whole state are recorded last and replayed first.
  */
 final class Conversation {
     /** Oldest revision that is not compacted. */

@@ -32,11 +32,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * One follower's files are damaged while it is down. It must come back whole, or refuse to start with a sentence that names
- * what is damaged; whatever it answers meanwhile must be true. The other two go on.
+ * Damages one follower's files while it is down. The follower must recover completely or refuse to start with a message
+ * that names the damage, and every response that it sends must be correct. The other two members continue.
  *
- * <p>What is tagged as soak is seen in every build with a member alone, by the server's {@code RatisMemberIT}, {@code
- * LogTailRepairTest} and {@code SnapshotArchiveTest}.
+ * <p>Every build covers the cases tagged as soak on a single member, in the server's {@code RatisMemberIT},
+ * {@code LogTailRepairTest} and {@code SnapshotArchiveTest}.
  */
 class DamagedFilesIT {
     private static final int KEYS = 40;

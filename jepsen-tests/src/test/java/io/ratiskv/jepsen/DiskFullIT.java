@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A member whose disk fills up. Mounts a small disk, so these are skipped for users who may not. */
+/** Fills a member's disk. The tests mount a small file system, and are skipped for users who may not mount. */
 class DiskFullIT {
     private static final int DISK_MIB = 96;
     private static final int VALUE_BYTES = 64 * 1024;

@@ -35,7 +35,7 @@ import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The power goes before and after each sync of a member that is filled in every way. */
+/** Simulates a power cut before and after each sync of a member, for every way in which it can catch up. */
 @Tag("soak")
 class EveryPowerCutIT {
     private static final int STARTS_AT_ONCE = 8;

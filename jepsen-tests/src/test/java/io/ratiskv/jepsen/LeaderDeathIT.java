@@ -9,7 +9,7 @@ import io.ratiskv.jepsen.cluster.Member;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A leader that is killed is followed at once: its process cannot come back, unlike one that only stands still. */
+/** A killed leader is replaced immediately because, unlike a paused one, its process cannot return. */
 class LeaderDeathIT {
     private static final Duration ELECTION_TIMEOUT_MIN = Duration.ofSeconds(12);
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Both peers of a member stand still, so that it has no leader: its watches must not wait there for ever. */
+/** Pauses both peers of a member so that it has no leader. Its watches must not wait there indefinitely. */
 class LeaderlessWatchIT {
     /** Each draws one of three members: all miss one of them less than once in ten million runs. */
     private static final int WATCHES_MAX = 40;

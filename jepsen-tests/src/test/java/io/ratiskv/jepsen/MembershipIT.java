@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Who is in the cluster, with real processes: n1 to n3 form it, others are started to be taken in. */
+/** Tests membership changes with real processes. Members n1 to n3 form the cluster, and the others wait to be added. */
 class MembershipIT {
     private static final Duration LONG = PATIENCE.multipliedBy(2);
 

@@ -21,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each fault is really there, the cluster serves after it, and nothing that was acknowledged is lost. */
+/** Each fault has an effect, the cluster serves afterwards, and no acknowledged write is lost. */
 class NemesesIT {
     private static final Duration LASTS = Duration.ofSeconds(2);
 

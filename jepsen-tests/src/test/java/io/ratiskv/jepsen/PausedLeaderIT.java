@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A leader stands still while the others elect and write; then it is asked. Half of the questions wait in its sockets
- * already when it wakes up, so that it answers them before it can have a message of the new leader.
+ * Pauses a leader while the others elect a new one and accept writes, and then reads from it. Half of the reads are
+ * already waiting in its sockets when it resumes, so it handles them before any message from the new leader.
  */
 class PausedLeaderIT {
     private static final int ROUNDS = 3;

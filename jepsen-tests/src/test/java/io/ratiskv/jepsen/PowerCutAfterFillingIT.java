@@ -18,9 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Power cuts of a whole cluster, again and again, each after one member was filled and has then acknowledged a write
- * that only one other has; the other one's machine does not come back at first. {@code -Dtests.seconds} sets for how
- * long.
+ * Simulates repeated power cuts of a whole cluster. Before each, one member has caught up and acknowledged a write that
+ * only one other member has, and that other member does not return at first. {@code -Dtests.seconds} sets the duration.
  */
 @Tag("soak")
 class PowerCutAfterFillingIT {

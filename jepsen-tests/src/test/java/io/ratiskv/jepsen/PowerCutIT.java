@@ -14,7 +14,7 @@ import io.ratiskv.jepsen.fault.NativeCode;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What was acknowledged is there after a power cut, whatever crashes came before. */
+/** Acknowledged writes survive a power cut, regardless of earlier crashes. */
 class PowerCutIT {
     @Test
     void entries_that_a_crash_left_unsynced_are_durable_once_the_next_life_counts_them() {

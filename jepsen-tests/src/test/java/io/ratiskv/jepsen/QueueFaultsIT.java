@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Between the delivery of a message and the commit of what its handler did, connections break and leaders die. */
+/** Breaks connections and kills leaders between the delivery of a message and the commit of its handler's work. */
 class QueueFaultsIT {
     private static final int MESSAGES = 60;
     private static final int LEADER_DIES_AT = 20;

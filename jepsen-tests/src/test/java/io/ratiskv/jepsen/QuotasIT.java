@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Quotas and the reserve of watches, through the client and a secured member. Each test has teams of its own. */
+/** Tests quotas and the watch reserve through the client on a secured member. Each test uses its own teams. */
 class QuotasIT {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final int WATCHES_MAX = 20;

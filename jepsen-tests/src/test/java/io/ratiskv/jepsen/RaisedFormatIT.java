@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** From the log format of the version before to this one's. */
+/** Tests the transition from the previous version's log format to the current one. */
 class RaisedFormatIT {
     private static final int WRITES = 25;
     // Far longer than a restart of all members on a busy machine.

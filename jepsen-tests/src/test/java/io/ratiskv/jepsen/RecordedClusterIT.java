@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What a release left on the disks of three members, and what it answered to requests about it: started on these disks, the
- * present build gives the same answers to the same bytes. See {@code src/test/resources/compat}.
+ * Starts this build on the disks that a release left on three members, and replays the recorded requests. The responses
+ * must equal those of the release. See {@code src/test/resources/compat}.
  */
 class RecordedClusterIT {
     private static final Path RELEASES = Path.of("src", "test", "resources", "compat");

@@ -10,7 +10,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
-/** Members' data directories as one file, without traces of their processes: RocksDB's own logs and locks. */
+/** Archives the members' data directories in one file, without RocksDB's own logs and lock files. */
 final class RecordedDisks {
     private static final String NAME = "disks.zip";
 

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups of real members, and clusters made from them. */
+/** Takes backups of real members and restores clusters from them. */
 class RestoreIT {
     private static final Duration LONG = PATIENCE.multipliedBy(2);
 

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One of three members comes back without its disk, with an old one, or after it was removed. Each test leaves three whole ones. */
+/**
+ * One of three members returns without its disk, with an old disk, or after its removal. Each test leaves three healthy
+ * members.
+ */
 class ReturningMemberIT {
     private static LocalCluster cluster;
     private static Scenario scenario;

@@ -29,8 +29,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A user loses a role and gets it again, while she writes, reads and watches at all members, and leaders are killed. Between a
- * revocation that was acknowledged and the next grant the key has a secret value: she must neither see it nor write then.
+ * Repeatedly revokes and grants a user's role while she writes, reads and watches on all members and leaders are
+ * killed. Between an acknowledged revocation and the next grant, the key has a secret value. During that time she must
+ * neither read it nor write.
  */
 @Tag("soak")
 class RevocationRaceIT {

@@ -23,9 +23,9 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Logs and data of the members that tests start are in {@link MemoryDisk}, if it is there. After a failure they are copied to
- * where they would have been on disk; in memory nothing stays, and what a build that was killed has left, running members
- * too, is ended by the next one of this checkout. Found by JUnit as a service.
+ * Keeps the logs and data of test members in {@link MemoryDisk}, if it is available. After a failure they are copied to
+ * their usual directory on disk. Nothing remains in memory afterwards; if a build is killed, the next build of this
+ * checkout removes its files and kills its members. JUnit loads this class as a service.
  */
 public final class RunsInMemory implements LauncherSessionListener {
     private static final String PROPERTY = "jepsen.runs";

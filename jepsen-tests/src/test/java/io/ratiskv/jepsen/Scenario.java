@@ -29,7 +29,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** What the tests have in common: small members, clients that end with the test, and checks of histories. */
+/** Shared test support: small members, clients that close with the test, restarts and checks of histories. */
 final class Scenario implements AutoCloseable {
     /** Virtual disks were seen to hold every sync for a minute; nobody waits longer than it takes. */
     static final Duration PATIENCE = Duration.ofMinutes(3);

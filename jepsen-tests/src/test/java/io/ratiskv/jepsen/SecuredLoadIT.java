@@ -41,7 +41,7 @@ import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Very many connections to members with certificates. */
+/** Opens a very large number of connections to secured members. */
 @Tag("soak")
 class SecuredLoadIT {
     private static final int STRANGERS = Integer.getInteger("strangers", 20_000);

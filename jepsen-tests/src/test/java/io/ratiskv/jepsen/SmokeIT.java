@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Every workload on three members under faults of processes and network, for as long as a build may take. */
+/** Runs every workload on three members under process and network faults, briefly enough for every build. */
 class SmokeIT {
     private static final long SEED = 20_260_301;
 

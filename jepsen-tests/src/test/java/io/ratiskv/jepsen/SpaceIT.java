@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Space runs out and comes back, without anybody but the clients doing anything. */
+/** The cluster runs out of space and recovers through client deletes alone. */
 class SpaceIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration REFUSED_FOR = Duration.ofSeconds(4);

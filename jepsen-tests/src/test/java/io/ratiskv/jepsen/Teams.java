@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Teams on a secured cluster. Each is a role and a user with the team's name, for the keys and queues that begin with it. */
+/**
+ * Creates teams on a secured cluster. A team is a role and a user of the same name, with access to the keys and queues
+ * that start with that name.
+ */
 final class Teams implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofMinutes(1);
     private static final String PASSWORD = "of a cluster that lives for one run";

@@ -1,8 +1,9 @@
 /**
- * Real members under real faults, each test a few seconds. Read {@link io.ratiskv.jepsen.KillIT} first.
+ * Tests real members under real faults. Start with {@link io.ratiskv.jepsen.KillIT}. Long tests are tagged
+ * {@code soak}, and also {@code alone} if they need an otherwise idle machine.
  *
- * <p>Invariant: a test shows that its fault happened (a term rose, a process ended, a proxy counted), or it proves nothing.
- * <p>Never here: long campaigns; those are started by hand.
+ * <p>Invariant: a test shows that its fault happened, for example by a higher term, an exited process or a proxy's
+ * counter.
  */
 @NullMarked
 package io.ratiskv.jepsen;

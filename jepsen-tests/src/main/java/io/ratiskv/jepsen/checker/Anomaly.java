@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen.checker;
 
-/** What can be wrong with transactions; the terms are those of Adya, "Weak consistency" (1999), and of Elle (2020). */
+/** The transaction anomalies that are detected, in the terms of Adya, "Weak consistency" (1999), and of Elle (2020). */
 public enum Anomaly {
     /** A transaction does not see its own writes, or two answers to the same question. */
     INTERNAL("internal"),

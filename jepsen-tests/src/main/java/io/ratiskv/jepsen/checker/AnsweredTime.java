@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.stream.LongStream;
 
 /**
- * The time in which a cluster was available, measured by when it answered its clients. While there is no ready leader, or
- * its process stands still, the store's own time does not pass; so the time from one answer to the next counts up to
- * {@link #STEP_MAX} only.
+ * Measures how long a cluster was available, from the times of its responses. The store's own clock does not advance
+ * while there is no ready leader or the leader is paused, so the time between two responses counts only up to
+ * {@link #STEP_MAX}.
  */
 public final class AnsweredTime {
     /** A leader does not count a longer gap of its own clock at all. */

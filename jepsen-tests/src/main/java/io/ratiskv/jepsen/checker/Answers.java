@@ -2,7 +2,7 @@ package io.ratiskv.jepsen.checker;
 
 import io.ratiskv.jepsen.history.Call;
 
-/** Answers of calls that have one. */
+/** Returns the responses of calls that are known to have one. */
 final class Answers {
     private Answers() {}
 

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks a bank: each read finds all the money there is, and no account below zero. Catches reads that are no snapshot
- * and transfers that are torn, lost in part or applied over one another; a read that is merely old passes.
+ * Checks the bank workload: every read must find the full total and no negative balance. Detects reads that are not
+ * snapshots, and transfers that are torn, partly lost or overwrite each other. A read that is only stale passes.
  */
 public final class BankCheck {
     /** Most reads in a report. */

@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks reads with a bound on their age: whatever any client was answered longer ago than that, before the read began,
- * is in its answer. Compared by store revision, so all keys count; and each read finds what was there at its revision.
+ * Checks reads with bounded staleness. A read must reflect every response that any client received more than the bound
+ * before the read started, and must return the state at its own revision. The comparison uses store revisions, so it
+ * covers all keys.
  */
 public final class BoundedStaleness {
     private BoundedStaleness() {}

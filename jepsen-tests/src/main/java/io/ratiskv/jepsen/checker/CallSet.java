@@ -1,8 +1,8 @@
 package io.ratiskv.jepsen.checker;
 
 /**
- * A set of calls in the order of their invocation, most of which happened soon: kept in few longs, from the first that
- * is not full to the last that is not empty.
+ * A compact bit set of calls, indexed by invocation order. Most calls take effect early, so only the words from the
+ * first that is not full to the last that is not empty are stored.
  */
 final class CallSet {
     private final long[] words;

@@ -7,7 +7,7 @@ import io.ratiskv.jepsen.history.Recorded;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Describes a call briefly, for a picture: {@code append x 3, read y [1 2]}. */
+/** Formats a call briefly for a diagram: {@code append x 3, read y [1 2]}. */
 final class CallWords {
     private CallWords() {}
 

@@ -3,7 +3,10 @@ package io.ratiskv.jepsen.checker;
 import io.ratiskv.jepsen.history.CounterRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Counters, each alone, from zero; every answer contains the value right after. The state is the value. */
+/**
+ * Models independent counters that start at zero. The state is the counter's value, and every response contains the
+ * value immediately after the call.
+ */
 public final class CounterModel implements Model<Long, CounterRequest, Long> {
     @Override
     public Long init() {

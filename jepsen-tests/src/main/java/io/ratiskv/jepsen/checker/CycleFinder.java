@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The shortest cycles of a kind: one edge that the kind must have, and the shortest way back. One cycle of each
- * component, for the others have the same cause.
+ * Finds the shortest cycles of one kind, each consisting of an edge that the kind requires and the shortest path back.
+ * Reports one cycle per component, because the others have the same cause.
  */
 final class CycleFinder {
     /** Edges tried in each component; the shortest cycle of these is reported. */

@@ -6,7 +6,7 @@ import io.ratiskv.jepsen.history.Mop;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Describes a cycle: helpers are passed over, and steps of time that follow each other are one. */
+/** Describes a cycle in text, omitting helper nodes and merging consecutive time edges. */
 final class CycleWords {
     private final TxnHistory history;
     private final TxnGraph graph;

@@ -5,8 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Invocations and ends of calls in their order, as a linked list from which a call is lifted when it has happened, and put
- * back in the reverse order. Calls that need not happen have no end and stand in a list of their own.
+ * Keeps the invocations and completions of calls in a linked list, in their order. The search removes a call when it
+ * linearizes it, and restores calls in reverse order when it backtracks. Calls that need not have taken effect have no
+ * completion and are in a separate list.
  */
 final class EventList {
     private final List<? extends Step<?, ?>> steps;

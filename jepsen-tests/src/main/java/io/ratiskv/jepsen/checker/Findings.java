@@ -5,7 +5,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Violations found so far; of each anomaly a few, for one is enough and a broken store makes thousands. */
+/**
+ * Collects violations. Keeps only a few of each anomaly, because one is sufficient and a broken store produces
+ * thousands.
+ */
 final class Findings {
     /** Of each anomaly. */
     static final int MOST_REPORTED = 8;

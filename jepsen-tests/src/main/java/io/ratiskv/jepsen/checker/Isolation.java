@@ -1,6 +1,8 @@
 package io.ratiskv.jepsen.checker;
 
-/** The isolation levels that transactions are checked against. Each promises what the one before does, and more. */
+/**
+ * The isolation levels against which transactions are checked. Each level includes the guarantees of the previous one.
+ */
 public enum Isolation {
     /** As if one after the other, in some order. */
     SERIALIZABLE,

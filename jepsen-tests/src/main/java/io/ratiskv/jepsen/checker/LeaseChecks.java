@@ -18,16 +18,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks leases by the recorder's own clock:
+ * Checks leases against the recorder's clock.
  *
  * <ul>
- *   <li>{@code never-early}: nobody finds a lease ended, or a key of it gone, before its time to live, less a millisecond, has passed since any
- *       keep-alive that was answered began (unless it was revoked);
- *   <li>{@code ends}: every lease ends, with all its keys, in one revision; keys without a lease stay; nothing is put with a
- *       lease that has ended.
+ *   <li>{@code never-early}: unless a lease was revoked, no client finds it expired, or one of its keys deleted, until
+ *       its TTL less one millisecond has passed since the start of every acknowledged keep-alive.
+ *   <li>{@code ends}: every lease expires together with all its keys, in one revision. Keys without a lease remain, and
+ *       no put succeeds with an expired lease.
  * </ul>
  *
- * <p>Keys must be put by calls of this history alone. Of a key with a call that ended unknown nothing is claimed.
+ * <p>Only calls in this history may write the keys. A key with a call of unknown outcome is not checked.
  */
 public final class LeaseChecks {
     private final List<Call<LeaseRequest, LeaseAnswer>> calls;

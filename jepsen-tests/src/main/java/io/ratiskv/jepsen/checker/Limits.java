@@ -3,11 +3,11 @@ package io.ratiskv.jepsen.checker;
 import java.time.Duration;
 
 /**
- * How much a search may take before its verdict is unknown.
+ * The resources that a search may use before its verdict becomes unknown.
  *
- * @param time of the search, all partitions together
- * @param memoBytes of remembered states, estimated; those of one partition are let go before the next
- * @param explanationTime for making a violation small once it was found; the verdict stands without
+ * @param time the duration of the search over all partitions
+ * @param memoBytes the estimated size of the memoized states; they are released after each partition
+ * @param explanationTime the time for minimizing a violation; the verdict does not depend on it
  */
 public record Limits(Duration time, long memoBytes, Duration explanationTime) {
     /** For histories of some 100,000 calls on a small heap. */

@@ -12,9 +12,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a violation small: first the longest beginning of the history that can be put in order, then the fewest calls that
- * cannot once the next one ends. A call that is not needed is taken as unknown rather than left out: that asks for less and so
- * never makes a violation of a good history, as leaving out the write of what was found would.
+ * Minimizes a violation. It first finds the longest linearizable prefix of the history, and then the fewest calls that
+ * are not linearizable once the next call completes. An unneeded call is treated as having an unknown outcome instead
+ * of being removed. That only weakens the constraints, so it never makes a valid history invalid, as removing the write
+ * of a value that was read would.
  */
 final class LinearExplanation<S, I, O> {
     /** Of one try; a try that takes longer counts as one that can be put in order. */

@@ -14,13 +14,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one partition as the search wants them: what need not be looked at is gone, and what is known of when a call
- * took effect is used.
+ * Prepares the calls of one partition for the search by removing irrelevant calls and narrowing the interval in which
+ * each call took effect.
  *
  * <ul>
- *   <li>What failed, and unknown reads, are left out.
- *   <li>An unknown call that only replaces what is there, and that nobody recognised, is as good as none: left out.
- *   <li>A call that alone can have left what another one recognised happened before that one ended.
+ *   <li>Failed calls and reads of unknown outcome are removed.
+ *   <li>A blind write of unknown outcome whose value no call observed is removed.
+ *   <li>A call that is the only possible source of an observed value took effect before the observer completed.
  * </ul>
  */
 final class LinearPlan<I, O> {

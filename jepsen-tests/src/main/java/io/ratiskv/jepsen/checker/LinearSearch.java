@@ -13,13 +13,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches an order of one partition's calls: Wing and Gong, "Testing and verifying concurrent objects" (1993), with Lowe's
- * list and memory of states (2017). Each node is the set of calls that have happened and the state they led to; a node that
- * was seen before is not tried again.
+ * Searches for a linearization of one partition's calls. The algorithm is that of Wing and Gong, "Testing and verifying
+ * concurrent objects" (1993), with Lowe's linked list and memoization (2017). A node is the set of linearized calls and
+ * the resulting state; no node is visited twice.
  *
- * <p>Beyond that: a read that fits now is taken now and not taken back, for it could only come later with the same answer;
- * others are tried by how soon they must have happened; of equal calls with unknown answers the earliest comes first; and what
- * somebody has yet to recognise is not replaced.
+ * <p>Four further rules prune the search. A read that matches the current state is linearized immediately and without
+ * backtracking, because a later position would give the same response. Other calls are tried in order of their latest
+ * possible position. Of equal calls with unknown outcome, the earliest is tried first. A value that another call has
+ * yet to observe is not overwritten.
  */
 final class LinearSearch<S, I, O> {
     private static final int STEPS_PER_CLOCK = 256;

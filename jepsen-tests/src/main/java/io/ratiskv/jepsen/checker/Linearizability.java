@@ -10,9 +10,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether calls can have happened one at a time, each between its invocation and its end, by a {@link Model}; what
- * failed never, what is unknown at any time after its invocation or never. Exact where it answers; exponential at
- * worst, so it may answer {@code UNKNOWN}.
+ * Checks whether a history is linearizable with respect to a {@link Model}. A successful call must take effect between
+ * its invocation and its completion, a failed call never, and a call of unknown outcome at any time after its
+ * invocation or never. A verdict is exact, but the search is exponential in the worst case and may return
+ * {@code UNKNOWN}.
  */
 public final class Linearizability {
     /** Partitions whose violation is made small; the others are only counted. */

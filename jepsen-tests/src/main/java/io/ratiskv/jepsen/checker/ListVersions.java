@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The order of appends, as found by reads: the longest read of a list holds its versions, and all others begin as it
- * does. What was appended for certain and stands in no read comes after all that was read.
+ * Derives the order of appends from reads. The longest read of a list defines its versions, and every other read must
+ * be a prefix of it. An acknowledged append that no read contains follows all elements that were read.
  */
 final class ListVersions {
     private final TxnHistory history;

@@ -15,17 +15,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks locks whose holders write what the lock protects:
+ * Checks locks whose holders write to the keys that the lock protects.
  *
  * <ul>
- *   <li>{@code fenced-effects}: in the order of revisions, no effect of an older fence comes after one of a newer fence; and
- *       a write that was refused had none; what is read at the end is the newest of them;
- *   <li>{@code fences-rise}: who got the lock later has the greater fence, and each fence was given out once;
- *   <li>{@code exclusion}: nobody got the lock while another holder's client reported to hold it.
+ *   <li>{@code fenced-effects}: in revision order, no write with an older fencing token follows one with a newer token.
+ *       A rejected write has no effect, and the final read returns the newest write.
+ *   <li>{@code fences-rise}: a later holder has a greater token, and no token is issued twice.
+ *   <li>{@code exclusion}: no client acquires the lock while another client reports that it holds it.
  * </ul>
  *
- * <p>Effects are what holders were answered and what a watch delivered, so that a write that ended unknown counts once
- * it is seen.
+ * <p>Effects are taken from the holders' responses and from a watch, so a write of unknown outcome counts once it is
+ * observed.
  */
 public final class LockChecks {
     /** A write that took effect. */

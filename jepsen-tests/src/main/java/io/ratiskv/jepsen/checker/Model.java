@@ -5,11 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a single-threaded object does, for {@link Linearizability}. Pure.
+ * The sequential specification of an object, for {@link Linearizability}. Implementations are pure functions.
  *
- * @param <S> its state; immutable, compared by {@code equals}
- * @param <I> what is asked
- * @param <O> what is answered
+ * @param <S> the state; immutable, and compared with {@code equals}
+ * @param <I> the request
+ * @param <O> the response
  */
 public interface Model<S, I, O> {
     /** The state before everything. */

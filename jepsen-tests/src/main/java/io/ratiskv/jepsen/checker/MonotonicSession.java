@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks sessions, one for each process: no answer is at an older store revision than one that the session had before,
- * its own writes included; none is older than the minimum that was asked for; and each finds what was there at its
+ * Checks one session per process. No response may have an older store revision than an earlier response in the session,
+ * including those to its writes, or than the requested minimum revision. Each read must return the state at its
  * revision.
  */
 public final class MonotonicSession {

@@ -4,9 +4,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Those who wrote directly after some version, and edges to them from all who read that version: through a helper if they are
- * several, so that many readers and many writers need a sum of edges. A reader that is one of the writers has its own edges to
- * the others: through the helper it would come before itself.
+ * Adds edges from all readers of a version to the transactions that directly overwrote it. With several writers the
+ * edges pass through a helper node, so their number is the sum of readers and writers, not the product. A reader that
+ * is also one of the writers gets direct edges to the others, because through the helper it would precede itself.
  */
 final class NextWriters {
     private final TxnGraph graph;

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether the members' statuses can be those of one cluster: no term has two leaders, and all members report the same
- * hash of their state at the same index, so that each log is the beginning of the longest.
+ * Checks that the members' status reports are consistent with a single cluster. No term may have two leaders, and all
+ * members must report the same state hash at the same index, so that each log is a prefix of the longest.
  *
- * <p>Thread: any; guarded by itself.
+ * <p>Thread-safe.
  */
 public final class OneCluster {
     /** Newest indexes whose hash is remembered. */

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks reads of revisions that are past: each is at exactly the revision that it asked for and finds what was there
- * then, for as long as it is answered at all.
+ * Checks reads at past revisions. A read that succeeds must be at exactly the requested revision and return the state
+ * at that revision.
  */
 public final class PastReads {
     private PastReads() {}

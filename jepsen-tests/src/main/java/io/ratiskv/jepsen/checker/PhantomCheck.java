@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks ranges that have space for a few keys. Who counts fewer than the limit puts one more in, in one transaction:
- * if the count is not protected from keys that come in meanwhile, there are soon too many. Keys are never deleted, so
- * also: whoever comes after an acknowledged key finds it, claims of one range that went through found different counts,
- * and what is found was put in by somebody.
+ * Checks for phantoms in ranges with a limited number of keys. A transaction counts the keys and inserts one if the
+ * count is below the limit. If concurrent inserts do not invalidate the count, the range soon exceeds the limit.
+ * Because keys are never deleted, three more rules hold: a call that starts after an acknowledged insert finds its key,
+ * successful inserts into one range found different counts, and every key found was inserted by some call.
  */
 public final class PhantomCheck {
     private final int limit;

@@ -10,12 +10,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Checks queues against eight promises ({@link QueuePredicate}). Every message has a unique name; whoever is done with
- * one puts a key of that name in the same commit, without looking: the key's version is the number of times that it
- * happened. The history ends with reads of all keys and of the length of each queue, after consumers had time to empty
- * them.
+ * Checks queues against eight guarantees ({@link QueuePredicate}). Every message has a unique name. A consumer that
+ * acknowledges a message blindly puts a key of that name in the same commit, so the key's version is the number of
+ * times that the message took effect. The history ends with reads of all keys and of each queue's length, after
+ * consumers have had time to drain the queues.
  *
- * <p>Relies on revisions and on the order of tokens.
+ * <p>Relies on revisions and on the order of delivery tokens.
  */
 public final class QueueChecks {
     private QueueChecks() {}

@@ -20,7 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Whether commits are whole, and whether what they sent arrives. */
+/** Checks that commits are atomic and that the messages they send are delivered. */
 final class QueueCommits {
     /** How the client names this refusal. */
     static final String DUPLICATE = "DuplicateMessageException";

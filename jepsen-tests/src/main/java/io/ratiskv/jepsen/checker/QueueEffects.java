@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Whether each message that is done has one effect, and any other none. */
+/** Checks that each acknowledged message has exactly one effect and every other message has none. */
 final class QueueEffects {
     private final QueueTruth truth;
     private final QueueFindings findings;

@@ -7,7 +7,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** What is wrong with queues, by predicate; of each a few. Also counts what was looked at. */
+/** Collects a few violations of each queue predicate, and counts the items checked. */
 final class QueueFindings {
     private final Map<QueuePredicate, List<Violation>> violations = new EnumMap<>(QueuePredicate.class);
     private final Map<QueuePredicate, Long> checked = new EnumMap<>(QueuePredicate.class);

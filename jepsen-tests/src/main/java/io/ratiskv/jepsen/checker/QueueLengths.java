@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Whether queues hold no more than they may, by their own figures and by what their senders and consumers know. */
+/** Checks that queues stay within their limits, according to both their own statistics and their clients' calls. */
 final class QueueLengths {
     private final QueueTruth truth;
     private final QueueFindings findings;

@@ -11,7 +11,7 @@ import io.ratiskv.jepsen.history.QueueSettlement;
 import io.ratiskv.jepsen.history.QueueSettlement.Kind;
 import java.util.List;
 
-/** Whether those messages are dead letters that have to be, and once. */
+/** Checks that exactly the right messages reach the dead-letter queue, each of them once. */
 final class QueueLetters {
     private final QueueTruth truth;
     private final QueueFindings findings;

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Whether messages of a group go one after the other. */
+/** Checks that the messages of a group are delivered one at a time and in order. */
 final class QueueOrder {
     private final QueueTruth truth;
     private final QueueFindings findings;

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen.checker;
 
-/** What queues promise. */
+/** The guarantees of queues that are checked. */
 public enum QueuePredicate {
     KEPT("kept", "a message that was sent is done, dead, expired or still there"),
     ONCE("once", "a done message has exactly one effect, any other none, and only the newest delivery settles it"),

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Whether messages come when they should, by the recorder's own clock. */
+/** Checks the delivery times of messages against the recorder's clock. */
 final class QueueTimes {
     /** The store counts in whole milliseconds. */
     private static final long GRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A queue history, sorted by what it is about. Immutable once it was made. */
+/** Indexes a queue history for the checks. Immutable after construction. */
 final class QueueTruth {
     static final String DEAD_SUFFIX = ".dead";
 

@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Register histories as {@link Linearizability} wants them. A compare-and-set of the store asks for the modification
- * revision; here it asks for the value that was written at it, as recorded, or else as known from the write or from
- * whoever found it. One whose expected value is unknown is taken for a plain write, which asks for less.
+ * Converts register histories for {@link Linearizability}. The store's compare-and-set compares the modification
+ * revision; the converted call compares the value written at that revision. That value is taken from the record of the
+ * call, or else from the write or from a call that observed it. If it is unknown, the call becomes a plain write, which
+ * is a weaker constraint.
  */
 public final class RegisterCalls {
     private RegisterCalls() {}

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Registers, each alone: read, write, compare-and-set. No value is written that is there at the start. */
+/** Models independent registers with read, write and compare-and-set. The initial value is never written. */
 public final class RegisterModel implements Model<RegisterModel.Held, RegisterRequest, RegisterAnswer> {
     private static final Held NEVER_WRITTEN = new Held(null, 0, true);
 

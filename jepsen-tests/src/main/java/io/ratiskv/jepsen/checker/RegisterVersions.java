@@ -14,8 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of the order of a register's values: a transaction that found one and wrote another wrote over it, nothing is
- * before no value, and what is given. Values that none of this orders stay without order: then less is seen than with lists.
+ * Derives a partial order of a register's values. A transaction that read one value and wrote another overwrote the
+ * first, the absent value precedes all others, and the caller may supply further order. Values that these rules do not
+ * order remain unordered, so fewer anomalies are detected than with lists.
  */
 final class RegisterVersions {
     private final TxnHistory history;

@@ -13,13 +13,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks read/write registers whose written values are unique, without believing anything about revisions: Gibbons and
- * Korach, "Testing shared memories" (1997), zones. The zone of a value spans from the first end to the last beginning
- * of the calls that wrote or found it; if it runs forward, the register held the value throughout it. Linearizable
- * exactly if forward zones do not overlap, no backward zone lies within a forward one, and no read ends before its
- * write begins.
+ * Checks read/write registers with unique values, without relying on revisions. It uses the zones of Gibbons and
+ * Korach, "Testing shared memories" (1997). The zone of a value extends from the first completion to the last
+ * invocation among the calls that wrote or read it. If the zone runs forward, the register held the value throughout. A
+ * history is linearizable if and only if forward zones do not overlap, no backward zone lies within a forward zone, and
+ * no read completes before its write starts.
  *
- * <p>Compare-and-sets count as writes only: what they compared is not checked here. Key by key. O(n log n).
+ * <p>A compare-and-set counts only as a write; its comparison is not checked here. Keys are checked separately, in O(n
+ * log n).
  */
 public final class RegisterZones {
     private static final String ABSENT = "\u0000absent";

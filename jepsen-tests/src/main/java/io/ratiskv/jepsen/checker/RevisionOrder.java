@@ -13,19 +13,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks registers by the one order that the store itself claims: its revisions. Every answer names the store revision
- * at which it happened, so no search is needed, and all keys are checked together:
+ * Checks registers against the order that the store itself reports. Every response contains the store revision at which
+ * the call took effect, so no search is needed and all keys are checked together:
  *
  * <ul>
- *   <li>a call that began after another had ended is not before it, and a write is after it;
- *   <li>a read finds, for its key, the last write at or before its revision;
- *   <li>a compare-and-set finds the revision that it asked for; one that was refused found another, and what it found
- *       is checked like a read;
- *   <li>a value that was found was written by a call that did not claim to have failed.
+ *   <li>A call that started after another completed has at least its revision, and a greater one if it is a write.
+ *   <li>A read returns the last write to its key at or before its revision.
+ *   <li>A successful compare-and-set found the revision that it expected. A rejected one found another, which is
+ *       checked like a read.
+ *   <li>A value that was read was written by a call that did not report a definite failure.
  * </ul>
  *
- * <p>These hold exactly for linearizable histories whose answers name revisions truthfully. Wants unique values per key and
- * no deletes. O(n log n). A store that lied about revisions could still pass: {@link RegisterZones} does not believe them.
+ * <p>These rules hold if and only if the history is linearizable and the reported revisions are true. Requires unique
+ * values per key and no deletes, and runs in O(n log n). A store that reports false revisions could pass;
+ * {@link RegisterZones} does not rely on them.
  */
 public final class RevisionOrder {
     private final List<Violation> violations = new ArrayList<>();

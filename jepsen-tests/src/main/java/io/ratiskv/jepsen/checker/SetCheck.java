@@ -13,12 +13,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks a set that only grows. An element is known from the moment that its add was acknowledged, or that a read that
- * found it had ended; every read that begins after that must find it. One that is missing from then on is lost, one
- * that came back was read stale. What was never added, or claimed not to have been, must not be found, and nothing
- * twice. If all that holds, {@link SetOrder} looks whether the reads agree on one order of the adds.
+ * Checks a grow-only set. An element is known once its add is acknowledged or a read that found it has completed, and
+ * every read that starts later must find it. An element that remains missing is lost; one that reappears was missed by
+ * a stale read. No read may contain a duplicate, or an element whose add never happened or definitely failed. If all of
+ * this holds, {@link SetOrder} checks that the reads agree on one order of the adds.
  *
- * <p>Exact: nothing is found wrong precisely if the history is linearizable. O(size of all reads + n log n).
+ * <p>The check is exact: it passes if and only if the history is linearizable. It runs in O(size of all reads + n log
+ * n).
  */
 public final class SetCheck {
     /** Most elements in a report; a set that lost everything need not fill the report. */

@@ -14,13 +14,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the reads of a growing set fit into one order with its adds, after {@link SetCheck} found nothing wrong with any
- * single element.
+ * Checks that the reads and adds of a grow-only set fit into one order, after {@link SetCheck} has checked each
+ * element.
  *
- * <p>Reads contain that order: a smaller set comes before a larger one, which must contain it, and what the larger one
- * has more was added between the two. So every add has a <em>stage</em>, the smallest set that has the element, and
- * adds that no read found are in a last one. An order exists exactly if no add had ended before one of an earlier stage
- * began.
+ * <p>The reads determine that order: a smaller set precedes a larger one, which must contain it, and the additional
+ * elements were added in between. Every add therefore has a <em>stage</em>, the smallest set that contains its element;
+ * adds that no read found form the last stage. An order exists if and only if no add completed before an add of an
+ * earlier stage started.
  */
 final class SetOrder {
     private final Map<Long, Call<SetRequest, List<Long>>> adds;

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A read that names a store revision must find, for its key, the last write at or before it: of what was acknowledged, and of
- * what any other read found. So an old value under a new revision is seen. Wants no deletes. O(n log n).
+ * Checks that a read returns the last write to its key at or before the read's store revision. The known writes are
+ * those that were acknowledged or that any read returned. This detects an old value under a new revision. Requires a
+ * history without deletes, and runs in O(n log n).
  */
 final class SnapshotTruth {
     private SnapshotTruth() {}

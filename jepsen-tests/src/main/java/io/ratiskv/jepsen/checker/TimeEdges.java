@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Edges of time between transactions that count. Of real time only those that do not follow from others: a transaction comes
- * after the last that had ended, not after all; O(calls * open at a time).
+ * Adds time edges between committed transactions. Real-time edges that follow from others are omitted: a transaction is
+ * linked to the most recently completed ones, not to all earlier ones. Runs in O(calls * concurrency).
  */
 final class TimeEdges {
     private TimeEdges() {}

@@ -7,16 +7,16 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Whether transactions over lists and registers can have happened one after the other: Kingsbury and Alvaro, "Elle"
- * (2020). Who read and wrote what shows, without search, who must have come before whom; a cycle in that is a proof
- * that no order exists.
+ * Checks whether transactions over lists and registers are serializable, following Kingsbury and Alvaro, "Elle" (2020).
+ * The reads and writes yield a dependency graph without any search, and a cycle in it proves that no serial order
+ * exists.
  *
- * <p>Lists contain the order of all their writes, so nearly everything is seen. Registers contain less: of values that
- * nobody read before he wrote over them the order is not known, unless it is given. Values are unique per key. O(size
- * of all reads + transactions * open at a time).
+ * <p>A list records the order of all its writes, so nearly every anomaly is detected. A register reveals less: the
+ * order of blindly overwritten values is unknown unless the caller supplies it. Values must be unique per key. Runs in
+ * O(size of all reads + transactions * concurrency).
  *
- * <p>A reason begins with an {@link Anomaly}'s label; with {@code -process} or {@code -realtime} behind it if the cycle is none
- * without that order.
+ * <p>A violation's reason starts with the label of an {@link Anomaly}, followed by {@code -process} or
+ * {@code -realtime} if the cycle depends on that order.
  */
 public final class TransactionCycles {
     private static final int DATA = TxnGraph.WW | TxnGraph.WR | TxnGraph.RW | TxnGraph.ON;

@@ -3,8 +3,8 @@ package io.ratiskv.jepsen.checker;
 import java.util.Arrays;
 
 /**
- * Who must come before whom, and why. Nodes are transactions, and helpers beyond them that stand for "whoever writes next":
- * with them many readers and many writers need a sum of edges, not a product.
+ * The dependency graph of transactions, with the reason for each edge. Additional helper nodes stand for "the next
+ * writers", so that the number of edges is the sum of readers and writers, not the product.
  */
 final class TxnGraph {
     /** Wrote the version that the other one wrote over. */

@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions by number, and who wrote what. Those that went through count, and those of unknown outcome of which something
- * was found.
+ * Indexes transactions by number, and writes by the transaction that made them. A transaction counts as committed if it
+ * succeeded, or if its outcome is unknown and one of its writes was read.
  */
 final class TxnHistory {
     private final List<Call<List<Mop>, List<Mop>>> calls;

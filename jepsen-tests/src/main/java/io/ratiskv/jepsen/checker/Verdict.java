@@ -5,11 +5,11 @@ import java.util.List;
 /**
  * The result of one checker.
  *
- * @param checker its name: {@code linearizable}, {@code strict-serializable}, …
- * @param result never {@code VALID} when a limit kept the checker from an answer
- * @param checked number of calls that were checked
- * @param summary one line for the table: what was checked, or why it is unknown
- * @param violations why the history cannot be; empty unless {@code INVALID}
+ * @param checker the checker's name, such as {@code linearizable} or {@code strict-serializable}
+ * @param result never {@code VALID} if the checker reached a limit
+ * @param checked the number of calls checked
+ * @param summary one line for the report: what was checked, or why the result is unknown
+ * @param violations empty unless the result is {@code INVALID}
  */
 public record Verdict(String checker, Result result, long checked, String summary, List<Violation> violations) {
     /** The three answers; anything but {@code VALID} is red. */

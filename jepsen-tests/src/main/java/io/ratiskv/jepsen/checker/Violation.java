@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Why a history cannot be.
+ * Explains why a history is invalid.
  *
- * @param reason a sentence
+ * @param reason one sentence
  * @param operations the few calls that contradict each other
- * @param links what orders them, if that is known; in the order of a proof
+ * @param links the dependencies between those calls, if known, in the order of the proof
  */
 public record Violation(String reason, List<? extends Recorded> operations, List<Link> links) {
     /**

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A violation as a picture: a row for each process, a bar for each call from its invocation to its end, coloured by how it
- * ended, and arrows for what orders the calls. Events stand side by side in their order, not to scale: what matters is what
- * was before what. The SVG stands alone; it may be put into a page as it is.
+ * Draws a violation as a self-contained SVG that can be embedded in a page. Each process has a row, each call a bar
+ * from its invocation to its completion, coloured by outcome, and arrows show dependencies. Events are spaced evenly
+ * and not to scale, because only their order matters.
  */
 public final class ViolationPicture {
     private static final int LEFT = 96;

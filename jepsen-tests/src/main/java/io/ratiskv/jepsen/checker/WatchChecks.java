@@ -16,12 +16,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Checks watchers by nine predicates ({@link WatchPredicate}): what each was sent against what the store answered the
- * writers. All calls of writers and watchers are in one history, each watcher a process. Wants a unique value for each
- * put, and no other writers of the range.
+ * Checks watchers against nine predicates ({@link WatchPredicate}) by comparing the events that they received with the
+ * responses that writers received. One history contains the calls of all writers and watchers, and each watcher is a
+ * process. Every put must have a unique value, and no other client may write to the range.
  *
- * <p>Believes revisions in answers of writes; a store that sent writers and watchers the same wrong ones would pass,
- * and is for the register workloads to find.
+ * <p>Relies on the revisions in write responses. A store that sent the same wrong revisions to writers and watchers
+ * would pass; the register workloads detect that.
  */
 public final class WatchChecks {
     private WatchChecks() {}

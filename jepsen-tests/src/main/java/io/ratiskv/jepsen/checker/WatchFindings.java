@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What is wrong, by predicate; of each a few. Also counts what was looked at. */
+/** Collects a few violations of each watch predicate, and counts the items checked. */
 final class WatchFindings {
     private final Map<WatchPredicate, List<Violation>> violations = new EnumMap<>(WatchPredicate.class);
     private final Map<WatchPredicate, Long> checked = new EnumMap<>(WatchPredicate.class);

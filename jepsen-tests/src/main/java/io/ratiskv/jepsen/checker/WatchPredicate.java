@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen.checker;
 
-/** What a watch promises. */
+/** The guarantees of watches that are checked. */
 public enum WatchPredicate {
     ORDERED(
             "ordered",

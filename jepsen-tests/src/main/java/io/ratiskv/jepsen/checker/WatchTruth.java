@@ -21,9 +21,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened, by the answers of writes: each change with its revision. A write that ended unknown counts from when
- * it was resolved, or else once any watch or read returned it; one that was never seen leaves its keys unsure. From
- * that the state of each key after each revision follows, with versions and revisions of creation.
+ * Reconstructs every change and its revision from the responses to writes, and from these the state of each key at each
+ * revision, including versions and creation revisions. A write of unknown outcome counts once it is resolved, or once a
+ * watch or read returns it. If it is never observed, the state of its keys is uncertain.
  */
 final class WatchTruth {
     /**

@@ -20,10 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks each event that one watcher received: whether it was asked for, was made, and is delivered once.
- * Thread: its checker's.
- */
+/** Checks that each event of one watcher was requested, really happened, and is delivered once. Not thread-safe. */
 final class WatcherEvents {
     /** Something of a key at a revision. */
     private record Spot(long revision, String key) {}

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position of a watcher: what it asked for last, and how far it has come since it last opened its watch. Checks
- * nothing; the checks report their findings here. Thread: its checker's.
+ * Tracks a watcher's most recent request and its progress since it last opened the watch. The checks report their
+ * violations through this class. Not thread-safe.
  */
 final class WatcherPosition {
     static final long UNKNOWN = -1;

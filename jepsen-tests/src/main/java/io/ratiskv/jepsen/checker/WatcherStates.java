@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The states that one watcher received, snapshots and resets, part by part: checks whether one was due, and compares
- * each with what was there. Thread: its checker's.
+ * Checks the snapshots and resets that one watcher received, part by part: each must have been due and must match the
+ * state of the store. Not thread-safe.
  */
 final class WatcherStates {
     private final WatchTruth truth;

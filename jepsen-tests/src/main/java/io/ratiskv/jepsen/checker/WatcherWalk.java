@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.function.IntToLongFunction;
 
 /**
- * Follows one watcher through everything it received, across all its connections: checks what comes after what, and
- * what is missing. What is in an item is for {@link WatcherEvents} and {@link WatcherStates}. Thread: its checker's.
+ * Checks the order and completeness of everything that one watcher received, across all its connections.
+ * {@link WatcherEvents} and {@link WatcherStates} check the contents of each item. Not thread-safe.
  */
 final class WatcherWalk {
     private final WatchTruth truth;

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The certificates of a run: members', and this process's own. Made anew for each. */
+/** Issues new certificates for each run, for the members and for this process. */
 final class Certificates {
     private final Path directory;
     private final TestCertificates members = TestCertificates.authority("members");

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link LocalCluster} shall look like; every method changes this and returns it.
+ * Configures a {@link LocalCluster}. Every method modifies this object and returns it.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 public final class ClusterSpec {
     /** Where runs are kept, and what all of them share. Absolute: processes that work in other directories get it. */

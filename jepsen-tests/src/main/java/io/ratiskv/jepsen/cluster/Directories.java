@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Whole directories of stopped members. */
+/** Copies, moves and deletes the directories of stopped members. */
 public final class Directories {
     private Directories() {}
 

@@ -8,10 +8,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One host of {@link Hosts}: a network namespace with an address and a packet filter of its own. Filtered packets are
- * dropped where they would come in, so connections hang as on a cut cable, or answered with a reset, as by a firewall.
+ * One of the {@link Hosts}: a network namespace with its own address and packet filter. The filter either drops
+ * incoming packets, so that connections hang as on a cut cable, or answers them with a reset, as a firewall does.
  *
- * <p>Thread: any, one call at a time.
+ * <p>Any thread may call it, but only one at a time.
  */
 public final class Host {
     /** The filter. Elements of the sets count what they stopped; so does the rule of loss. */

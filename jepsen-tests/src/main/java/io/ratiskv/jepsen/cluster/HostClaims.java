@@ -15,11 +15,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Numbers of sets of hosts. A number is claimed by a file that names its owner before anything is made under it, so whatever
- * a killed run has left is found and removed by the next one. Number k stands for namespaces {@code rkv<k>-…}, the
- * interface {@code rkv<k>} and the network 198.18.k.0/24, of the range that RFC 2544 keeps for tests.
+ * Allocates a number to each set of hosts. Number k stands for the namespaces {@code rkv<k>-…}, the interface
+ * {@code rkv<k>} and the network 198.18.k.0/24, which is in the range that RFC 2544 reserves for tests. A file that
+ * names the owner claims the number before any resource is created, so the next run can find and remove whatever a
+ * killed run left behind.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class HostClaims {
     private static final Path DIRECTORY = Path.of("/run/ratis-kv-jepsen");

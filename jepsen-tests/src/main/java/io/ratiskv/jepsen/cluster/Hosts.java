@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Hosts in network namespaces of their own, joined by a bridge in one more namespace. Of the machine's own network only
- * one more interface is seen, {@code rkv<k>}, through which this JVM reaches the hosts; no rule, route or address of
- * anything else is touched. All of it is gone after {@link #close}, also if this JVM ends otherwise; what a killed JVM
- * leaves is removed by the next one that wants hosts.
+ * Creates hosts in separate network namespaces, connected by a bridge in one more namespace. The only change to the
+ * machine's own network is the interface {@code rkv<k>}, through which this JVM reaches the hosts; no other rule, route
+ * or address is modified. Everything is removed by {@link #close} or when this JVM exits. If the JVM is killed, the
+ * next one that creates hosts removes the remains.
  *
- * <p>Thread: any, one call at a time.
+ * <p>Any thread may call it, but only one at a time.
  */
 public final class Hosts implements AutoCloseable {
     /** Port of every member for clients; hosts have all ports for themselves. */

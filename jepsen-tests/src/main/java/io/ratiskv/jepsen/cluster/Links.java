@@ -18,10 +18,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays, duplicates and reorders packets between hosts. While any of that is wanted a small program of ours forwards frames in
- * the bridge's place; else the kernel's bridge does, at no cost.
+ * Delays, duplicates and reorders packets between hosts. While such a fault is active, a small C program forwards the
+ * frames. Otherwise the kernel's bridge does, without overhead.
  *
- * <p>Thread: any; guarded by itself.
+ * <p>Thread-safe.
  */
 public final class Links implements AutoCloseable {
     private final String namespace;

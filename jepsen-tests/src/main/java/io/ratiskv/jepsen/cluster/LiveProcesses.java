@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Every process started by this JVM and not seen dead yet. They are killed when the JVM exits, however it comes to that;
- * only a kill -9 of this JVM leaves them, and then the pid file lets the next run on the same directory end them.
+ * Tracks the processes that this JVM started and kills them when it exits. If this JVM receives SIGKILL they survive,
+ * and the next run in the same directory kills them using their pid files.
  */
 final class LiveProcesses {
     // One table and one hook for the JVM: a hook per process would pile up in a long run.

@@ -26,11 +26,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of member processes named n1, n2, …, on loopback or on {@link Hosts} of their own. Use it in a
- * try-with-resources: closing kills everything that still runs. Logs and data stay in the run's directory until a run
- * of the same name begins.
+ * Runs a cluster of member processes named n1, n2, …, on loopback or on separate {@link Hosts}. Closing the cluster
+ * kills all its processes. Logs and data remain in the run's directory until another run with the same name starts.
  *
- * <p>Thread: any, one call at a time per member.
+ * <p>Any thread may call it, but only one at a time for each member.
  */
 public final class LocalCluster implements AutoCloseable {
     /** How long members may take to start on a loaded machine, whose disk may hold every sync for a minute. */

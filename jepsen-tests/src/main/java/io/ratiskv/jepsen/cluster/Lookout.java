@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Asks all members twice a second whom they follow and what they have applied, for {@link OneCluster} to check.
+ * Polls the role, term and state hash of all members twice a second and passes them to {@link OneCluster}.
  *
- * <p>Thread: its own; public methods by any.
+ * <p>Polls on its own thread. Thread-safe.
  */
 public final class Lookout implements AutoCloseable {
     private static final long EVERY_MILLIS = 500;

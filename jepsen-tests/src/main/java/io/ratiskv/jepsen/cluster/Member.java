@@ -23,10 +23,10 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a {@link LocalCluster}: its process, its ports, its directory, its proxy. Settings may change at a
- * restart.
+ * One member of a {@link LocalCluster}, with its process, ports, directory and proxy. Its settings can change between
+ * restarts.
  *
- * <p>Thread: any, one call at a time.
+ * <p>Any thread may call it, but only one at a time.
  */
 public final class Member implements AutoCloseable {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Heap and threads of a member, asked from outside: {@code jcmd PID GC.run}, {@code jcmd PID GC.heap_info}, {@code /proc}. */
+/** Measures a member's heap and threads from outside, with {@code jcmd} and {@code /proc}. */
 public final class MemberHeap {
     private static final Pattern USED = Pattern.compile("(?:heap|generation|PSYoungGen|ParOldGen) .*?used (\\d+)K");
 

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where a process runs, and what surrounds it.
+ * The environment in which a process is started.
  *
- * @param prefix arguments before its own command line, as in {@code ip netns exec NAME}; the program must replace
- *     itself by the rest
- * @param environment variables on top of our own
+ * @param prefix the arguments before its command line, such as {@code ip netns exec NAME}; that program must
+ *     {@code exec} the rest
+ * @param environment variables in addition to those of this JVM
  */
 record Place(List<String> prefix, Map<String, String> environment) {
     /** Next to us, with nothing added. */

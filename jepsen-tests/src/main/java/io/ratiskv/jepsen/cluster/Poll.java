@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** Asks again and again until there is an answer: the only way to wait for what another process does. */
+/** Polls for a condition. Tests use it instead of sleeping to wait for other processes. */
 public final class Poll {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 

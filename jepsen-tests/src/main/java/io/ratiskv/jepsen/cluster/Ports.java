@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Free loopback ports. They come from below the kernel's ephemeral range (32768 upwards on Linux), so that no outgoing
- * connection can take the port of a member that is down just now.
+ * Finds free loopback ports. They are below the kernel's ephemeral range (from 32768 on Linux), so that no outgoing
+ * connection can take the port of a member that is temporarily down.
  */
 public final class Ports {
     private static final int LOWEST = 10_240;

@@ -18,10 +18,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's process: started, stopped, paused, killed and started again on the same directory. Output of all its
- * runs is appended to {@code member.log}.
+ * Starts, stops, pauses, kills and restarts one process in a fixed directory. The output of every start is appended to
+ * {@code member.log}.
  *
- * <p>Thread: any, one call at a time.
+ * <p>Any thread may call it, but only one at a time.
  */
 public final class ServerProcess implements AutoCloseable {
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);

@@ -18,10 +18,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * A file that takes its time to be read: a pipe in its place, for each reader a new one, which is filled after a while. Two
- * readers of the same instant may get one pipe; then one of them finds nothing, as when a name server loses a question.
+ * Makes a file slow to read by replacing it with a named pipe. Each reader gets a new pipe, which is filled after a
+ * delay. Two simultaneous readers may share a pipe; one of them then reads nothing, as when a DNS query is lost.
  *
- * <p>Thread: its own; public methods by one.
+ * <p>Serves readers on its own threads. Only one thread may call its methods.
  */
 final class SlowFile implements AutoCloseable {
     private final Path file;

@@ -2,7 +2,7 @@ package io.ratiskv.jepsen.cluster;
 
 import java.time.Duration;
 
-/** What was waited for did not come in time; whether it ever would have is not known. */
+/** Thrown when a condition did not hold within its timeout. It might still have held later. */
 public final class WaitedInVainException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

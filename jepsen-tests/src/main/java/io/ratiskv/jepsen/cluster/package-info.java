@@ -1,8 +1,9 @@
 /**
- * Members as processes of the operating system. Read {@link io.ratiskv.jepsen.cluster.LocalCluster} first.
+ * Runs members as operating system processes. Start with {@link io.ratiskv.jepsen.cluster.LocalCluster}.
  *
- * <p>Invariant: every process that was started is dead after {@code close}, whatever happened in between; logs and data stay.
- * <p>Never here: what is asked of the members, and whether the answers are right.
+ * <p>Invariant: after {@code close}, every process that was started is dead. Logs and data remain.
+ *
+ * <p>Not here: workloads and checkers.
  */
 @NullMarked
 package io.ratiskv.jepsen.cluster;

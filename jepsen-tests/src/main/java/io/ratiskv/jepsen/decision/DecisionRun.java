@@ -24,10 +24,11 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A service with two PostgreSQL databases, whose threads make one transaction after the other ({@link NumberWriter}), and the cluster that
- * decides them. Faults are the caller's choice; then {@link #finish} looks at what is left.
+ * Runs a service whose threads commit transactions over two PostgreSQL databases ({@link NumberWriter}), and the
+ * cluster that stores the commit decisions. The caller injects faults and then calls {@link #finish} to check the
+ * result.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 public final class DecisionRun implements AutoCloseable {
     /** After the last fault, nothing may stay prepared for longer. */

@@ -21,7 +21,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
 
-/** Threads that each write one number after the other, into two databases and the store by one transaction, and know what they were answered. */
+/**
+ * Writes successive numbers from several threads, each number to two databases and the store in one transaction, and
+ * records the reported outcomes.
+ */
 public final class NumberWriter {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String KEYS = "number/";

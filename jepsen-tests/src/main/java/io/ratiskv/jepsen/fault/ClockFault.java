@@ -6,10 +6,10 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * The clocks of one member, moved while it runs. The member must have been started with {@link #library} preloaded and with
- * {@link #variables}. The monotonic clock, which elections and leases go by, never goes back; the wall clock may.
+ * Changes the clocks of a running member. The member must have been started with {@link #library} preloaded and with
+ * {@link #variables}. The monotonic clock, on which elections and leases depend, never goes back; the wall clock may.
  *
- * <p>Thread: any; guarded by itself.
+ * <p>Thread-safe.
  */
 public final class ClockFault {
     // As in clockfault.c: a generation, two plans of two lines (wall, monotonic) of three numbers each, two counters.

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Programs of the machine, run to their end. Any thread. */
+/** Runs external programs to completion. Thread-safe. */
 public final class Commands {
     private Commands() {}
 

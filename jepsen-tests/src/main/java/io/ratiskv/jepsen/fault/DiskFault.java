@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The disk of one member, failing while it runs. The member must have been started with {@link #library} preloaded and with
- * {@link #variables}. Knows what was written and not synced, and takes it back after a kill -9: a power cut.
+ * Makes the disk of a running member fail. The member must have been started with {@link #library} preloaded and with
+ * {@link #variables}. It also tracks unsynced writes and can undo them after SIGKILL, which simulates a power cut.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class DiskFault {
     /** A device that does not answer. */

@@ -15,11 +15,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A member's disk as a power cut would leave it, names included: a file has the content that it had when it was last synced,
- * a directory the names. The member must have been started with {@link #library} preloaded and with {@link #variables}. Every
- * sync copies its file, so this is for short runs; {@link DiskFault} takes back contents only, at any length.
+ * Reconstructs a member's disk as a power cut would leave it: each file has the contents, and each directory the
+ * entries, that it had at its last sync. The member must have been started with {@link #library} preloaded and with
+ * {@link #variables}. Every sync copies its file, so this suits only short runs. {@link DiskFault} undoes only file
+ * contents, but works for runs of any length.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 public final class DiskRecord {
     private final Path data;

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Damages files of a stopped member the way power cuts and failing disks do. Any thread. */
+/** Damages the files of a stopped member as power cuts and failing disks do. Thread-safe. */
 public final class FileDamage {
     private FileDamage() {}
 

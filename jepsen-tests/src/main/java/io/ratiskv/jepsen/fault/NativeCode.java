@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The module's few C files, compiled when they are first needed. A file is named by its content's hash, so that a changed
- * source is compiled anew and several runs can share a directory.
+ * Compiles the module's C files on first use. Each output is named after the hash of its source, so a changed source is
+ * recompiled and concurrent runs can share a directory.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class NativeCode {
     private NativeCode() {}

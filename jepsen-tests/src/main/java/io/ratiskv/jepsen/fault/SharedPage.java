@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A page of numbers that a preloaded library and we both see. Thread: any. */
+/** A memory page of numbers that this JVM shares with a preloaded library. Thread-safe. */
 final class SharedPage {
     private static final int BYTES = 4096;
     private static final VarHandle LONGS = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());

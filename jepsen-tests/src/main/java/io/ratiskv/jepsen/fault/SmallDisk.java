@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A file system in memory of a few MiB, to be filled up. Needs the right to mount.
+ * Mounts an in-memory file system of a few MiB that tests can fill. Requires permission to mount.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 public final class SmallDisk implements AutoCloseable {
     private final Path mountPoint;

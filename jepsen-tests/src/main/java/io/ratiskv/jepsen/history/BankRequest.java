@@ -1,6 +1,8 @@
 package io.ratiskv.jepsen.history;
 
-/** What is asked of a bank. The answer is the balance of each account that a read found; empty for a transfer. */
+/**
+ * A request of the bank workload. The response to a read is the balance of each account; that to a transfer is empty.
+ */
 public sealed interface BankRequest {
     /**
      * Moves money, or fails if there is too little of it.

@@ -3,20 +3,21 @@ package io.ratiskv.jepsen.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of one client, from before its request left to after its answer was there.
+ * One call of one client, from before its request was sent until after its response arrived.
  *
- * @param process logical client
- * @param function a short name
- * @param input what was asked
- * @param output the answer; null unless {@code OK}
- * @param completion how it ended, as the client claimed
- * @param invokedAt place of the invocation among all events of the history
- * @param endedAt place of the end, also for {@code INFO}; {@link #NEVER} if it was open when the history ended
- * @param invokedNanos since the history began
- * @param endedNanos since the history began
- * @param note for people: the error, or empty
- * @param <I> what is asked; its {@code toString} is for people
- * @param <O> what is answered; its {@code toString} is for people
+ * @param process the logical client
+ * @param function a short name of the operation
+ * @param input the request
+ * @param output the response; null unless the completion is {@code OK}
+ * @param completion the outcome that the client reported
+ * @param invokedAt the position of the invocation among all events of the history
+ * @param endedAt the position of the completion, also for {@code INFO}; {@link #NEVER} if the call was in flight when
+ *     the history ended
+ * @param invokedNanos the time of the invocation, from the start of the history
+ * @param endedNanos the time of the completion, from the start of the history
+ * @param note the error message, or empty
+ * @param <I> the request type; reports show its {@code toString}
+ * @param <O> the response type; reports show its {@code toString}
  */
 public record Call<I, O>(
         int process,

@@ -5,13 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts invocations and completions of many threads into one order. A client begins a call before it sends and ends it
- * after it got the answer: then whatever the recorder puts one after the other was so in real time.
+ * Records the invocations and completions of many threads in one order. A client records the invocation before it sends
+ * the request and the completion after it receives the response, so the recorded order agrees with real time.
  *
- * <p>Thread: any; guarded by itself.
+ * <p>Thread-safe.
  *
- * @param <I> what is asked
- * @param <O> what is answered
+ * @param <I> the request type
+ * @param <O> the response type
  */
 public final class CallRecorder<I, O> {
     private final long beganNanos;

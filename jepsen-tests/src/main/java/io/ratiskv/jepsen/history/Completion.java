@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen.history;
 
-/** How a call ended, as the client itself claimed. */
+/** The outcome of a call, as the client reported it. */
 public enum Completion {
     /** It happened. */
     OK,

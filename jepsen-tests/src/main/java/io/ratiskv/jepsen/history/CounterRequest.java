@@ -1,6 +1,8 @@
 package io.ratiskv.jepsen.history;
 
-/** What is asked of a counter. The answer is where it stood right after; of an add it may be unknown. */
+/**
+ * A request to a counter. The response is the counter's value immediately afterwards, which may be unknown for an add.
+ */
 public sealed interface CounterRequest {
     /** Which counter. */
     String key();

@@ -4,10 +4,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the calls of one kind of history stand in EDN. Values are what {@link EdnText} writes and reads.
+ * Converts the calls of one kind of history to and from EDN, using the values that {@link EdnText} writes and reads.
  *
- * @param <I> what is asked
- * @param <O> what is answered
+ * @param <I> the request type
+ * @param <O> the response type
  */
 public interface EdnForm<I, O> {
     /** The {@code :f}, without colon. */

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The forms that the field's checkers read. */
+/** The EDN formats that external checkers read. */
 public final class EdnForms {
     private EdnForms() {}
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what {@link EdnWriter} wrote, and histories of others in the same form. Events of nemeses are passed over. */
+/** Reads histories written by {@link EdnWriter}, or by other tools in the same format. Nemesis events are ignored. */
 public final class EdnReader {
     private EdnReader() {}
 

@@ -10,8 +10,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of EDN that histories use: nil, booleans, integers, strings, keywords, vectors, lists, sets and maps. In Java: null,
- * {@link Boolean}, {@link Long}, {@link String}, {@link Keyword}, {@link List}, {@link Set} and {@link Map}. Tags are passed over.
+ * Reads and writes the subset of EDN that histories use: nil, booleans, integers, strings, keywords, vectors, lists,
+ * sets and maps. They map to null, {@link Boolean}, {@link Long}, {@link String}, {@link Keyword}, {@link List},
+ * {@link Set} and {@link Map}. Tags are ignored.
  */
 public final class EdnText {
     private final String text;

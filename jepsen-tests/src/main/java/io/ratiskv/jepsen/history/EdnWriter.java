@@ -16,9 +16,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a history in the form that the field's own checkers read: one map per event and line, in real-time order. Registers
- * are independent keys whose version is the number of their writes, {@code [key [version value]]}; a compare-and-set names the
- * value that it asked for and the new one. Revisions stand in keys of their own, which those checkers pass over.
+ * Writes a history in the format of external checkers: one map per event and line, in real-time order. Registers are
+ * independent keys whose version is their number of writes, {@code [key [version value]]}. A compare-and-set contains
+ * the expected and the new value. Revisions are stored under additional map keys, which those checkers ignore.
  */
 public final class EdnWriter {
     private EdnWriter() {}

@@ -6,9 +6,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Calls in the order of their invocation. Immutable.
+ * An immutable list of register operations.
  *
- * @param operations every call, {@code invokedAt} ascending
+ * @param operations all calls, in ascending order of {@code invokedAt}
  */
 public record History(List<Operation> operations) {
     public History {

@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts invocations and completions of many threads into one order. A client calls {@link #invoke} before it sends and
- * ends the invocation after it got the answer: then whatever the recorder puts one after the other was so in real time.
+ * Records the register operations of many threads in one order. A client calls {@link #invoke} before it sends the
+ * request and completes the invocation after it receives the response, so the recorded order agrees with real time.
  *
- * <p>Thread: any; guarded by itself.
+ * <p>Thread-safe.
  */
 public final class HistoryRecorder {
     private final long beganNanos;

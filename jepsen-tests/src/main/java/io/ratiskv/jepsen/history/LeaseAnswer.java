@@ -2,7 +2,7 @@ package io.ratiskv.jepsen.history;
 
 import java.util.List;
 
-/** What the calls of a lease history answer. */
+/** A response in a lease history. */
 public sealed interface LeaseAnswer {
     /** The lease is there. */
     record Granted(long id) implements LeaseAnswer {}

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen.history;
 
-/** What the calls of a lease history ask. */
+/** A request in a lease history. */
 public sealed interface LeaseRequest {
     /** A new lease that nobody keeps alive by itself. */
     record Grant(long ttlMillis) implements LeaseRequest {}

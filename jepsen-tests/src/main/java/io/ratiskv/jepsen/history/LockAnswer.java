@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen.history;
 
-/** What the calls of a lock history answer. */
+/** A response in a lock history. */
 public sealed interface LockAnswer {
     /** The lock is ours. */
     record Acquired(long fence) implements LockAnswer {}

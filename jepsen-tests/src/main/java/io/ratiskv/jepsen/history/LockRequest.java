@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen.history;
 
-/** What the calls of a lock history ask. */
+/** A request in a lock history. */
 public sealed interface LockRequest {
     String lock();
 

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Histories of several processes of one machine, put into one order by their clocks, which are the same. */
+/** Merges the histories of several processes on one machine by their timestamps, which come from the same clock. */
 public final class MergedHistory {
     private MergedHistory() {}
 

@@ -3,7 +3,7 @@ package io.ratiskv.jepsen.history;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One step of a transaction in a history. */
+/** A micro-operation: one step of a transaction in a history. */
 public sealed interface Mop {
     /** The key that it reads or writes. */
     String key();

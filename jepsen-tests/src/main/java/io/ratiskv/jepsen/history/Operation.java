@@ -4,28 +4,32 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of one client, from before its request left to after its answer was there.
+ * One register operation of one client, from before its request was sent until after its response arrived.
  *
- * @param process logical client; has at most one call open, and none after one that ended in {@code INFO}
- * @param kind what was asked
+ * @param process the logical client; it has at most one call in flight, and makes none after a call that ended with
+ *     {@code INFO}
+ * @param kind the operation
  * @param key the register
- * @param value written value, or the value that a read found; null: the read found no key, or never ended well
- * @param expectedRevision of a compare-and-set: the modification revision that it asked for; 0 = the key must not exist
- * @param expected value that was written at that revision: what a checker without revisions compares; null: none, or not recorded
- * @param completion how it ended, as the client claimed
- * @param revision store revision that the answer named: the write's own, or the one that was read or compared at; 0 = none
- *     known
- * @param modRevision of a read: when the value was written; 0 if there was none. So of a refused compare-and-set
- * @param version of a read: how often the key had been written; {@link #UNKNOWN} if the answer did not contain it, or
- *     not a read
- * @param found of a refused compare-and-set: what the key held instead; null: no key, or not refused
- * @param invokedAt place of the invocation among all events of the history
- * @param completedAt place of the completion among all events; {@link #NEVER} if the call may still take effect
- * @param endedAt place of the event with the client's claim, also for {@code INFO}; {@link #NEVER} if it was open
- *     when the history ended
- * @param invokedNanos since the history began
- * @param endedNanos since the history began; meaningless if {@code endedAt} is {@link #NEVER}
- * @param note for people: the error, or empty
+ * @param value the value written or read; null if a read found no key or did not succeed
+ * @param expectedRevision the modification revision that a compare-and-set expects; 0 if the key must not exist
+ * @param expected the value written at that revision, for checkers that ignore revisions; null if there is none or it
+ *     was not recorded
+ * @param completion the outcome that the client reported
+ * @param revision the store revision in the response: that of the write, or that at which the key was read or compared;
+ *     0 if unknown
+ * @param modRevision for a read or a rejected compare-and-set, the revision at which the value was written; 0 if there
+ *     was no key
+ * @param version for a read, the number of writes to the key; {@link #UNKNOWN} for other operations or if the response
+ *     lacked it
+ * @param found for a rejected compare-and-set, the actual value; otherwise, or if there was no key, null
+ * @param invokedAt the position of the invocation among all events of the history
+ * @param completedAt the position of the completion; {@link #NEVER} if the call may still take effect
+ * @param endedAt the position at which the client reported the outcome, also for {@code INFO}; {@link #NEVER} if the
+ *     call was in flight when the history ended
+ * @param invokedNanos the time of the invocation, from the start of the history
+ * @param endedNanos the time of the outcome, from the start of the history; undefined if {@code endedAt} is
+ *     {@link #NEVER}
+ * @param note the error message, or empty
  */
 public record Operation(
         int process,

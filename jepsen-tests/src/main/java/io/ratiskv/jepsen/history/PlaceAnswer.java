@@ -3,10 +3,10 @@ package io.ratiskv.jepsen.history;
 import java.util.List;
 
 /**
- * What a call found in a range.
+ * A response of the phantom workload.
  *
- * @param found keys that were there before it put its own in
- * @param placed whether it put its own in
+ * @param found the keys in the range before the call's own insert
+ * @param placed whether the call inserted its key
  */
 public record PlaceAnswer(List<String> found, boolean placed) {
     public PlaceAnswer {

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen.history;
 
-/** What is asked of a range of keys that has space for a few: who finds space puts a key in, in one transaction. */
+/** A request of the phantom workload, which inserts a key into a range if the same transaction finds room in it. */
 public sealed interface PlaceRequest {
     /** Which range. */
     String range();

@@ -2,7 +2,7 @@ package io.ratiskv.jepsen.history;
 
 import java.util.List;
 
-/** What the calls of a queue history answer. */
+/** A response in a queue history. */
 public sealed interface QueueAnswer {
     /** It happened. */
     record Done() implements QueueAnswer {}

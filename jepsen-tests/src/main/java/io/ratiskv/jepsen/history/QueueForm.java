@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** How queue histories stand in EDN. No checker of others reads them; ours does, from files. */
+/** Converts queue histories to and from EDN. Only this module's checker reads this format. */
 public final class QueueForm implements EdnForm<QueueRequest, QueueAnswer> {
     @Override
     public String function(QueueRequest input) {

@@ -1,13 +1,13 @@
 package io.ratiskv.jepsen.history;
 
 /**
- * A message as a queue history names it.
+ * A message in a queue history.
  *
- * @param name unique; its body
- * @param queue to which it was sent
- * @param group empty: of none
- * @param timeToLiveMillis 0 = for ever
- * @param messageId chosen by the sender; empty: none
+ * @param name the unique name, which is also the body
+ * @param queue the queue to which it was sent
+ * @param group the message group, or empty
+ * @param timeToLiveMillis 0 if the message never expires
+ * @param messageId the ID chosen by the sender, or empty
  */
 public record QueueMessage(
         String name,

@@ -3,7 +3,7 @@ package io.ratiskv.jepsen.history;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the calls of a queue history ask. */
+/** A request in a queue history. */
 public sealed interface QueueRequest {
     /**
      * A queue is made, and one for its dead letters, which has its name and {@code .dead}.

@@ -1,10 +1,10 @@
 package io.ratiskv.jepsen.history;
 
 /**
- * What a consumer does with a delivery.
+ * A consumer's settlement of a delivery.
  *
- * @param token of the delivery
- * @param delayMillis of {@link Kind#RETRY}: how long it is to wait at least
+ * @param token the delivery's token
+ * @param delayMillis for {@link Kind#RETRY}, the minimum delay before the redelivery
  */
 public record QueueSettlement(long token, Kind kind, long delayMillis) {
     /** Begins the reason that consumers give for each failure, and for each dead letter; the token follows. */

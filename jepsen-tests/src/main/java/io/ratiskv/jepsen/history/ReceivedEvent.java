@@ -3,11 +3,11 @@ package io.ratiskv.jepsen.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One event as a watch sent it.
+ * One event that a watch delivered.
  *
- * @param put a put, else a deletion
- * @param state what the key is now; of a deletion key and revision alone
- * @param previous what it was before, if that was sent
+ * @param put true for a put, false for a deletion
+ * @param state the key's new state; for a deletion, only the key and the revision
+ * @param previous the key's previous state, if it was sent
  */
 public record ReceivedEvent(
         boolean put, ReceivedState state, @Nullable ReceivedState previous) {

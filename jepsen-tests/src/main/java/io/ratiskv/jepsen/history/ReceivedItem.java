@@ -5,15 +5,15 @@ import java.util.List;
 /**
  * One item that a watch delivered.
  *
- * @param kind which
- * @param revision how far the watch is with it
- * @param events of changes
- * @param entries of a part of a snapshot or reset
- * @param last of such a part: none follows
- * @param removed with the last part of a reset: keys that the watch had delivered and that are gone
+ * @param kind the kind of item
+ * @param revision the revision that the watch has reached with this item
+ * @param events the events, if the item contains changes
+ * @param entries the entries, if the item is a part of a snapshot or reset
+ * @param last whether this is the last such part
+ * @param removed in the last part of a reset, the previously delivered keys that no longer exist
  * @param removedKnown whether {@code removed} is complete
- * @param compactRevision of a reset: history up to here is gone
- * @param reason of an end
+ * @param compactRevision for a reset, the revision up to which history has been compacted
+ * @param reason why the watch ended, if it did
  */
 public record ReceivedItem(
         Kind kind,

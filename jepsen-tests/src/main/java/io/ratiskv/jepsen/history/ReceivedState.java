@@ -3,7 +3,7 @@ package io.ratiskv.jepsen.history;
 /**
  * One key as the store reported it.
  *
- * @param value names the write that it came from
+ * @param value identifies the write that stored it
  */
 public record ReceivedState(String key, String value, long createRevision, long modRevision, long version) {
     @Override

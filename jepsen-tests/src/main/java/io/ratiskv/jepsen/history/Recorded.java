@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen.history;
 
-/** What every recorded call has, whatever was asked: enough to draw it and to plot its latency. */
+/** The properties of every recorded call that reports need to draw it and to plot its latency. */
 public interface Recorded {
     /** Place of an event that never came. */
     int NEVER = Integer.MAX_VALUE;

@@ -3,11 +3,10 @@ package io.ratiskv.jepsen.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a register held right after a call.
+ * The state of a register immediately after a call.
  *
- * @param value what a read found, or what was written; null: never written
- * @param modRevision store revision of the write of that value; 0 if never written, {@link #UNKNOWN} if not in the
- *     answer
+ * @param value the value read or written; null if the register was never written
+ * @param modRevision the store revision of that write; 0 if there was none, {@link #UNKNOWN} if the response lacked it
  */
 public record RegisterAnswer(@Nullable String value, long modRevision) {
     /** The answer did not name a revision. */

@@ -2,7 +2,7 @@ package io.ratiskv.jepsen.history;
 
 import org.jspecify.annotations.Nullable;
 
-/** What is asked of a register. A null value is a register that was never written. */
+/** A request to a register. A null value stands for a register that was never written. */
 public sealed interface RegisterRequest {
     /** Which register. */
     String key();

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Transactions over registers, written down as transactions over lists: a register is the list of all the values that
- * it ever had, so a read finds the whole past up to its value. Checkers cannot be given the order of a register's
- * values, and see much less without; lists contain it.
+ * Converts transactions over registers into transactions over lists. A register becomes the list of all its values, so
+ * a read returns every value up to the one that it found. External checkers cannot be given the order of a register's
+ * values and detect much less without it; a list contains that order.
  */
 public final class RegistersAsLists {
     private RegistersAsLists() {}

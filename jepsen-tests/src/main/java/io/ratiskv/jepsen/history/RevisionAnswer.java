@@ -1,10 +1,11 @@
 package io.ratiskv.jepsen.history;
 
 /**
- * Where in the store's history a call happened.
+ * The position of a call in the store's history.
  *
- * @param revision of the store: the write's own, or the one that was read
- * @param modRevision when the key was last written, by the answer; 0 if there was none. Of a write: its own revision
+ * @param revision the store revision of the write, or that at which the read was served
+ * @param modRevision the revision of the key's last write according to the response, or 0 if there was no key; for a
+ *     write, its own revision
  */
 public record RevisionAnswer(long revision, long modRevision) {
     /** Of a write. */

@@ -3,7 +3,10 @@ package io.ratiskv.jepsen.history;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A call whose answer names the store revision at which it happened: a {@link RevisionAnswer}. No deletes. */
+/**
+ * A read or write whose {@link RevisionAnswer} contains the store revision at which it took effect. There are no
+ * deletes.
+ */
 public sealed interface RevisionRequest {
     /** The key that is read or written. */
     String key();

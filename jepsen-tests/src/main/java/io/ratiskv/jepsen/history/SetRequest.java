@@ -1,6 +1,8 @@
 package io.ratiskv.jepsen.history;
 
-/** What is asked of a growing set. The answer is what a read found, in its order; empty for an add. */
+/**
+ * A request to a grow-only set. The response to a read is the elements in the order returned; that to an add is empty.
+ */
 public sealed interface SetRequest {
     /**
      * Puts an element in. Elements are unique in a history.

@@ -3,7 +3,7 @@ package io.ratiskv.jepsen.history;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the calls of a watch history answer. */
+/** A response in a watch history. */
 public sealed interface WatchAnswer {
     /**
      * A write happened.

@@ -3,7 +3,10 @@ package io.ratiskv.jepsen.history;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the calls of a watch history ask. A watcher is a process: it opens, takes item by item, and may open again. */
+/**
+ * A request in a watch history. Each watcher is a process that opens a watch, receives items one at a time, and may
+ * reopen it.
+ */
 public sealed interface WatchRequest {
     /**
      * A command that changes keys, all at one revision.

@@ -1,17 +1,17 @@
 package io.ratiskv.jepsen.history;
 
 /**
- * What a watcher asked for.
+ * The options with which a watcher opened its watch.
  *
- * @param from first key of the range
- * @param to first key after the range
- * @param start where it begins
- * @param startRevision of {@link Start#REVISION}: first revision to deliver; else 0
- * @param previous events shall contain the state before them
- * @param puts deliver puts
- * @param deletes deliver deletions
- * @param coalesced when behind, the newest state of each key is enough
- * @param resets when history is compacted, the watch may send the state instead
+ * @param from the first key of the range
+ * @param to the first key after the range
+ * @param start where the watch starts
+ * @param startRevision for {@link Start#REVISION}, the first revision to deliver; otherwise 0
+ * @param previous whether events include the previous state
+ * @param puts whether puts are delivered
+ * @param deletes whether deletions are delivered
+ * @param coalesced whether a lagging watcher needs only the newest state of each key
+ * @param resets whether the watch may send the current state when the history it needs has been compacted
  */
 public record WatchSpec(
         String from,

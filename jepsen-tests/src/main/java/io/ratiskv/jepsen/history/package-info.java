@@ -1,9 +1,10 @@
 /**
- * What clients asked and were answered, in the real-time order of one recorder. Read
- * {@link io.ratiskv.jepsen.history.History} first.
+ * Records the requests and responses of clients in real-time order. Start with
+ * {@link io.ratiskv.jepsen.history.History}.
  *
- * <p>Invariant: an invocation is recorded before the request leaves, a completion after the answer is there.
- * <p>Never here: checking (package {@code checker}).
+ * <p>Invariant: an invocation is recorded before the request is sent, and a completion after the response has arrived.
+ *
+ * <p>Not here: checking ({@code checker}).
  */
 @NullMarked
 package io.ratiskv.jepsen.history;

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What a holder did, a line for each begin and each end of a call: number, nanoseconds, then fields. Written line by
- * line, so that a holder may be killed at any time.
+ * Logs a holder's calls to a file, with one line for each invocation and completion: the call's number, the time in
+ * nanoseconds, and further fields. Each line is written immediately, so the holder may be killed at any time.
  *
- * <p>Thread: any; guarded by itself.
+ * <p>Thread-safe.
  */
 public final class EventFile implements AutoCloseable {
     private final BufferedWriter out;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of several holders, and of those who watched them, in one order. */
+/** Merges the calls of several lock holders and their observers into one history. */
 public final class HolderHistory {
     /** Processes of a history that one holder process has for its threads. */
     private static final int THREADS_MAX = 1_000;

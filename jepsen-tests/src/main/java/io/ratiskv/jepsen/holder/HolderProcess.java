@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A {@link LockHolder} or {@link QueueHolder} in a process of its own.
+ * Runs a {@link LockHolder} or {@link QueueHolder} in a separate process.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 public final class HolderProcess implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);

@@ -18,11 +18,12 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process that takes locks, each in a thread of its own, writes what they protect, and gives them back, again and again. It is
- * naive: it never looks whether it still holds a lock before it writes. Now and then it writes with a fence that it had long ago.
+ * A program that repeatedly acquires locks, writes to the keys that they protect, and releases them, with one thread
+ * per lock. It deliberately never checks whether it still holds a lock before it writes, and occasionally writes with
+ * an old fencing token.
  *
- * <p>Arguments: endpoints, its name, prefix of the locks, prefix of what they protect, number of locks, time to live in
- * milliseconds,  seed, file for events. Ends on SIGTERM, after what is under way.
+ * <p>Arguments: endpoints, name, prefix of the locks, prefix of the protected keys, number of locks, TTL in
+ * milliseconds, seed, event file. On SIGTERM it completes the calls in flight and exits.
  */
 public final class LockHolder implements Runnable {
     private static final Duration LOCK_PATIENCE = Duration.ofSeconds(5);

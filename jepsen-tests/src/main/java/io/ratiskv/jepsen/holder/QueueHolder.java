@@ -17,10 +17,11 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process that takes messages one by one, works on each for a moment and commits its effect. It is naive: it never looks whether the
- * message is still its own.
+ * A program that receives one message at a time, works on it briefly and commits its effect. It deliberately never
+ * checks whether the delivery is still valid.
  *
- * <p>Arguments: endpoints, its name, queue, prefix of effects, seed, file for events. Ends on SIGTERM, after what is under way.
+ * <p>Arguments: endpoints, name, queue, prefix of the effects, seed, event file. On SIGTERM it completes the call in
+ * flight and exits.
  */
 public final class QueueHolder {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(250);

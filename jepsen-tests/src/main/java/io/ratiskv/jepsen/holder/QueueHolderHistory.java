@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of a {@link QueueHolder}. */
+/** Reads the calls of a {@link QueueHolder} from its event file. */
 public final class QueueHolderHistory {
     private QueueHolderHistory() {}
 

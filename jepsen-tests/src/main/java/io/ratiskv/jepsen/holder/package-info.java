@@ -1,11 +1,11 @@
 /**
- * Lock holders as processes of their own, so that they can be stopped in the middle of whatever they do. Read {@link
- * io.ratiskv.jepsen.holder.LockHolder} first: what a holder does; {@link io.ratiskv.jepsen.holder.HolderProcess} is how it is seen
- * from here.
+ * Runs lock holders and consumers as separate processes, so that they can be paused at any point. Start with
+ * {@link io.ratiskv.jepsen.holder.LockHolder}; {@link io.ratiskv.jepsen.holder.HolderProcess} controls it.
  *
- * <p>Invariant: times are {@link java.lang.System#nanoTime}, which all processes of one machine share on Linux; so calls of several
- * holders come into one order.
- * <p>Never here: checking.
+ * <p>Invariant: timestamps come from {@link java.lang.System#nanoTime}, which all processes on a Linux machine share,
+ * so the calls of several holders can be merged into one order.
+ *
+ * <p>Not here: checking.
  */
 @NullMarked
 package io.ratiskv.jepsen.holder;

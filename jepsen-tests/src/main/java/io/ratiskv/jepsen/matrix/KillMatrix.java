@@ -16,10 +16,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Runs mutants until they are caught or their budget is spent, and the same plans without any sabotage, which must find
- * nothing.
+ * Runs each mutant until a checker catches it or its time budget is spent. It also runs the same plans without
+ * sabotage, which must find no violation.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 public final class KillMatrix {
     /** At work in one run after the other, each with the next seed: the budget of one mutant is their sum, a minute. */

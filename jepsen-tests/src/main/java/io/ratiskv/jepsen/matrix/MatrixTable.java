@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The matrix for people: a line for each trial as it ends, and Markdown at the end. */
+/** Prints the kill matrix: one line as each trial completes, and Markdown tables at the end. */
 final class MatrixTable {
     private final PrintStream out;
 

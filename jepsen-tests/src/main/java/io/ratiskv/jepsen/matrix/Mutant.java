@@ -9,17 +9,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A member with one mechanism broken, and the run that must notice.
+ * A member with one mechanism disabled, and the run that must detect it.
  *
- * @param name of the sabotage, as {@code -Dratiskv.sabotage=} knows it
- * @param breaks what is broken, for people
- * @param workloads that are to see it
- * @param faults without which it would not show; empty: it shows by itself
- * @param hosts whether the faults want members as hosts of their own
- * @param interval mean time between two faults
- * @param members how many there are
- * @param settings of the members, so that what matters happens within seconds
- * @param checkers checkers of which one must object, {@code workload/checker} or {@code run/check}; empty: see {@link #isExpected}
+ * @param name the name of the sabotage in {@code -Dratiskv.sabotage=}
+ * @param breaks a description of the defect
+ * @param workloads the workloads that should detect it
+ * @param faults the faults that expose it; empty if none is needed
+ * @param hosts whether those faults need network namespaces
+ * @param interval the mean time between two faults
+ * @param members the cluster size
+ * @param settings member settings that make the defect appear within seconds
+ * @param checkers the checkers, as {@code workload/checker} or {@code run/check}, of which one must report a violation;
+ *     if empty, see {@link #isExpected}
  */
 record Mutant(
         String name,

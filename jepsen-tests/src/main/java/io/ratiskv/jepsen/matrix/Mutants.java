@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Every mutant. A feature that brings a mechanism adds the sabotage of it, and its row here. */
+/** Lists all mutants. A feature that adds a mechanism also adds a sabotage for it and an entry here. */
 final class Mutants {
     private Mutants() {}
 

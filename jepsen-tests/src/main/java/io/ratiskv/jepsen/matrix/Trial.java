@@ -3,20 +3,20 @@ package io.ratiskv.jepsen.matrix;
 import java.util.List;
 
 /**
- * What became of one mutant, or of its run without the sabotage.
+ * The result of running one mutant, or its plan without the sabotage.
  *
- * @param mutant whose run it was
- * @param sabotaged whether the mechanism was broken
- * @param seed of the last run
- * @param seconds of all its runs, from the first member's start to the last verdict
- * @param atWork seconds of the last run with workloads and faults at work
- * @param caught which of the expected checkers objected in the last run
- * @param others which other checkers objected
- * @param undecided which of the expected checkers came to no answer in the last run
- * @param violation the first violation, as text; empty: none
- * @param calls recorded in the last run
- * @param faults of the last run, by kind
- * @param skipped faults that this machine does not offer, and why
+ * @param mutant the mutant whose plan was run
+ * @param sabotaged whether the mechanism was disabled
+ * @param seed the seed of the last run
+ * @param seconds the duration of all runs, each from the first member's start to the last verdict
+ * @param atWork the seconds for which workloads and faults were active in the last run
+ * @param caught the expected checkers that reported a violation in the last run
+ * @param others the other checkers that reported one
+ * @param undecided the expected checkers that reached no verdict in the last run
+ * @param violation the first violation as text, or empty
+ * @param calls the number of calls recorded in the last run
+ * @param faults the kinds of the faults in the last run
+ * @param skipped the faults that are unavailable on this machine, with the reasons
  */
 record Trial(
         Mutant mutant,

@@ -1,7 +1,8 @@
 /**
- * The kill matrix: each mechanism that keeps a promise is sabotaged on its own, and runs must notice. It measures the
- * strength of the other packages. Never here: workloads, faults and checkers of its own; one that is too weak is made
- * stronger in its own package.
+ * The kill matrix: each mechanism that a guarantee depends on is disabled in turn, and the runs must detect it. This
+ * measures the strength of the other packages.
+ *
+ * <p>Not here: workloads, faults and checkers. One that is too weak is strengthened in its own package.
  */
 @NullMarked
 package io.ratiskv.jepsen.matrix;

@@ -8,7 +8,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Accounts of one service, with a line for each change in the same local transaction. */
+/** Stores the accounts of one service, and records each change in a row written by the same local transaction. */
 final class Accounts {
     static final int COUNT = 20;
     static final long BALANCE = 1_000;

@@ -7,7 +7,9 @@ import io.ratiskv.client.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Money in the store: several accounts, and a key for each transfer whose version says how often it has paid. */
+/**
+ * Stores fees in several accounts in the store. Each transfer also writes a key whose version counts how often it paid.
+ */
 final class Fees {
     static final int ACCOUNTS = 20;
 

@@ -16,16 +16,18 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Checks what transfers have left behind:
+ * Checks the state that the transfers left behind.
  *
  * <ul>
- *   <li>{@code conserved}: there is as much money as at the begin, and no transfer has made or lost any;
- *   <li>{@code none-prepared}: no branch is prepared and no saga unfinished a minute after the last fault;
- *   <li>{@code once}: no step of a transfer has taken effect twice;
- *   <li>{@code never-both}: no transfer was committed at one place and rolled back at another, or confirmed and cancelled;
- *   <li>{@code reports-true}: what was reported as done is there at every place, what was reported as not done at none;
- *   <li>{@code compensate-obeyed}: a saga that accepted a compensate command was undone;
- *   <li>{@code signal-obeyed}: a saga that accepted its signal and reached that step was completed, unless it was compensated.
+ *   <li>{@code conserved}: the total is unchanged, and no transfer created or lost money.
+ *   <li>{@code none-prepared}: a minute after the last fault, no branch is prepared and no saga is unfinished.
+ *   <li>{@code once}: no step of a transfer took effect twice.
+ *   <li>{@code never-both}: no transfer was committed in one place and rolled back in another, or both confirmed and
+ *       cancelled.
+ *   <li>{@code reports-true}: a transfer reported as done took effect everywhere, and one reported as not done nowhere.
+ *   <li>{@code compensate-obeyed}: a saga that accepted a compensate command was undone.
+ *   <li>{@code signal-obeyed}: a saga that accepted its signal and reached that step completed, unless it was
+ *       compensated.
  * </ul>
  */
 public final class MoneyChecks {

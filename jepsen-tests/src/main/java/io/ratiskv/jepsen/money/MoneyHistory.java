@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is found after a run, once all faults are over and everybody had a minute to finish.
+ * The state after a run, when all faults have ended and the services have had a minute to finish.
  *
- * @param total all money there was at the begin
- * @param balances what each place has now
- * @param open what is not finished: prepared branches, sagas that run or are stuck
- * @param damaged keys under which branches are reported as ended by hand
+ * @param total the initial total of all accounts
+ * @param balances the final balance in each place
+ * @param open the unfinished work: prepared branches, and running or stuck sagas
+ * @param damaged the keys that report branches as ended manually
  */
 public record MoneyHistory(
         long total,

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 /**
- * A service with a schema of its own, as a process. Service {@code a} also begins transfers.
+ * A service with its own database schema that runs as a separate process. Service {@code a} also starts the transfers.
  *
- * <p>Arguments: {@link Settings}, in order. Runs until it is killed.
+ * <p>The arguments are the components of {@link Settings}, in order. Runs until it is killed.
  */
 public final class MoneyService {
     /** Sessions of a database; more than threads that use them, as keepers need one, too. */

@@ -1,13 +1,13 @@
 package io.ratiskv.jepsen.money;
 
 /**
- * An effect on one place's money, written there in the very transaction that changed the balance. Nothing keeps the same effect from
- * being written twice.
+ * A change to the balance in one place, recorded there by the transaction that made it. No constraint prevents
+ * duplicates, so a repeated effect is visible.
  *
  * @param place see {@link Transfer}
- * @param transfer its id
- * @param step which part of the protocol
- * @param amount gained
+ * @param transfer the transfer's ID
+ * @param step the step of the protocol
+ * @param amount the increase in the balance
  */
 public record Movement(String place, String transfer, String step, long amount) {
     /** Steps that end a transfer at one participant, in TCC. */

@@ -11,9 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Ends this process where the property {@value #PROPERTY} says, {@code STEP:COUNT}: when it gets to that step for the so-many-th
- * time, without any shutdown, as if it were killed there. With {@value #STOPS} before it, the process stands still there instead, until
- * somebody sends it SIGCONT.
+ * Halts this process at the step named by the property {@value #PROPERTY}. With the value {@code STEP:COUNT}, the
+ * process halts without any shutdown, as if killed, when it reaches that step for the COUNT-th time. With the prefix
+ * {@value #STOPS}, it pauses there instead, until it receives SIGCONT.
  */
 final class NamedStep {
     static final String PROPERTY = "money.halt";

@@ -18,8 +18,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service's database and store, seen from outside: tells {@link NamedStep} when a statement or commit is about to go out and when
- * its answer has arrived, and leaves out what {@link Sabotage} says.
+ * Wraps a service's database and store. It notifies {@link NamedStep} before a statement or commit is sent and after
+ * its response arrives, and applies the {@link Sabotage}.
  */
 final class Observed {
     private static final String PROCESSES = "tx/c/";

@@ -18,9 +18,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import javax.sql.DataSource;
 
 /**
- * What a service does when it is called: {@code POST /STEP} with a transfer, the key of the saga's step, and what its account gains.
- * The step {@value #PAY} takes part in the caller's transaction. The others are those of sagas, and recognize repeated calls by their
- * key.
+ * Handles calls to a service: {@code POST /STEP} with a transfer, the key of the saga step and the amount to credit.
+ * The step {@value #PAY} joins the caller's transaction. The other steps belong to sagas and use the key to be
+ * idempotent.
  */
 final class Participant {
     static final String PAY = "pay";

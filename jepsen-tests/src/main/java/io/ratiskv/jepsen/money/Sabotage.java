@@ -2,7 +2,7 @@ package io.ratiskv.jepsen.money;
 
 import java.util.Set;
 
-/** One mechanism that the services do without, to see that the checkers notice. */
+/** A mechanism that is disabled in the services to verify that the checkers detect its absence. */
 public enum Sabotage {
     NONE(""),
     VOTES_IGNORED(

@@ -37,7 +37,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Makes transfers, one after the other on each thread, and writes down what it was answered. Runs the sagas, too. */
+/** Makes transfers sequentially on each of its threads and records their reported outcomes. Also runs the sagas. */
 final class Teller {
     /** The first word of a call in the event file. */
     static final String TRANSFER_EVENT = "transfer";

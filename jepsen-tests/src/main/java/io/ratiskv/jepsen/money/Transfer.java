@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNull;
 import java.util.Map;
 
 /**
- * One transfer, as the service that began it reported it: money goes from one database to the other, and a fee of one to the
- * store.
+ * One transfer, as reported by the service that started it. It moves money from one database to the other and pays a
+ * fee of one to the store.
  *
- * @param id unique
- * @param amount what leaves database {@code a}; negative if money comes back
+ * @param id a unique ID
+ * @param amount the amount that leaves database {@code a}; negative for the opposite direction
  */
 public record Transfer(String id, Protocol protocol, long amount, Report report) {
     /** How the parts are kept together. */

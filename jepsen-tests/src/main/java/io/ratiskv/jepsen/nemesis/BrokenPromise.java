@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen.nemesis;
 
-/** A fault has seen for itself that the cluster breaks a promise: the run is not merely in trouble, it is violated. */
+/** Thrown by a fault that itself observes a violated guarantee. It makes the run invalid, not only inconclusive. */
 public final class BrokenPromise extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -6,9 +6,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * One-way cuts between hosts that several partitions may want at once: a cut heals when the last of them gives it up.
+ * Reference-counts one-way cuts between hosts, because overlapping partitions may need the same cut. A cut heals when
+ * the last partition releases it.
  *
- * <p>Thread: the schedule's.
+ * <p>Used only by the schedule's thread.
  */
 final class Cuts {
     private final Map<Cut, Integer> users = new HashMap<>();

@@ -13,8 +13,8 @@ import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * One member's disk is slow, fails or is full, the leader's as often as not. A member that has ended itself over it is started
- * again once the disk works. Evidence: what the disk has slowed or refused.
+ * Makes one member's disk slow, failing or full; half of the time it is the leader's. A member that exits as a result
+ * is restarted once the disk works again. Evidence: the operations that the disk delayed or rejected.
  */
 final class FailingDisk implements Nemesis {
     /** From the first error until the member is gone: it logs why before it ends itself. */

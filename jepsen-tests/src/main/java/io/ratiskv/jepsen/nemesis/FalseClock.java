@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.BiFunction;
 
-/** One member's clocks are wrong, the leader's as often as not. Evidence: how often it has read them. */
+/** Skews one member's clocks; half of the time it is the leader's. Evidence: how often the member read them. */
 final class FalseClock implements Nemesis {
     private static final int HOURS_MAX = 24;
     private static final int AHEAD_SECONDS_MAX = 60;

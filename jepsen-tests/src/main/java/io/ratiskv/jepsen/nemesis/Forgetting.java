@@ -16,14 +16,14 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member loses what it has acknowledged: its files are wiped, cut short or damaged while it is down. It must come back
- * whole or refuse to start; if it refuses it is wiped and comes back then.
+ * Makes one member lose acknowledged data by wiping, truncating or corrupting its files while it is down. The member
+ * must either recover completely or refuse to start; if it refuses, it is wiped and restarted.
  *
- * <p>Raft itself promises nothing when the others lack what that member has acknowledged, or when it votes twice in one term. So
- * the fault wants to be alone, and files are touched only after all others have caught up with each other under one leader
- * while the victim was dead; before the fault is over the victim has caught up, too.
+ * <p>Raft guarantees nothing if the other members lack what this member acknowledged, or if it votes twice in one term.
+ * The fault therefore runs alone, and modifies files only after all other members have caught up under one leader while
+ * the victim is down. It ends only when the victim has caught up as well.
  *
- * <p>Evidence: which bytes are gone, and what became of the member.
+ * <p>Evidence: the bytes that were lost, and how the member reacted.
  */
 final class Forgetting implements Nemesis {
     private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(60);

@@ -13,11 +13,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The worst moment to lose a disk: one member is behind, the leader and another one have acknowledged a write; the leader dies
- * and the other one's disk is empty. Nobody may lead until the leader is back: an emptied member that votes would help the one
- * that is behind, and the write would be gone. Alone.
+ * Wipes a disk at the worst moment. One member lags while the leader and a second member acknowledge a write; then the
+ * leader is killed and the second member is wiped. No leader may be elected until the old one returns, because a wiped
+ * member that voted would elect the lagging one and the write would be lost. Runs alone.
  *
- * <p>Evidence: who was behind, who was wiped, and the write that only the dead leader has.
+ * <p>Evidence: the lagging member, the wiped member, and the write that only the killed leader has.
  */
 final class ForgottenVote implements Nemesis {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

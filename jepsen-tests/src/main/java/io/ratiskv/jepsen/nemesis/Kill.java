@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/** SIGKILL; the end starts the members again on what they had stored. Evidence: their new process ids. */
+/**
+ * Kills members with SIGKILL, and restarts them with their data when the fault ends. Evidence: their new process IDs.
+ */
 final class Kill implements Nemesis {
     private final String name;
     private final LocalCluster cluster;

@@ -6,7 +6,7 @@ import io.ratiskv.jepsen.cluster.LocalCluster;
 import java.util.Optional;
 import java.util.Random;
 
-/** Every host loses a share of the packets that come in, from members and clients alike. Evidence: how many. */
+/** Makes every host drop a fraction of its incoming packets, from members and clients alike. Evidence: their number. */
 final class LossyNetwork implements Nemesis {
     private static final int PERCENT_MIN = 5;
     private static final int PERCENT_MAX = 25;

@@ -20,11 +20,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator changes the cluster while it is used: moves leadership, or removes a member and adds it again, which
- * must have been filled by the time the change is reported as done; to see that, it is paused while it is filled.
- * Alone, since a change wants everybody to answer.
+ * Changes the cluster under load, as an operator does: moves leadership, or removes a member and adds it again. The
+ * added member must have caught up when the change is reported as complete; to expose a premature report, it is paused
+ * while it catches up. Runs alone, because a change needs all members to respond.
  *
- * <p>Evidence: who left and came back; who leads.
+ * <p>Evidence: the member that left and returned, or the new leader.
  */
 final class MemberChanges implements Nemesis {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Every kind of fault, made for one cluster, by name and by group. What a cluster can suffer is settled when it starts: ask
- * for {@link io.ratiskv.jepsen.cluster.ClusterSpec#everyFault} to have it all.
+ * Creates every kind of fault for one cluster and selects them by name or group. The available faults depend on how the
+ * cluster was started; see {@link io.ratiskv.jepsen.cluster.ClusterSpec#everyFault}.
  *
- * <p>Thread: one; nemeses are used by the schedule's.
+ * <p>Not thread-safe. The faults themselves are used by the schedule's thread.
  */
 public final class Nemeses {
     private static final Map<String, List<String>> GROUPS = new TreeMap<>(Map.of(

@@ -4,10 +4,10 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * One kind of fault. The schedule begins it and, some seconds later, ends it; several kinds may be at work at once, but each
- * only once at a time.
+ * One kind of fault. The schedule starts it and ends it some seconds later. Several kinds may be active together, but a
+ * kind never overlaps with itself.
  *
- * <p>Thread: the schedule's, one call at a time.
+ * <p>Called only by the schedule's thread.
  */
 public interface Nemesis {
     /** A short name with dashes, as in {@code kill-leader}: for {@code --faults=}, tables and the timeline. */

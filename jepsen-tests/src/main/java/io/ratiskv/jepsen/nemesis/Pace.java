@@ -3,12 +3,12 @@ package io.ratiskv.jepsen.nemesis;
 import java.time.Duration;
 
 /**
- * How thick faults come.
+ * The frequency and duration of faults.
  *
- * @param interval from one begin to the next, on average; each is between half of it and one and a half
- * @param lastsMin shortest fault; longer than an election takes, or a paused leader would stay one
- * @param lastsMax longest fault
- * @param atOnceMax most faults at a time, at least 1
+ * @param interval the mean time between two starts; each actual interval is 0.5 to 1.5 times this
+ * @param lastsMin the shortest duration; it should exceed an election, or a paused leader would not be replaced
+ * @param lastsMax the longest duration
+ * @param atOnceMax the maximum number of concurrent faults, at least 1
  */
 public record Pace(Duration interval, Duration lastsMin, Duration lastsMax, int atOnceMax) {
     /** A fault about every 4 s, each for 2 to 5 s, at most two at a time. */

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Members whose packets do not reach each other; clients reach all of them. Packets vanish, as on a cut cable:
- * connections hang. Evidence: packets that the filters dropped.
+ * Partitions the members while clients can still reach all of them. Packets are dropped, so connections hang as on a
+ * cut cable. Evidence: the number of dropped packets.
  */
 final class Partition implements Nemesis {
     private final String name;

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** SIGSTOP, then SIGCONT: connections stay open, time passes unnoticed. Evidence: the kernel calls the process stopped. */
+/**
+ * Pauses members with SIGSTOP and resumes them with SIGCONT. Their connections stay open, and they do not notice that
+ * time passes. Evidence: the kernel reports the process as stopped.
+ */
 final class Pause implements Nemesis {
     private final String name;
     private final LocalCluster cluster;

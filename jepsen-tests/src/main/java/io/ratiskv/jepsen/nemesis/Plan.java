@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * The choices of a schedule, without end: which kind begins when, for how long, and the seed of what it chooses itself. The
- * same seed, kinds and pace give the same choices, whatever the cluster does. Kinds are drawn like cards: each comes once
- * before any comes again, so that short runs see them all.
+ * Generates the endless sequence of a schedule's choices: the kind of fault, its start, its duration and its own seed.
+ * The same seed, kinds and pace produce the same sequence, whatever the cluster does. Kinds are drawn without
+ * replacement, so that even short runs include all of them.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 public final class Plan {
     private final Random random;

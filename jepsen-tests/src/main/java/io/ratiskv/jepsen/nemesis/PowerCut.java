@@ -14,9 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Members lose power: killed at once, and every write is gone that was not synced. One member, or all of them: what was
- * acknowledged must be there even then. Their disks hang for a moment before: on an idle disk a sync follows its write so soon
- * that a member which did not wait for it would hardly ever be caught. Evidence: how many writes were taken back.
+ * Simulates a power cut of one member or of all: the processes are killed and every unsynced write is undone.
+ * Acknowledged writes must survive. The disks stall briefly beforehand, because on an idle disk a sync follows its
+ * write so quickly that a member which did not wait for it would rarely be caught. Evidence: the number of writes
+ * undone.
  */
 final class PowerCut implements Nemesis {
     private static final int HANGS_MS_MIN = 100;

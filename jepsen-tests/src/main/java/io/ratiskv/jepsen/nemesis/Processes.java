@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Whom a fault meets, and how a process is brought back. */
+/** Selects the members for a fault, restarts them, and checks that they have recovered. */
 final class Processes {
     private Processes() {}
 

@@ -12,7 +12,10 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
-/** What the proxies before the client ports do; needs no rights. Evidence: what they have counted. */
+/**
+ * Injects faults in the proxies in front of the client ports, which needs no privileges. Evidence: the proxies'
+ * counters.
+ */
 final class ProxyFault implements Nemesis {
     private static final double DROP_MAX = 0.3;
     private static final double DUPLICATE_MAX = 0.3;

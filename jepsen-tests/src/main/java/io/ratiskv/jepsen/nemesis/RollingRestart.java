@@ -11,8 +11,8 @@ import java.util.OptionalInt;
 import java.util.Random;
 
 /**
- * Every member ends on SIGTERM and starts again, one after the other, each waiting until the one before serves: an upgrade.
- * Alone, since that is what operators wait for. Evidence: exit codes and process ids.
+ * Stops each member with SIGTERM and restarts it once the previous one serves, as in an upgrade. Runs alone, because an
+ * operator would wait for a healthy cluster. Evidence: exit codes and process IDs.
  */
 final class RollingRestart implements Nemesis {
     private static final Duration END_TIMEOUT = Duration.ofSeconds(30);

@@ -14,17 +14,18 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins and ends faults by its {@link Plan}, until it is stopped; then every fault is ended and everything healed. A
- * machine that is slow only moves the times: the sequence of choices stays that of the seed, and so do the pauses
- * between their begins. What came late moves all that follows; made up for, it would be a wave of faults, and a cluster
- * that serves nobody until the plan has caught up. A fault whose turn has come waits while its own kind is at work,
- * while too many are, while the schedule is {@linkplain #hold held}, and, if it wants to be alone, while any is.
+ * Starts and ends faults according to a {@link Plan}. When it is stopped, it ends all faults and heals the cluster.
  *
- * <p>A fault can meet nothing because another one is at work: no disk is synced while nobody leads. So kinds that have left
- * no evidence by the end are tried again before the healing, one at a time and each time for longer: stop it while workloads
- * are still at work.
+ * <p>A slow machine only shifts the times; the sequence of choices and the intervals between starts remain those of the
+ * seed. A late fault delays all later ones, because catching up would cause a burst of faults during which the cluster
+ * serves no client. A fault that is due waits while its own kind is active, while too many faults are active, while the
+ * schedule is {@linkplain #hold held}, and, if it must run alone, while any other is active.
  *
- * <p>Thread: its own; public methods by one.
+ * <p>One fault can mask another; for example, no disk is synced while there is no leader. Kinds that have left no
+ * evidence by the end are therefore retried before healing, one at a time and with increasing durations. Stop the
+ * schedule while the workloads are still running.
+ *
+ * <p>Runs on its own thread. Only one thread may call its public methods.
  */
 public final class Schedule implements AutoCloseable {
     /** Tries again at the end to see a kind that left no evidence; each lasts twice as long as the one before. */

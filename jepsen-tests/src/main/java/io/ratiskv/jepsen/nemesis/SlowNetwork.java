@@ -8,7 +8,7 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/** Packets between all hosts, this JVM's included, are late, come twice or overtake each other. Evidence: how many. */
+/** Delays, duplicates or reorders the packets between all hosts, including this JVM. Evidence: their number. */
 final class SlowNetwork implements Nemesis {
     private final String name;
     private final LocalCluster cluster;

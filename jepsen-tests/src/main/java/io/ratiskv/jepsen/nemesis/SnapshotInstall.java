@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member is away until the others no longer have what it lacks: they write more than a segment of the log, take snapshots and
- * drop the log before. When it comes back it gets a snapshot, and its store changes under whoever it serves. Evidence: a snapshot
- * of an index beyond the one that it had come to.
+ * Forces a snapshot installation. While one member is unavailable, the others write more than a log segment, take
+ * snapshots and purge the older log. When the member returns it receives a snapshot, which replaces its store while it
+ * serves clients. Evidence: a snapshot beyond the index that the member had reached.
  *
- * <p>Wants {@code raft.log-segment-bytes} at its least, and {@code raft.log-preserved-entries} at zero.
+ * <p>Requires the minimum {@code raft.log-segment-bytes} and a {@code raft.log-preserved-entries} of zero.
  */
 final class SnapshotInstall implements Nemesis {
     private static final String DROPS_LOG = "--raft.log-preserved-entries=0";

@@ -17,10 +17,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member is gone, and another one has its address: of five, two that live seem to be three, while the other two stand still.
- * No write may be acknowledged then: it would be on two disks, and the other three could forget it. Alone.
+ * Kills one of five members, forwards its address to another member, and pauses two more. The two live members then
+ * appear to be three. No write may be acknowledged, because it would be on only two disks and the other three members
+ * could lose it. Runs alone.
  *
- * <p>Evidence: what came to the address of the one who is gone.
+ * <p>Evidence: the bytes that arrived at the killed member's address.
  */
 final class TakenAddress implements Nemesis {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

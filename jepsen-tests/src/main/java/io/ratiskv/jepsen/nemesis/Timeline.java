@@ -11,10 +11,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Which faults there were, from when to when, and what shows it. Also keeps what went wrong with them: a fault that could not
- * be begun or ended is a problem of the run.
+ * Records each fault with its start, end and evidence. Also records failures to start or end a fault, which make the
+ * run inconclusive.
  *
- * <p>Thread: any; guarded by itself.
+ * <p>Thread-safe.
  */
 public final class Timeline {
     private final long beganNanos;

@@ -16,8 +16,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators and schedules of theirs do to a cluster under load. It is over at once; if nobody answered, because another
- * fault was at work, it is asked for once more when its time is over. Evidence: what the members answered.
+ * Requests a snapshot or a compaction under load, as operators and their scheduled jobs do. If another fault prevented
+ * a response, the request is repeated once when this fault ends. Evidence: the members' responses.
  */
 final class Upkeep implements Nemesis {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -5,7 +5,7 @@ import io.ratiskv.jepsen.cluster.Member;
 import java.util.List;
 import java.util.Random;
 
-/** Chooses the members that a fault meets, among those that are up. */
+/** Chooses the targets of a fault among the members that are up. */
 @FunctionalInterface
 interface Victims {
     List<Member> choose(LocalCluster cluster, Random random);

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Members find disks that are not theirs: each other's, or one of an earlier incarnation that was replaced meanwhile.
- * They must refuse the first with a message, and recover from the second by themselves. Alone: whole again when it is
- * over.
+ * Starts members on the wrong disks. Two members with each other's disks must refuse to start. A member with the disk
+ * of an earlier incarnation that has since been replaced must recover without an operator. Runs alone, and ends with a
+ * healthy cluster.
  *
- * <p>Evidence: the members' logs, and their process ids.
+ * <p>Evidence: the members' logs and process IDs.
  */
 final class WrongDisks implements Nemesis {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

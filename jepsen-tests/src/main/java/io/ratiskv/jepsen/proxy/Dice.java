@@ -3,8 +3,8 @@ package io.ratiskv.jepsen.proxy;
 import java.time.Duration;
 
 /**
- * Decisions that depend on the seed and on what is decided about, never on timing: request 17 of connection 3 meets the same
- * fate in every run with that seed.
+ * Makes random decisions that depend only on the seed and their subject, never on timing. Request 17 of connection 3 is
+ * treated the same in every run with the same seed.
  */
 final class Dice {
     private final long seed;

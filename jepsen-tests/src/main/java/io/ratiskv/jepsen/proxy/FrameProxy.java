@@ -14,10 +14,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Stands in front of one member's client port. The member advertises the proxy's port, so that redirect hints lead clients
- * here again. Faults can be changed at any time; they hold for frames from then on.
+ * Proxies one member's client port. The member advertises the proxy's port, so that redirects also lead clients through
+ * the proxy. Faults can be changed at any time and apply to subsequent frames.
  *
- * <p>Thread: two per connection, one that accepts, one timer; all daemons. Public methods: any.
+ * <p>Uses two daemon threads per connection, one to accept connections, and one timer. Thread-safe.
  */
 public final class FrameProxy implements AutoCloseable {
     private static final int BACKLOG = 256;

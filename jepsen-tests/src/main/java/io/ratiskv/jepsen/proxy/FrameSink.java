@@ -9,9 +9,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One direction of a connection: frames go out whole and in the order in which they were handed in, at once or late.
+ * Writes the frames of one direction of a connection, complete and in order, either immediately or after a delay.
  *
- * <p>Thread: the relay of that direction and the proxy's timer; guarded by itself.
+ * <p>Thread-safe; used by that direction's relay thread and by the proxy's timer.
  */
 final class FrameSink {
     private static final int BUFFER_BYTES = 64 * 1024;

@@ -1,6 +1,8 @@
 package io.ratiskv.jepsen.proxy;
 
-/** Open or shut; who comes while it is shut waits. Bytes held back arrive once it opens, as TCP would re-send them. */
+/**
+ * Blocks threads while it is closed. Bytes that were held back arrive when it opens, as if TCP had retransmitted them.
+ */
 final class Gate {
     private boolean open = true;
     private long heldBack;

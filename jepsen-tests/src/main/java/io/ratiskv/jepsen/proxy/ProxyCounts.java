@@ -1,14 +1,14 @@
 package io.ratiskv.jepsen.proxy;
 
 /**
- * What a proxy has done so far, so that a test can show that its faults were not vacuous.
+ * A proxy's counters, with which a test can show that its faults had an effect.
  *
- * @param connections accepted
- * @param requests forwarded, the hello and second copies not counted
- * @param answers forwarded, counted by their last frame
- * @param droppedAnswers kept from the client
- * @param duplicatedRequests second copies sent
- * @param cutConnections closed by {@link FrameProxy#cutAll}
+ * @param connections the connections accepted
+ * @param requests the requests forwarded, excluding hellos and duplicates
+ * @param answers the responses forwarded, counted by their last frame
+ * @param droppedAnswers the responses withheld from the client
+ * @param duplicatedRequests the duplicates sent
+ * @param cutConnections the connections closed by {@link FrameProxy#cutAll}
  */
 public record ProxyCounts(
         long connections,

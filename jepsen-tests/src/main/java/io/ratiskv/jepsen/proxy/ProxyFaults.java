@@ -3,14 +3,15 @@ package io.ratiskv.jepsen.proxy;
 import java.time.Duration;
 
 /**
- * What a proxy does to the frames of clients. Connections between members ({@code Hello.client_name} begins with
- * {@code member/}) are only delayed, silenced and cut, never robbed of an answer: their peers have no client's patience.
+ * The faults that a proxy applies to clients' frames. Connections between members, whose {@code Hello.client_name}
+ * starts with {@code member/}, are only delayed, silenced and cut. Their responses are never dropped, because members
+ * do not retry as clients do.
  *
- * @param dropReplies share of answers that never reach the client, 0 to 1; the member has done the work
- * @param duplicateRequests share of requests that reach the member twice, 0 to 1
- * @param duplicates how the second copy travels
- * @param duplicateDelayMax the second copy comes up to this much later
- * @param delayMax each frame, in either direction, is late by up to this much; order is kept
+ * @param dropReplies the fraction of responses, from 0 to 1, that are dropped after the member has executed the request
+ * @param duplicateRequests the fraction of requests, from 0 to 1, that reach the member twice
+ * @param duplicates the connection on which a duplicate is sent
+ * @param duplicateDelayMax the maximum delay of a duplicate
+ * @param delayMax the maximum delay of each frame in either direction; the order is preserved
  */
 public record ProxyFaults(
         double dropReplies,

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's connection and the one to the member behind it.
+ * Relays between one client connection and its connection to the member.
  *
- * <p>Thread: {@link #relayRequests} and {@link #relayAnswers} on one each; {@link #close} from any.
+ * <p>{@link #relayRequests} and {@link #relayAnswers} each run on their own thread. Any thread may call {@link #close}.
  */
 final class ProxyLink {
     private static final String MEMBER_PREFIX = "member/";

@@ -15,10 +15,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A loopback port that leads to another one, whatever the protocol: the address of a member that is gone, which
- * somebody else has got.
+ * Forwards a loopback port to another, regardless of the protocol. It simulates one member taking over the address of
+ * another.
  *
- * <p>Thread: its own; public methods by any.
+ * <p>Uses its own threads. Thread-safe.
  */
 public final class Relay implements AutoCloseable {
     private final ServerSocket listens;

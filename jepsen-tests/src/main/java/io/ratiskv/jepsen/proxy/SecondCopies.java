@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** A connection that carries second copies to the member; whatever comes back is thrown away. */
+/** Sends duplicate requests to the member on a separate connection and discards the responses. */
 final class SecondCopies {
     private final Socket socket;
     private final FrameSink sink;

@@ -1,9 +1,10 @@
 /**
- * A TCP proxy between clients and one member that understands frames. Read {@link io.ratiskv.jepsen.proxy.FrameProxy} first.
+ * A frame-aware TCP proxy between clients and one member. Start with {@link io.ratiskv.jepsen.proxy.FrameProxy}.
  *
- * <p>Invariant: it only does what a network with retrying peers can do: an answer is lost whole or not at all, bytes of a
- * connection are never reordered; the same seed decides the same way for the same request.
- * <p>Never here: links between members' Raft ports.
+ * <p>Invariant: it does only what a network with retrying peers can do. A response is lost entirely or not at all, and
+ * the bytes of a connection are never reordered. The same seed makes the same decision for the same request.
+ *
+ * <p>Not here: connections between the members' Raft ports.
  */
 @NullMarked
 package io.ratiskv.jepsen.proxy;

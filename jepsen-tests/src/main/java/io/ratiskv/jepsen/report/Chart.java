@@ -4,7 +4,7 @@ import io.ratiskv.jepsen.nemesis.FaultSpan;
 import java.util.List;
 import java.util.Locale;
 
-/** One value or a few, second by second, with faults shaded behind and named above. */
+/** Draws per-second series, with faults shaded in the background and labelled above. */
 final class Chart {
     private static final int WIDTH = 1_040;
     private static final int LEFT = 64;

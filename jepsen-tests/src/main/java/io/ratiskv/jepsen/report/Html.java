@@ -2,7 +2,7 @@ package io.ratiskv.jepsen.report;
 
 import java.util.Locale;
 
-/** Text that grows into a page. */
+/** Builds the HTML text of a page. */
 final class Html {
     private final StringBuilder text = new StringBuilder();
 

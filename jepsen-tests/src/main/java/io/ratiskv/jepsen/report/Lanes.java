@@ -4,7 +4,7 @@ import io.ratiskv.jepsen.nemesis.FaultSpan;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Faults in rows, so that those at work at the same time do not hide each other. */
+/** Assigns faults to rows, so that concurrent faults do not overlap in a chart. */
 final class Lanes {
     private Lanes() {}
 

@@ -8,7 +8,7 @@ import io.ratiskv.jepsen.nemesis.FaultSpan;
 import io.ratiskv.jepsen.workload.WorkloadResult;
 import java.util.List;
 
-/** A run as one page: no script, nothing loaded, light or dark as the reader's system is. */
+/** Renders a run as a self-contained page without scripts, in the reader's light or dark colour scheme. */
 public final class Page {
     /** Violations of one verdict that are shown in full. */
     private static final int VIOLATIONS_SHOWN = 5;

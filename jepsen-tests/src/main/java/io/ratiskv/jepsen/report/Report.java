@@ -7,18 +7,18 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Everything to report of a run.
+ * The contents of a run's report.
  *
- * @param title short
- * @param result of it all
- * @param plan what was asked for, in pairs
- * @param replay the command that does it again
- * @param faultTime with workloads and faults at work
- * @param workloads with every call, for the charts
- * @param checks of the run as a whole
+ * @param title a short title
+ * @param result the overall result
+ * @param plan the plan, as names and values
+ * @param replay the command that repeats the run
+ * @param faultTime how long workloads and faults were active
+ * @param workloads the workloads with all their calls, for the charts
+ * @param checks the checks of the run as a whole
  * @param faults the timeline
- * @param skippedFaults each with the reason
- * @param files paths relative to the page: logs and histories
+ * @param skippedFaults the unavailable faults, each with the reason
+ * @param files the paths of logs and histories, relative to the page
  */
 public record Report(
         String title,

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Calls by the second in which they ended: how many, and how long the successful ones took. */
+/** Groups calls by the second in which they completed, with their number and the latencies of the successful ones. */
 final class Seconds {
     private static final double NANOS = 1e9;
 

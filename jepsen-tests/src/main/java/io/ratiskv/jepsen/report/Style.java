@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen.report;
 
-/** How pages look. */
+/** The style sheet of the report. */
 final class Style {
     static final String CSS = """
             :root {

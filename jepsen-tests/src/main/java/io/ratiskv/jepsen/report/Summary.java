@@ -7,7 +7,7 @@ import io.ratiskv.jepsen.workload.WorkloadResult;
 import java.util.List;
 import java.util.Locale;
 
-/** A run as a table for the terminal. */
+/** Formats a run as a table for the terminal. */
 public final class Summary {
     /** Lines of one violation, which may involve many calls. */
     private static final int LINES_PER_VIOLATION_MAX = 12;

@@ -2,7 +2,7 @@ package io.ratiskv.jepsen.report;
 
 import java.util.Locale;
 
-/** Round numbers for axes. */
+/** Chooses round numbers for the axes of a chart. */
 final class Ticks {
     private static final double[] STEPS = {1, 2, 5, 10};
 

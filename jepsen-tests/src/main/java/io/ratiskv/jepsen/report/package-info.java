@@ -1,9 +1,10 @@
 /**
- * What a run looked like, for people: one page that needs nothing else, and a table for the terminal. Read {@link
- * io.ratiskv.jepsen.report.Page} first.
+ * Renders a run as a self-contained HTML page and as a table for the terminal. Start with
+ * {@link io.ratiskv.jepsen.report.Page}.
  *
- * <p>Invariant: a page loads nothing and runs no script; whatever comes from a run is escaped.
- * <p>Never here: checking.
+ * <p>Invariant: a page loads no resources and runs no scripts, and all text from the run is escaped.
+ *
+ * <p>Not here: checking.
  */
 @NullMarked
 package io.ratiskv.jepsen.report;

@@ -6,7 +6,7 @@ import io.ratiskv.jepsen.cluster.WaitedInVainException;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** Verdicts about the run as a whole. */
+/** Turns checks of the run as a whole into verdicts. */
 final class Checks {
     private Checks() {}
 

@@ -12,10 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Syncs a few bytes ten times a second on the members' disk, to distinguish a cluster that stalls from a disk
- * that does not: shared disks were seen to hold every sync of every process for five to ten seconds.
+ * Syncs a few bytes on the members' disk ten times a second, to distinguish a stalled cluster from a stalled disk. A
+ * shared disk can block the syncs of all processes for five to ten seconds.
  *
- * <p>Thread: one of its own; {@link #hung} any.
+ * <p>Runs on its own thread. Any thread may call {@link #hung}.
  */
 final class DiskProbe implements AutoCloseable {
     /** Syncs that take less are no reason for anything. */

@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /**
- * Whether enough happened for verdicts to mean something: of each function so many successes, of each kind of fault one that left
- * evidence. A run too short to reach every kind must reach a share of them.
+ * Decides whether a run did enough for its verdicts to be meaningful. Each operation needs a minimum number of
+ * successes, and each kind of fault must have left evidence. A run that is too short for every kind must reach a
+ * fraction of them.
  */
 final class Enough {
     /** Successful calls of each function that a run of two minutes or more must have. */

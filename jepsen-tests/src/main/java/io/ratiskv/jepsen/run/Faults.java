@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The faults of a run: those of the plan that this machine can do, mixed by the seed.
+ * Schedules those faults of a plan that are available on this machine, in an order determined by the seed.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 final class Faults implements AutoCloseable {
     private static final Duration LASTS_MIN = Duration.ofSeconds(1);

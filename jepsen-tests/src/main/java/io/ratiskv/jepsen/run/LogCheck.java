@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Whether members printed an error that nobody expects: a promise can hold by luck where a thread has died. */
+/** Checks the members' logs for unexpected errors. A guarantee can hold by luck even though a thread has died. */
 final class LogCheck {
     /** Most unexpected lines that are reported. */
     private static final int MOST_REPORTED = 20;

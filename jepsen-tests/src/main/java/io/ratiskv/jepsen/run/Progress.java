@@ -4,11 +4,11 @@ import io.ratiskv.jepsen.workload.Meter;
 import java.time.Duration;
 
 /**
- * How a run goes, reported about once a second while workloads are at work.
+ * The progress of a run, reported about once a second while the workloads are running.
  *
- * @param since the begin of the workloads
- * @param total calls that have ended so far
- * @param lastSecond calls that ended since the last report
- * @param fault under way, for people; empty: none
+ * @param since the time since the workloads started
+ * @param total the calls completed so far
+ * @param lastSecond the calls completed since the previous report
+ * @param fault the names of the active faults, or empty
  */
 public record Progress(Duration since, Meter.Counts total, Meter.Counts lastSecond, String fault) {}

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Reports to people how a run ended. */
+/** Writes the report and the summary of a run. */
 public final class Reports {
     private static final int FILES_MAX = 200;
 

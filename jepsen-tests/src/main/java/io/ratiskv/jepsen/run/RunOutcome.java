@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a run ended.
+ * The outcome of a run.
  *
- * @param plan what was asked for
- * @param directory with logs, data, histories and the report
- * @param took from the first member's start to the last verdict
- * @param workloads one for each that ran; empty if the cluster did not come up
- * @param checks of the run as a whole: {@link Runner} names them. A check that was not reached is absent
+ * @param plan the plan that was run
+ * @param directory contains the logs, data, histories and report
+ * @param took the time from the first member's start to the last verdict
+ * @param workloads the result of each workload; empty if the cluster did not start
+ * @param checks the checks of the whole run that {@link Runner} lists, except those that were not reached
  * @param faults the timeline
- * @param skippedFaults asked for, not possible here, and why: {@code name: a plain word}
+ * @param skippedFaults the requested faults that are unavailable, as {@code name: reason}
  */
 public record RunOutcome(
         RunPlan plan,

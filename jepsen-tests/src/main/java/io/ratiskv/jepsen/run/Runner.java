@@ -29,17 +29,23 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Executes a {@link RunPlan}: starts the cluster, lets the workloads and the faults run side by side, heals, and
- * checks. Whatever happens is in the outcome; only a plan that cannot be is thrown back.
+ * Executes a {@link RunPlan}: starts the cluster, runs the workloads and faults concurrently, heals the cluster and
+ * checks the results. Failures are reported in the outcome; only an invalid plan causes an exception.
  *
- * <p>Checks of the run as a whole, in this order: {@code serves} (the cluster came up), {@code liveness} (soon after
- * the last fault every member answers a linearizable read and a write goes through), {@code same-state} (all members
- * report one hash at one index; undecided if they are not found at one index in time), {@code one-cluster} (no term had
- * two leaders, no index two states), {@code logs} (no error that is not on the list of expected ones), {@code faults}
- * (each planned kind left evidence), {@code enough} (each workload did enough of each of its functions for its verdicts
- * to mean something).
+ * <p>The checks of the run as a whole are, in this order:
  *
- * <p>Thread: one; a runner runs once.
+ * <ul>
+ *   <li>{@code serves}: the cluster started.
+ *   <li>{@code liveness}: soon after the last fault, every member serves a linearizable read and a write succeeds.
+ *   <li>{@code same-state}: all members report the same hash at one index; undecided if they do not reach the same
+ *       index in time.
+ *   <li>{@code one-cluster}: no term had two leaders, and no index two states.
+ *   <li>{@code logs}: the logs contain only expected errors.
+ *   <li>{@code faults}: each planned kind left evidence.
+ *   <li>{@code enough}: each operation of each workload succeeded often enough for the verdicts to be meaningful.
+ * </ul>
+ *
+ * <p>Not thread-safe. A runner runs once.
  */
 public final class Runner {
     /**

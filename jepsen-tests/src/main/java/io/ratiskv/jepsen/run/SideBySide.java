@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * The workloads of a run, each on its own prefix, each with an equal share of the rate and of {@link RunPlan#OPERATIONS_MAX}.
- * Shares are paced to last for the whole run; if one is used up all the same, its workload stands still.
+ * Runs the workloads of a plan concurrently. Each has its own key prefix and an equal share of the rate and of
+ * {@link RunPlan#OPERATIONS_MAX}. A share is paced to last for the whole run; a workload that exhausts it anyway stops.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 final class SideBySide {
     private static final int THREADS_PER_WORKLOAD = 4;

@@ -3,10 +3,10 @@ package io.ratiskv.jepsen.run;
 import io.ratiskv.jepsen.workload.Meter;
 
 /**
- * For how much of a run the cluster has served its workloads. Members that are killed sooner than a slow machine starts them
- * answer nothing, and an empty history proves nothing.
+ * Tracks the fraction of a run in which the cluster served its workloads. If members are killed faster than a slow
+ * machine can start them, they serve no request, and an empty history proves nothing.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 final class Uptime {
     /** Local reads succeed without a majority: a second counts with such a part of the successes of the best one. */

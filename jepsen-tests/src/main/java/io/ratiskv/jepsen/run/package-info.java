@@ -1,9 +1,10 @@
 /**
- * Whole runs: a cluster, several workloads side by side, faults by a schedule, and the checks of it all. Read
- * {@link io.ratiskv.jepsen.run.Runner} first.
+ * Executes complete runs: a cluster, concurrent workloads, scheduled faults and the final checks. Start with
+ * {@link io.ratiskv.jepsen.run.Runner}.
  *
- * <p>Invariant: a run in which too little happened is not called valid, and no process outlives it.
- * <p>Never here: deciding what a history means ({@code checker}), how a fault is done ({@code nemesis}).
+ * <p>Invariant: a run in which too little happened is not reported as valid, and no process outlives its run.
+ *
+ * <p>Not here: checking histories ({@code checker}), injecting faults ({@code nemesis}).
  */
 @NullMarked
 package io.ratiskv.jepsen.run;

@@ -33,11 +33,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Sagas in two versions, all of them live at the same time, and two processes that run them. The processes are killed at random, replaced by
- * a newer build that also knows the second version, by the older one again, and by the newer one. Beside them are sagas whose undo always
- * fails.
+ * Runs sagas of two versions, all in progress at the same time, in two processes. The processes are killed at random,
+ * upgraded to a build that also knows the second version, rolled back, and upgraded again. Some additional sagas have a
+ * compensation that always fails.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 public final class SagaRun implements AutoCloseable {
     /** For each stage of the run, whatever its size. */

@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 /**
- * A process that runs sagas, whose steps leave a row each in its database.
+ * A program that runs sagas whose steps each insert a row into its database.
  *
- * <p>Arguments: members; URL of the database; newest version of the sagas that it knows. Runs until it is killed.
+ * <p>Arguments: endpoints, database URL, newest saga version that it knows. Runs until it is killed.
  */
 public final class SagaService {
     static final String READY = "runs sagas";

@@ -1,8 +1,9 @@
 /**
- * Thousands of sagas in two versions, run by processes that are killed and replaced by newer and older builds. Start with
- * {@link io.ratiskv.jepsen.saga.SagaRun}.
+ * Tests thousands of sagas in two versions, while the processes that run them are killed, upgraded and rolled back.
+ * Start with {@link io.ratiskv.jepsen.saga.SagaRun}.
  *
- * <p>Invariant: a step's effect names the version of the process that ran it, in the very transaction that remembers the step.
+ * <p>Invariant: a step's effect contains the version of the process that ran it, and is written by the transaction that
+ * records the step.
  */
 @NullMarked
 package io.ratiskv.jepsen.saga;

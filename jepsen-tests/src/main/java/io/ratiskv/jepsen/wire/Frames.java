@@ -9,7 +9,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Frames as bytes: a 4-byte big-endian length, then the message. Holds no state; any thread. */
+/** Encodes and decodes frames: a 4-byte big-endian length, followed by the message. Stateless. */
 public final class Frames {
     private Frames() {}
 

@@ -12,10 +12,11 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who this process is to members with certificates: a user for the published client, a member for what is asked by hand and
- * for proxies, through which members speak, too. One for the whole process and those that it starts: they have one cluster.
+ * Holds the certificates that this process presents to secured members. The client library uses a user's certificate.
+ * Direct wire connections use a member's, as do the proxies, which also carry traffic between members. The identity is
+ * global and inherited by child processes, because they all use one cluster.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class Identity {
     /** The directory; without it members have no certificates. */

@@ -8,10 +8,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import javax.net.ssl.SSLSocket;
 
-/**
- * A connection with TLS that is cut at once when it is closed: one that says good-bye first, as TLS has it, waits for a member
- * that stands still.
- */
+/** A TLS socket that closes immediately. A regular TLS shutdown would wait for a paused member. */
 final class SecureSocket extends Socket {
     private final Socket plain;
     private final SSLSocket secured;

@@ -22,10 +22,10 @@ import java.net.Socket;
 import java.time.Duration;
 
 /**
- * One connection to one member, one request at a time, without any retry: the caller gets exactly what the member
- * answers. Every wait is bounded by the timeout given at opening ({@link java.net.SocketTimeoutException} after it).
+ * Sends one request at a time to one member, without retries, so the caller gets exactly that member's response. Every
+ * wait ends with a {@link java.net.SocketTimeoutException} after the timeout given when the connection was opened.
  *
- * <p>Thread: the one that uses it.
+ * <p>Not thread-safe.
  */
 public final class WireConnection implements AutoCloseable {
     private final Socket socket;

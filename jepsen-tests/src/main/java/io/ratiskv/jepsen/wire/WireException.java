@@ -3,7 +3,7 @@ package io.ratiskv.jepsen.wire;
 import io.ratiskv.protocol.Error;
 import java.io.IOException;
 
-/** The member answered with an error. */
+/** Thrown when the member responds with an error. */
 public final class WireException extends IOException {
     private static final long serialVersionUID = 1L;
 

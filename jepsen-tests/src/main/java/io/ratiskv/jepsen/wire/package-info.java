@@ -1,9 +1,10 @@
 /**
- * The wire contract without the client's retries, frame by frame, for tests of one certain member or frame. Read
- * {@link io.ratiskv.jepsen.wire.WireConnection} first.
+ * Speaks the wire protocol frame by frame, for tests that address a specific member or frame. Start with
+ * {@link io.ratiskv.jepsen.wire.WireConnection}.
  *
- * <p>Invariant: what is read here is what the member sent; nothing is retried and no redirect is followed.
- * <p>Never here: workloads (they use the published client).
+ * <p>Invariant: the caller receives exactly what the member sent. Nothing is retried and no redirect is followed.
+ *
+ * <p>Not here: workloads, which use the client library.
  */
 @NullMarked
 package io.ratiskv.jepsen.wire;

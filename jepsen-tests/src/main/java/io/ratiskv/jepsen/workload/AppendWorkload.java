@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Optimistic transactions that read whole lists and add to their ends. A list shows the order of all that was added, so every
- * order of transactions that the store can have meant is seen from outside.
+ * Runs optimistic transactions that read whole lists and append to them. A list records the order of its appends, so
+ * the order in which the store applied the transactions is visible to clients.
  */
 final class AppendWorkload extends RecordedWorkload<List<Mop>, List<Mop>> {
     private static final int KEYS = 3;

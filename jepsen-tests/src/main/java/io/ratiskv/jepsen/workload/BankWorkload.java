@@ -23,7 +23,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Moves money between a few accounts and counts it: as one range, and account by account in a transaction. */
+/**
+ * Transfers money between a few accounts and reads the total, both as one range and account by account in a
+ * transaction.
+ */
 final class BankWorkload extends RecordedWorkload<BankRequest, Map<String, Long>> {
     private static final int ACCOUNTS = 6;
     private static final long OPENING_BALANCE = 20;

@@ -6,7 +6,7 @@ import io.ratiskv.jepsen.wire.Identity;
 import java.time.Duration;
 import java.util.List;
 
-/** The published client, set for clusters whose members come and go. */
+/** Creates clients with timeouts that suit a cluster whose members fail and restart. */
 public final class Clients {
     private Clients() {}
 

@@ -5,10 +5,11 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Compacts history now and then, close to what was acknowledged. Not recorded: it changes no answer, but which are given at
- * all. Who reads at the edge finds out, and whatever is found there is checked.
+ * Occasionally compacts history to just below the last acknowledged revision. Compactions are not recorded, because
+ * they change only which reads succeed, not their results. Reads near the compaction revision encounter them, and their
+ * results are checked.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class Compactions {
     private final long everyNanos;

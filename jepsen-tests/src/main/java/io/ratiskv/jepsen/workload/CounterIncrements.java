@@ -20,8 +20,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Increments that must count once, as part of a run: of versions by blind puts, as {@link CounterWorkload} does, and of
- * numbers by optimistic transactions, as {@link TransactWorkload} does. Unknown outcomes are resolved at the end.
+ * Runs increments that must take effect exactly once, as a workload of a run. It increments key versions with blind
+ * puts, like {@link CounterWorkload}, and numbers with optimistic transactions, like {@link TransactWorkload}. Unknown
+ * outcomes are resolved at the end.
  */
 final class CounterIncrements extends RecordedWorkload<CounterRequest, Long> {
     private static final int COUNTERS = 2;

@@ -13,13 +13,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Increments of one counter by many clients. The counter is a key's version, which the store raises by one with every
- * write: a blind put is an increment without contention, a put that happens twice shows, and the previous state in each
- * answer is the place in the count that its increment took. {@link Increments} checks that.
+ * Increments one counter from many clients. The counter is a key's version, which the store increases by one with every
+ * write. A blind put is thus an increment without contention, a put that is applied twice is visible, and the previous
+ * state in each response gives the increment's position in the count. {@link Increments} checks these positions.
  *
- * <p>Every unknown outcome is resolved by asking with its request id.
+ * <p>Every unknown outcome is resolved by its request ID.
  *
- * <p>Thread: {@link #run} by one; answers are counted by the clients' threads.
+ * <p>One thread calls {@link #run}; the clients' threads count the responses.
  */
 public final class CounterWorkload {
     private final String key;

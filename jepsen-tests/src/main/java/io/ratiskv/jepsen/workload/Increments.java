@@ -15,14 +15,14 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * What became of the increments of one counter. Of {@code n} increments known to be applied,
+ * Checks the increments of one counter. If {@code n} increments are known to have been applied:
  *
  * <ul>
- *   <li>the counter stands at exactly {@code n}: none was lost, none happened twice;
- *   <li>the places in the answers are 1 to n, each once: a retry got the answer of the first time, not a later one.
+ *   <li>The counter is exactly {@code n}, so none was lost or applied twice.
+ *   <li>The responses contain each position from 1 to n once, so a retry received the response of the first attempt.
  * </ul>
  *
- * <p>Thread: any; guarded by itself.
+ * <p>Thread-safe.
  */
 final class Increments {
     private final BitSet places = new BitSet();

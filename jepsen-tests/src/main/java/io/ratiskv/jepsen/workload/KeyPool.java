@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * The few keys that are in use, so that calls meet; each is left for a new one after a number of calls, and earlier if
- * many of them ended unknown: checking a key costs much more the more calls of it there are, and most of all if they
- * are unknown.
+ * Keeps a small set of active keys, so that calls contend. A key is replaced after a number of calls, or sooner if many
+ * of them had an unknown outcome. The cost of checking a key grows steeply with its number of calls, especially of
+ * those with unknown outcomes.
  *
- * <p>Thread: any; guarded by itself.
+ * <p>Thread-safe.
  */
 final class KeyPool {
     /** Most calls of one register or counter. */

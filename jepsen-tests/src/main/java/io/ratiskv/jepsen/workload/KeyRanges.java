@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen.workload;
 
-/** Ranges of keys whose characters are all ASCII, as text. */
+/** Computes the bounds of ranges of ASCII keys as text. */
 final class KeyRanges {
     private KeyRanges() {}
 

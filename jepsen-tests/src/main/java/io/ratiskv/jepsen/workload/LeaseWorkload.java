@@ -29,8 +29,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases of one to three seconds: granted, kept alive for a while, at times at the last moment, then let go or revoked;
- * keys are put with them, detached and deleted meanwhile. A watch reports when each key goes.
+ * Grants leases of one to three seconds, keeps them alive for a while, sometimes at the last moment, and then abandons
+ * or revokes them. Meanwhile it attaches keys to them, detaches them and deletes them. A watch reports when each key is
+ * deleted.
  */
 final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseAnswer> {
     /** So late a lease counts as one that stays for ever, by the time in which the cluster answers. */

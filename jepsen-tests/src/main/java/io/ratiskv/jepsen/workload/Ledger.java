@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** {@link LedgerWorkload} as part of a run: unique keys, and at the end each of them is as the client had claimed. */
+/**
+ * Runs the logic of {@link LedgerWorkload} as a workload of a run: it writes unique keys, and at the end checks each
+ * against the outcome that the client reported.
+ */
 final class Ledger extends RecordedWorkload<String, Long> {
     private final Promises promises;
     private final AtomicLong nextKey = new AtomicLong();

@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Writes each key once and keeps a ledger of what was promised: what was acknowledged must be there, what was called not
- * applied must not, and what was unknown must be as the client resolves it.
+ * Writes each key once and records the reported outcome. An acknowledged key must exist, a key reported as not applied
+ * must not, and a key of unknown outcome must match the client's resolution.
  *
- * <p>Thread: one for the public methods; the ledger is written by the workers.
+ * <p>Only one thread may call the public methods. The worker threads write the ledger.
  */
 public final class LedgerWorkload {
     /** Of each thread, between two writes: faster ones would take half of two cores from members that start. */

@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Watches what locks protect and records each effect.
+ * Watches the keys that locks protect and records each write to them.
  *
- * <p>Thread: its own.
+ * <p>Runs on its own thread.
  */
 public final class LockEffects implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMillis(200);

@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fenced locks that processes of their own take, write under and give back; now and then one of them is stopped for 0.5 to 3 times
- * the time to live of its leases, and writes on when it wakes.
+ * Runs separate processes that acquire fenced locks, write under them and release them. Occasionally one process is
+ * paused for 0.5 to 3 times the TTL of its leases, and continues to write when it resumes.
  */
 final class LockWorkload implements Workload {
     private static final int HOLDERS = 2;

@@ -10,10 +10,10 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Lets one workload begin its calls, at a rate and up to a number, and counts how they end. What was not used of the rate
- * while calls hung is not made up for: after a fault the cluster meets the usual load, not a wave.
+ * Limits the rate and number of a workload's calls and counts their outcomes. Rate that went unused while calls were
+ * blocked is not made up later, so the cluster sees its usual load after a fault, not a burst.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class Meter {
     /** A thread that may not go on asks again after so long: {@link #stop} is noticed by then. */

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Writes a few keys again and again, compacts now and then, and reads what was at revisions that may still be read: the one
- * that was compacted to above all.
+ * Overwrites a few keys repeatedly, compacts occasionally, and reads at past revisions that should still be readable,
+ * especially at the compaction revision.
  */
 final class PastWorkload extends RecordedWorkload<RevisionRequest, RevisionAnswer> {
     private static final int KEYS = 4;

@@ -16,7 +16,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A consumer in a process of its own, which is stopped for 0.5 to 3 times its lease, and commits what it has when it wakes. */
+/**
+ * Runs a consumer in a separate process and pauses it for 0.5 to 3 times the TTL of its lease. When it resumes, it
+ * commits the work that it had started.
+ */
 final class PausedConsumer {
     /** Of the client's consumers. */
     private static final long LEASE_MILLIS = 10_000;

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Transactions that count the keys of a range and put one more in if there is space: no other key may come in between
- * unseen.
+ * Runs transactions that count the keys in a range and insert one if there is room. A concurrent insert must not go
+ * unnoticed.
  */
 final class PhantomWorkload extends RecordedWorkload<PlaceRequest, PlaceAnswer> {
     private static final int PLACES = 8;

@@ -17,10 +17,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * What was promised of keys that are each written once: what was acknowledged must be there, what was called not applied must
- * not, and what was unknown must be as the client resolves it.
+ * Records and verifies the outcomes of keys that are each written once. An acknowledged key must exist, a key reported
+ * as not applied must not, and a key of unknown outcome must match the client's resolution.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class Promises {
     private final String prefix;

@@ -6,7 +6,7 @@ import io.ratiskv.jepsen.history.QueueMessage;
 import io.ratiskv.jepsen.history.QueueRequest;
 import java.time.Duration;
 
-/** What a recorded commit writes and sends, done through a transaction of the client. */
+/** Applies the writes and sends of a recorded commit to a client transaction. */
 final class QueueCommit {
     /** Names the key that was put in the commit that sent the message. */
     static final String WITH = "with";

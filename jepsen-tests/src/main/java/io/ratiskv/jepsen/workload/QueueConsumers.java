@@ -21,8 +21,8 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * Consumers of every kind that the client has, each with a thread of its own: handlers, and loops that take messages one by one. Each is
- * closed every few seconds, with whatever it has, and opened again.
+ * Runs every kind of consumer that the client offers, each on its own thread: handlers, and loops that receive one
+ * message at a time. Every few seconds, each is closed with its unsettled deliveries and reopened.
  */
 final class QueueConsumers {
     static final String DEAD_SUFFIX = ".dead";

@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/** Works on the messages of one consumer. The client commits for it: how that ended is seen when all is over. Thread: any. */
+/**
+ * Handles the messages of one consumer. The client commits on its behalf, so the outcome of each commit is determined
+ * at the end of the run. Thread-safe.
+ */
 final class QueueHandler implements MessageHandler {
     private final QueueWorkload workload;
     private final String queue;

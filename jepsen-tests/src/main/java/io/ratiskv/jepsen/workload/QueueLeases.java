@@ -13,8 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows when clients could not keep their consumers alive. These hang on leases that nobody sees; so each client keeps one of half their
- * time beside them, which is lost before those are.
+ * Detects when clients could not keep their consumers alive. The consumers' leases are not exposed, so each client also
+ * holds a lease with half their TTL, which expires before they do.
  */
 final class QueueLeases {
     private static final Duration TTL = Duration.ofSeconds(5);

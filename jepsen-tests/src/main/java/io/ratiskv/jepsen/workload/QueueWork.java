@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** What one consumer does with its messages, recorded. Thread: one. */
+/** Processes one consumer's messages and records the calls. Not thread-safe. */
 final class QueueWork {
     /** Whoever works for longer loses the message. */
     static final Duration HANDLER_TIME = Duration.ofSeconds(3);

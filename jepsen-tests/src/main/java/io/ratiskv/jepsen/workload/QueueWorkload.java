@@ -26,8 +26,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * Senders write data and send messages about it in one commit: in groups, delayed, with priorities, for a short time only, with ids that
- * were sent before. {@link QueueConsumers} work on them. At the end all queues are emptied, and everything must be accounted for.
+ * Commits data together with messages about it. Messages may have a group, a delay, a priority, a short TTL or a
+ * previously used ID. {@link QueueConsumers} process them. At the end all queues are drained, and every message must be
+ * accounted for.
  */
 final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueAnswer> {
     /** A message of this name fails whoever works on it. */

@@ -23,11 +23,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What workloads have in common: threads that make calls when the meter lets them, each call recorded exactly as the client
- * claimed it ended.
+ * The base class of workloads. Its threads make calls when the meter allows, and record each with exactly the outcome
+ * that the client reported.
  *
- * @param <I> what is asked
- * @param <O> what is answered
+ * @param <I> the request type
+ * @param <O> the response type
  */
 abstract class RecordedWorkload<I, O> implements Workload {
     private static final long STANDSTILL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

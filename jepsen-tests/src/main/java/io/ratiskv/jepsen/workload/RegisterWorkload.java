@@ -22,10 +22,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads, writes and compare-and-sets of a few registers by some threads over some clients, every value unique, everything
- * recorded. Runs from {@link #start} to {@link #stop}.
+ * Runs and records reads, writes and compare-and-sets on a few registers, from several threads and clients. Every
+ * written value is unique. Runs from {@link #start} until {@link #stop}.
  *
- * <p>Thread: one for the public methods.
+ * <p>Only one thread may call the public methods.
  */
 public final class RegisterWorkload {
     // As the recorded calls name them.

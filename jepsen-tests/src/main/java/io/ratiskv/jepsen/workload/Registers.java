@@ -13,7 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link RegisterWorkload} as part of a run, checked in three ways: by the store's revisions, by zones, and by search.
+ * Runs {@link RegisterWorkload} as a workload of a run, and checks it in three ways: by revisions, by zones and by
+ * search.
  */
 final class Registers implements Workload {
     private static final int KEYS = 4;

@@ -18,11 +18,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes, and reads that need not be linearizable, of any member. Two workloads are this:
+ * Writes keys and reads them from any member without linearizability. It implements two workloads:
  *
  * <ul>
- *   <li>{@code session}: local reads at least as new as what the session has seen;
- *   <li>{@code staleness}: reads of a state that is at most so old.
+ *   <li>{@code session}: local reads that are at least as new as everything the session has seen.
+ *   <li>{@code staleness}: reads with a bounded age.
  * </ul>
  */
 final class RevisionWorkload extends RecordedWorkload<RevisionRequest, RevisionAnswer> {

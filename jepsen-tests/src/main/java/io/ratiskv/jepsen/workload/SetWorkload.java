@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Adds elements, each a key of its own, and reads them all as one range. */
+/** Adds elements, each as its own key, and reads all of them as one range. */
 final class SetWorkload extends RecordedWorkload<SetRequest, List<Long>> {
     /** One call of so many is a read: each answers with everything. */
     private static final int READ_EVERY = 12;

@@ -11,11 +11,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Increments by optimistic transactions: read a number, write it plus one. Few counters, so that transactions get into each
- * other's way and run anew. A commit that happened, was not answered and is sent again must get its first answer: taken for
- * a new one it would be in conflict with itself, run anew, and count twice.
+ * Increments counters with optimistic transactions that read a number and write its successor. There are few counters,
+ * so transactions conflict and are retried. A commit that was applied but whose response was lost must get its original
+ * response when it is resent. Treated as a new commit, it would conflict with itself, be retried and count twice.
  *
- * <p>Thread: one for the public methods.
+ * <p>Only one thread may call the public methods.
  */
 public final class TransactWorkload {
     private final String prefix;

@@ -22,10 +22,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongUnaryOperator;
 
 /**
- * One watcher: opens its watch, takes item by item and records each; now and then closes it and goes on, through
- * another client, right after what it knew, as a process does that was restarted with a bookmark.
+ * Runs one watcher, which receives and records one item at a time. It occasionally closes its watch and resumes through
+ * another client, directly after the last revision that it saw, like a process that restarts from a bookmark.
  *
- * <p>Thread: its own; {@link #finish} and {@link #covered}: any.
+ * <p>Runs on its own thread. Any thread may call {@link #finish} and {@link #covered}.
  */
 final class WatchTaker {
     private static final Duration PATIENCE = Duration.ofMillis(200);

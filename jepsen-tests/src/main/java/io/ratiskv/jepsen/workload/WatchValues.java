@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Values that name the write that they are of, and items of watches in the terms of histories. A value may be long: its
- * history knows its name and its length, and a damaged one under a name that nobody wrote.
+ * Creates values that identify their write, and converts watch items for the history. Because a value may be long, the
+ * history stores only its name and length. A corrupt value is recorded under a name that no call wrote.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class WatchValues {
     // Many watchers receive the same states: one object for each.

@@ -38,9 +38,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Puts, deletes and transactions over a few keys, and watchers of every kind that receive them: from now, from a revision,
- * after a snapshot, filtered, with previous values, slow, coalescing, resumed through other clients, pinned to each member, and
- * at the very edge of what is compacted. Compacts by itself now and then.
+ * Runs puts, deletes and transactions on a few keys, with occasional compactions, and watches them in every supported
+ * way: from now, from a revision, after a snapshot, filtered, with previous values, slowly, coalescing, resumed through
+ * other clients, pinned to each member, and from the compaction revision.
  */
 final class WatchWorkload extends RecordedWorkload<WatchRequest, WatchAnswer> {
     private static final List<String> GROUPS = List.of("a/", "b/");

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntConsumer;
 
-/** Threads that repeat a step until {@link #stop}, which throws what one of them has thrown. */
+/** Runs threads that repeat a step until {@link #stop}, which rethrows the failure of any of them. */
 final class Workers {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 

@@ -1,10 +1,10 @@
 package io.ratiskv.jepsen.workload;
 
 /**
- * Something that services do with the store, done again and again by several threads through the published client while
- * faults happen, recorded, and checked at the end.
+ * A usage pattern of the store. Several threads repeat it through the client library while faults are injected; the
+ * calls are recorded and checked at the end.
  *
- * <p>Thread: one for the public methods.
+ * <p>Only one thread may call these methods.
  */
 public interface Workload {
     /** One word for tables and file names. */

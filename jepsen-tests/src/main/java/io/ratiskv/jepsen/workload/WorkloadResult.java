@@ -5,11 +5,11 @@ import io.ratiskv.jepsen.history.Recorded;
 import java.util.List;
 
 /**
- * What a workload did, and the verdicts on it.
+ * The calls of a workload and the verdicts on them.
  *
- * @param workload its name
- * @param calls every call, by invocation
- * @param verdicts one for each checker; at least one
+ * @param workload the workload's name
+ * @param calls all calls, in invocation order
+ * @param verdicts one for each checker; never empty
  */
 public record WorkloadResult(String workload, List<Recorded> calls, List<Verdict> verdicts) {
     public WorkloadResult {

@@ -5,17 +5,17 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a workload is given.
+ * The resources and parameters of a workload.
  *
- * @param prefix of every key that it touches, so that several run side by side; ends in {@code /}
- * @param clients of the whole cluster; threads share them in turn. Owned by the runner
- * @param pinned one client for each member, which knows that member alone; their reads end up there. Owned by the runner
- * @param threads how many calls are open at a time, at most
- * @param meter lets calls begin, of all threads together, and counts them. The runner stops it before {@code finish}
- * @param seed of every choice
- * @param beganNanos {@link System#nanoTime} at the begin of the run: all histories count from it
- * @param directory where its history goes; exists
- * @param clockRateMax how fast a member's clock may run, at most: 1 unless a fault changes that
+ * @param prefix the prefix of all its keys, ending in {@code /}, so that several workloads can run concurrently
+ * @param clients clients of the whole cluster, which its threads use round-robin; owned by the runner
+ * @param pinned one client per member that knows only that member, so its reads are served there; owned by the runner
+ * @param threads the maximum number of calls in flight
+ * @param meter paces and counts the calls of all threads; the runner stops it before {@code finish}
+ * @param seed determines all random choices
+ * @param beganNanos the {@link System#nanoTime} at the start of the run, from which all histories measure time
+ * @param directory an existing directory for its history
+ * @param clockRateMax the maximum speed of a member's clock: 1 unless a fault changes it
  */
 public record WorkloadSetup(
         String prefix,

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Every workload by name. A feature that brings one adds its line here. */
+/** Creates workloads by name. A new workload is registered here. */
 public final class Workloads {
     private static final Map<String, Function<WorkloadSetup, Workload>> BY_NAME = byName();
 

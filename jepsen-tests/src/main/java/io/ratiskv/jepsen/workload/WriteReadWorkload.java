@@ -29,8 +29,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Transactions that read and set several registers: half as one command of the store, half optimistic. Which value came after
- * which is known from the revisions that answers name; if those are wrong, the transactions contradict each other.
+ * Runs transactions that read and write several registers, half of them as single store commands and half as optimistic
+ * transactions. The order of a register's values is derived from the revisions in the responses; if those are wrong,
+ * the transactions contradict each other.
  */
 final class WriteReadWorkload extends RecordedWorkload<List<Mop>, List<Mop>> {
     private static final int KEYS = 3;

@@ -1,8 +1,10 @@
 /**
- * What is asked of the cluster, through the published client. Read {@link io.ratiskv.jepsen.workload.CounterWorkload} first.
+ * The workloads, which use the cluster through the client library. Start with
+ * {@link io.ratiskv.jepsen.workload.CounterWorkload}.
  *
- * <p>Invariant: an outcome is recorded as the client claimed it; a wrong claim is a violation, not an excuse.
- * <p>Never here: faults.
+ * <p>Invariant: an outcome is recorded as the client reported it. A wrongly reported outcome is a violation.
+ *
+ * <p>Not here: faults.
  */
 @NullMarked
 package io.ratiskv.jepsen.workload;

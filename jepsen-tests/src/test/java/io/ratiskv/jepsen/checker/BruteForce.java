@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Tries every order of one register's calls: slow, and too simple to be wrong. */
+/** Tries every order of one register's calls. It is slow, but simple enough to serve as a reference. */
 final class BruteForce {
     private BruteForce() {}
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Histories of a small atomic store whose calls overlap at random; and, if asked, of one that answers old values. */
+/** Generates histories of a small atomic store with randomly overlapping calls, optionally with stale reads. */
 final class Histories {
     private final Random random;
     private final double staleShare;

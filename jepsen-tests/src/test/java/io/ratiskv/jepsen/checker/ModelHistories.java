@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Histories that follow a model, one call at a time, whose calls overlap at random. */
+/** Generates linearizable histories of a model with randomly overlapping calls. */
 final class ModelHistories<S, I, O> {
     /** What the object would answer in a state; null: it refuses. */
     interface Answer<S, I, O> {

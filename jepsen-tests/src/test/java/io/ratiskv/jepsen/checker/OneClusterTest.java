@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Reports of members that can be those of one cluster, and reports that cannot. */
+/** Tests member reports that are consistent with a single cluster, and reports that are not. */
 class OneClusterTest {
     private final OneCluster seen = new OneCluster();
 

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue history, line by line. Calls take no time; the keys that acknowledged commits put are kept, all else is given
- * by the test.
+ * Builds a queue history call by call. Calls take no time. The builder tracks the keys that acknowledged commits put;
+ * the test supplies everything else.
  */
 final class QueueStory {
     static final String QUEUE = "q";

@@ -15,8 +15,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Small histories of registers whose answers name revisions, some with one or two answers or times changed; and whether they
- * can be, found by doing everything again in the order of the revisions: slow, and too simple to be wrong.
+ * Generates small register histories with revisions, some with one or two altered responses or times. Decides their
+ * validity by replaying them in revision order, which is slow but simple enough to serve as a reference.
  */
 final class RevisionHistories {
     private static final int MOST_OVERLAP = 4;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tries every order of calls: slow, and too simple to be wrong. */
+/** Tries every order of calls. It is slow, but simple enough to serve as a reference. */
 final class TryEveryOrder {
     private TryEveryOrder() {}
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Tries every order of transactions: slow, and too simple to be wrong. */
+/** Tries every order of transactions. It is slow, but simple enough to serve as a reference. */
 final class TryEverySerialOrder {
     private TryEverySerialOrder() {}
 

@@ -11,8 +11,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Histories of a small store of lists or registers whose transactions overlap at random. Each happens at one moment; or, if
- * asked, step by step, or on an old snapshot, or it claims another outcome than it had.
+ * Generates histories of a small store of lists or registers with randomly overlapping transactions. Transactions are
+ * atomic by default; optionally they run step by step, read an old snapshot, or report a wrong outcome.
  */
 final class TxnHistories {
     private final Random random;

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * A watch history, line by line, with a correct store behind it: what a watcher receives is given by the test, right or
- * wrong.
+ * Builds a watch history call by call on top of a correct store. The test supplies what each watcher receives, whether
+ * right or wrong.
  */
 final class WatchStory {
     static final WatchSpec ALL = WatchSpec.now("k/", "k0");

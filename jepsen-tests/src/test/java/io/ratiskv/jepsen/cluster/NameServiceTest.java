@@ -10,7 +10,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Names of pods in the files that Java reads them from. */
+/** Tests the hosts files from which Java resolves the members' names. */
 class NameServiceTest {
     @TempDir
     Path directory;

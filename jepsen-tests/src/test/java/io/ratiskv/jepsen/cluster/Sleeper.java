@@ -3,7 +3,9 @@ package io.ratiskv.jepsen.cluster;
 import java.io.PrintStream;
 import java.util.concurrent.CountDownLatch;
 
-/** A program that runs until it is stopped; exits with 3 on SIGTERM, or at once with the code it is given. */
+/**
+ * A program that runs until SIGTERM and then exits with 3, or exits immediately with the code given as its argument.
+ */
 public final class Sleeper {
     private Sleeper() {}
 

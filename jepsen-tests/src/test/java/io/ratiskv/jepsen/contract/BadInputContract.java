@@ -40,7 +40,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What cannot be done is refused by name, in time, and harms nobody. */
+/** Invalid requests are rejected promptly, with a specific error, and do not affect other clients. */
 interface BadInputContract extends Surroundings {
     @Test
     default void keys_are_neither_empty_nor_too_long() {

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The same promises without waiting and in the program's own types; the client as a guest in its process. */
+/** Tests the asynchronous API, custom types, and the client's behaviour within its host process. */
 interface ClientContract extends Surroundings {
     @Test
     default void everything_can_be_done_without_waiting() {

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Clients with a stable identity, dropped and made anew. */
+/** Tests clients with a stable identity that are closed and recreated. */
 interface ExactlyOnceContract extends Surroundings {
     private KvClient named() {
         return client().identity(identity()).build();

@@ -13,7 +13,7 @@ import io.ratiskv.jepsen.cluster.Member;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** How old a read may be. */
+/** Tests the limits on the staleness of reads. */
 interface FreshnessContract extends Surroundings {
     @Test
     default void what_one_client_was_answered_every_other_one_sees_through_any_member() {

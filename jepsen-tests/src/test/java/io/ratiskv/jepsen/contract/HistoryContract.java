@@ -13,7 +13,7 @@ import java.util.Iterator;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Old revisions: what can be read of them, and what compaction takes away. */
+/** Tests reads at old revisions and the effects of compaction. */
 interface HistoryContract extends Surroundings {
     @Test
     default void a_revision_answers_the_same_for_ever() {

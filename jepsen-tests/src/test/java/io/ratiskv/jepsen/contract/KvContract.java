@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 
-/** All promises, over one cluster that is started once. */
+/** Runs all contract tests against one cluster that is started once. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class KvContract
         implements KeysContract,

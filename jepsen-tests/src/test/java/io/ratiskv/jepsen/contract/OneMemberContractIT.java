@@ -2,7 +2,7 @@ package io.ratiskv.jepsen.contract;
 
 import org.junit.jupiter.api.Tag;
 
-/** What {@link ThreeMemberContractIT} finds of three members in every build. */
+/** Runs the contract on one member. {@link ThreeMemberContractIT} runs it on three in every build. */
 @Tag("soak")
 class OneMemberContractIT extends KvContract {
     OneMemberContractIT() {

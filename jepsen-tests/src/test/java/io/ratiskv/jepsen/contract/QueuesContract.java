@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Queues: what is sent, taken, settled and administered. */
+/** Tests sending, receiving and settling messages, and administering queues. */
 interface QueuesContract extends Surroundings {
     private Queues queues() {
         return db().queues();

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Ranges: which keys, in which order, how much of them, in pages. */
+/** Tests range reads: bounds, order, limits and pagination. */
 interface RangesContract extends Surroundings {
     @Test
     default void a_range_takes_its_start_and_leaves_its_end() {

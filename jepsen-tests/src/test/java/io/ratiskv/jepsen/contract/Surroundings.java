@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** What each test finds: a cluster that serves, two clients of it, and a part of the keys for itself. */
+/** The fixture of each test: a running cluster, two clients, and a key prefix of its own. */
 interface Surroundings {
     /** Long enough for a machine that does much else. */
     Duration DEADLINE = Duration.ofSeconds(20);

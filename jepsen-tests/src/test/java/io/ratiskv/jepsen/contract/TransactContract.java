@@ -26,7 +26,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Optimistic transactions: as if one ran after the other. */
+/** Tests that optimistic transactions are serializable. */
 interface TransactContract extends Surroundings {
     @Test
     default void no_increment_is_lost_among_many_threads() throws InterruptedException {

@@ -16,7 +16,7 @@ import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
 import org.junit.jupiter.api.Test;
 
-/** Compare, then, else. */
+/** Tests conditional transactions: compare, then, else. */
 interface TxnContract extends Surroundings {
     @Test
     default void one_branch_runs_and_answers_in_order() {

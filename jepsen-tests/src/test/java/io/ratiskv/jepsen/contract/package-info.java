@@ -1,10 +1,10 @@
 /**
- * What a user of the published client is promised, one test per promise. Read
- * {@link io.ratiskv.jepsen.contract.KvContract} first: it runs over one real member and over three.
+ * Tests the guarantees of the client library, one test per guarantee. Start with
+ * {@link io.ratiskv.jepsen.contract.KvContract}, which runs against one real member and against three.
  *
- * <p>Invariant: a test writes only below its own prefix, so that one cluster serves all of them.
- * <p>Never here: faults of processes and networks, which the tests of the parent package have; anything a user cannot
- * see.
+ * <p>Invariant: a test writes only below its own prefix, so that all tests can share one cluster.
+ *
+ * <p>Not here: process and network faults (see the parent package), and anything that a user cannot observe.
  */
 @NullMarked
 package io.ratiskv.jepsen.contract;

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A small program under a preloaded library: executes commands, a line each, and answers each by a line. Its argument
- * is the file that it writes.
+ * A small program for testing preloaded libraries. It reads one command per line and prints one line in response. Its
+ * argument is the file that it writes.
  */
 public final class Program {
     private Program() {}

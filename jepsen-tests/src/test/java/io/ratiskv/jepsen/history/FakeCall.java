@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen.history;
 
-/** A call of which only the end matters. */
+/** A call for tests in which only the outcome and the times matter. */
 public record FakeCall(String function, Completion completion, int invokedAt, long invokedNanos, long endedNanos)
         implements Recorded {
     /** Took a millisecond of this second. */

@@ -8,7 +8,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A mutant that is noticed within seconds, in every build; and the whole matrix, on request. */
+/** Every build runs one mutant that is caught within seconds. The whole matrix is a soak test. */
 class KillMatrixIT {
     /** Tried in this order until one is enough; the longer ones are for machines that do much else. */
     private static final List<Duration> SHORT =

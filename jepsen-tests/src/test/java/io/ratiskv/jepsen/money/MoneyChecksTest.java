@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Each checker objects to what it is for, and to nothing else. */
+/** Each checker reports the violations that it is meant for, and no others. */
 final class MoneyChecksTest {
     private static final long EACH = 1_000;
 

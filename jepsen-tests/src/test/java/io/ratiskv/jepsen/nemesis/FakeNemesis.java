@@ -8,7 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Does nothing but record its calls, in a list that all of them share. */
+/** A fault that only records its calls, in a list shared by all instances. */
 final class FakeNemesis implements Nemesis {
     final List<String> calls;
     private final String name;

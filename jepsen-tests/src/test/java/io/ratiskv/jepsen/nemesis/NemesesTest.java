@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Names and groups; the faults themselves are tried by {@code NemesesIT}. */
+/** Tests the names and groups of faults. {@code NemesesIT} runs the faults themselves. */
 class NemesesTest {
     @TempDir
     Path directory;

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A member without a store: welcomes, and answers every request with a put's answer whose revision counts requests. */
+/**
+ * A fake member that accepts the handshake and responds to every request with a put response whose revision counts the
+ * requests.
+ */
 final class EchoMember implements AutoCloseable {
     private final ServerSocket server;
     private final AtomicLong revision = new AtomicLong();

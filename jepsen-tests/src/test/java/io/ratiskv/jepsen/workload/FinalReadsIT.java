@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Only reads after the last write show that it was kept. Workloads that compare by other means at their end are not here. */
+/**
+ * Checks that workloads end with reads, because only a read after the last write shows that it was retained. Workloads
+ * that verify their final state by other means are not covered.
+ */
 @Tag("soak") // Checks the workloads, not the store; SmokeIT runs them all.
 class FinalReadsIT {
     private static final long CALLS = 250;
