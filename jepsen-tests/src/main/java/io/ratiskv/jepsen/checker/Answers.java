@@ -10,7 +10,7 @@ final class Answers {
     static <O> O of(Call<?, O> call) {
         O output = call.output();
         if (output == null) {
-            throw new IllegalArgumentException("ended well without an answer: " + call.describe());
+            throw new IllegalArgumentException("succeeded without a response: " + call.describe());
         }
         return output;
     }

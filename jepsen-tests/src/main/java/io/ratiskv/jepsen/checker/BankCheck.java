@@ -35,7 +35,7 @@ public final class BankCheck {
                 Map<String, Long> balances = Answers.of(call);
                 long sum = balances.values().stream().mapToLong(Long::longValue).sum();
                 if (sum != total) {
-                    violations.add(new Violation("wrong total: " + sum + " in place of " + total, List.of(call)));
+                    violations.add(new Violation("wrong total: " + sum + " instead of " + total, List.of(call)));
                 }
                 balances.forEach((account, balance) -> {
                     if (balance < 0) {

@@ -50,8 +50,8 @@ public final class BoundedStaleness {
                         && Answers.of(newest.get(before - 1)).revision()
                                 > Answers.of(call).revision()) {
                     violations.add(new Violation(
-                            "a read that was to be at most " + maxAge.toMillis()
-                                    + " ms old did not see what had been acknowledged longer ago",
+                            "a read with a maximum age of " + maxAge.toMillis()
+                                    + " ms missed a write that was acknowledged earlier than that",
                             List.of(newest.get(before - 1), call)));
                 }
             }

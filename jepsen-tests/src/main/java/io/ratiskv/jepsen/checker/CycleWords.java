@@ -80,8 +80,8 @@ final class CycleWords {
                 "T" + a + "'s read of " + key + " did not find " + step.value() + ", which T" + b + " wrote";
             case TxnGraph.PROCESS -> "process " + history.call(step.from()).process() + " ran T" + a + " before T" + b;
             default ->
-                "T" + a + " had ended (event " + history.call(step.from()).endedAt() + ") before T" + b
-                        + " began (event " + history.call(step.to()).invokedAt() + ")";
+                "T" + a + " completed (event " + history.call(step.from()).endedAt() + ") before T" + b
+                        + " started (event " + history.call(step.to()).invokedAt() + ")";
         };
     }
 }

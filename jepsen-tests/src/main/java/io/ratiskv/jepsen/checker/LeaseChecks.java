@@ -81,7 +81,7 @@ public final class LeaseChecks {
         checks.observe();
         checks.together();
         long[] late = checks.late();
-        String summary = checks.leases.size() + " leases, " + checks.ends + " ends seen, " + lateness(late);
+        String summary = checks.leases.size() + " leases, " + checks.ends + " expiries seen, " + lateness(late);
         return List.of(
                 checks.ends == 0
                         ? Verdict.unknown("never-early", 0, "no lease ended")
@@ -190,7 +190,7 @@ public final class LeaseChecks {
         }
         long lease = ((LeaseRequest.Put) put.input()).lease();
         if (lease == 0) {
-            report(wrong, "went: key " + gone.key() + " went away, though it hangs on no lease", put, call);
+            report(wrong, "went: key " + gone.key() + " was deleted, although it has no lease", put, call);
             return;
         }
         Known known = known(lease);
@@ -239,7 +239,7 @@ public final class LeaseChecks {
             long lease = ((LeaseRequest.Put) put.input()).lease();
             if (lease == 0) {
                 if (!there.contains(key) && !byHand) {
-                    report(wrong, "went: key " + key + " is not there, though it hangs on no lease", put, call);
+                    report(wrong, "went: key " + key + " is missing, although it has no lease", put, call);
                 }
                 return;
             }
@@ -252,7 +252,7 @@ public final class LeaseChecks {
                 report(
                         wrong,
                         "stays: key " + key + " of lease " + Long.toHexString(lease) + " is there "
-                                + (call.invokedNanos() - end) / 1_000_000 + " ms after its end",
+                                + (call.invokedNanos() - end) / 1_000_000 + " ms after the lease ended",
                         put,
                         call);
             }
@@ -265,7 +265,7 @@ public final class LeaseChecks {
             if (known.goneAt.size() > 1) {
                 report(
                         wrong,
-                        "in-parts: keys of lease " + Long.toHexString(id) + " went at revisions "
+                        "in-parts: keys of lease " + Long.toHexString(id) + " were deleted at revisions "
                                 + known.goneAt.keySet(),
                         known.goneAt.firstEntry().getValue(),
                         known.goneAt.lastEntry().getValue());

@@ -50,8 +50,8 @@ final class LinearExplanation<S, I, O> {
         List<Call<I, O>> needed = smallest(ended.subList(0, first + 1), culprit.endedAt());
         List<Call<I, O>> shown = withWriters(needed);
         int skipped = Math.max(0, shown.size() - MOST_SHOWN);
-        String reason = "not linearizable: what ended before event " + culprit.endedAt()
-                + " can be put in order, but not with the answer of process " + culprit.process() + " to "
+        String reason = "not linearizable: the calls that completed before event " + culprit.endedAt()
+                + " can be ordered, but not with the response of process " + culprit.process() + " to "
                 + culprit.function() + " there" + (state == null ? "" : "; stuck at " + state)
                 + (skipped > 0 ? "; " + skipped + " earlier calls not shown" : "");
         return new Violation(reason, shown.subList(skipped, shown.size()));

@@ -55,8 +55,8 @@ public final class Linearizability {
                 }
             } else if (outcome != Outcome.FOUND) {
                 unknown = outcome == Outcome.OUT_OF_TIME
-                        ? "no answer within " + limits.time()
-                        : "no answer within " + limits.memoBytes() + " bytes of states";
+                        ? "no verdict within " + limits.time()
+                        : "no verdict within " + limits.memoBytes() + " bytes of states";
             }
         }
         String summary = partitions.size() + " partitions" + (broken > 0 ? ", " + broken + " not linearizable" : "");
@@ -72,11 +72,12 @@ public final class Linearizability {
             if (left != null && found.contains(left)) {
                 // All its writers claimed to have failed, or it would not have come from nowhere.
                 return new Violation(
-                        "not linearizable: a call found " + left + ", whose write claimed not to have happened",
+                        "not linearizable: a call found " + left + ", whose write was reported as not applied",
                         List.of(call, finder));
             }
         }
         found.removeIf(Objects::isNull);
-        return new Violation("not linearizable: a call found what nobody wrote: " + found, List.of(finder));
+        return new Violation(
+                "not linearizable: a call found a value that was never written: " + found, List.of(finder));
     }
 }

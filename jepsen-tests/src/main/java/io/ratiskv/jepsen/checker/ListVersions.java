@@ -151,18 +151,18 @@ final class ListVersions {
                 findings.add(Anomaly.DUPLICATE_ELEMENTS, key + " holds " + value + " twice", read.txn());
             }
             if (write == null) {
-                findings.add(Anomaly.PHANTOM, "nobody appended " + value + " to " + key, read.txn());
+                findings.add(Anomaly.PHANTOM, "no transaction appended " + value + " to " + key, read.txn());
             } else if (history.failed(write.txn())) {
                 failedWriter = write.txn();
                 findings.add(
                         Anomaly.G1A,
-                        "T2 found " + value + " in " + key + ", which T1 claims not to have appended",
+                        "T2 found " + value + " in " + key + ", although T1 was reported as aborted",
                         write.txn(),
                         read.txn());
             } else if (failedWriter >= 0) {
                 findings.add(
                         Anomaly.DIRTY_UPDATE,
-                        "T2 appended " + value + " to " + key + " behind an append of T1, which claims to have failed",
+                        "T2 appended " + value + " to " + key + " after an append of T1, which was reported as aborted",
                         failedWriter,
                         write.txn());
                 failedWriter = -1;

@@ -66,8 +66,12 @@ public final class LockChecks {
                         written,
                         written + " effects, " + checks.refused + " refused, " + checks.overlapping + " overlapping",
                         checks.overlaps),
-                verdict("fences-rise", held, held + " times held", checks.order),
-                verdict("exclusion", sure, sure + " holds that their clients were sure of", checks.exclusion));
+                verdict("fences-rise", held, held + " acquisitions", checks.order),
+                verdict(
+                        "exclusion",
+                        sure,
+                        sure + " acquisitions that their clients reported as held",
+                        checks.exclusion));
     }
 
     /** Effects of an older fence after one of a newer. */
@@ -113,7 +117,7 @@ public final class LockChecks {
                 effect(lock, new Effect(effect.fence(), effect.value(), effect.revision(), call));
                 Call<LockRequest, LockAnswer> write = writes.get(effect.value());
                 if (write == null || write.completion() == Completion.FAIL) {
-                    report(overlaps, "refused: an effect of a write that was refused or never asked for", write, call);
+                    report(overlaps, "refused: an effect of a write that was rejected or never sent", write, call);
                 }
             } else if (call.output() instanceof LockAnswer.Acquired acquired) {
                 holds.computeIfAbsent(lock, l -> new ArrayList<>())
@@ -204,7 +208,7 @@ public final class LockChecks {
                 report(
                         exclusion,
                         "together: " + lock + " was given to fence " + other.fence() + " while fence " + hold.fence()
-                                + " was sure of it",
+                                + " reported holding it",
                         hold.acquired(),
                         other.acquired(),
                         released);

@@ -48,7 +48,7 @@ public final class MonotonicSession {
             }
             if (call.input() instanceof RevisionRequest.Read read && answer.revision() < read.minRevision()) {
                 violations.add(new Violation(
-                        "an answer at revision " + answer.revision() + " is older than the minimum that was asked for, "
+                        "a response at revision " + answer.revision() + " is older than the requested minimum, "
                                 + read.minRevision(),
                         List.of(call)));
             }

@@ -72,10 +72,10 @@ public final class PhantomCheck {
             if (answer.placed()) {
                 Call<PlaceRequest, PlaceAnswer> other = byCount.put(size, call);
                 if (other != null) {
-                    report("two claims that went through both counted " + size, other, call);
+                    report("two successful inserts both counted " + size, other, call);
                 }
             } else if (call.input() instanceof PlaceRequest.Claim && size < limit) {
-                report("a claim did not go through although there was a place", call);
+                report("an insert was not made although there was room", call);
             }
         }
         calls.stream().filter(Recorded::ok).forEach(call -> checkFound(call, claims));
@@ -89,12 +89,12 @@ public final class PhantomCheck {
         for (String key : found) {
             Call<PlaceRequest, PlaceAnswer> claim = claims.get(key);
             if (claim == null) {
-                report("a key that nobody put in was found: " + key, call);
+                report("a key was found that was never inserted: " + key, call);
             } else if (claim.completion() == Completion.FAIL
                     || (claim.ok() && !Answers.of(claim).placed())) {
-                report("a key was found although its claim was refused", claim, call);
+                report("a key was found although its insert was rejected", claim, call);
             } else if (claim.invokedAt() > call.endedAt()) {
-                report("a key was found before its claim began", call, claim);
+                report("a key was found before its insert started", call, claim);
             }
         }
         claims.forEach((key, claim) -> {

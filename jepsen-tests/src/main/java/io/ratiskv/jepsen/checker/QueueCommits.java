@@ -38,7 +38,7 @@ final class QueueCommits {
         truth.stories.values().forEach(this::message);
         truth.unknownMessages.forEach(delivery -> findings.add(
                 FROM_NOWHERE,
-                "message " + delivery.received().name() + " was delivered, and nobody sent it",
+                "message " + delivery.received().name() + " was delivered, but never sent",
                 delivery.call()));
         messageIds();
     }
@@ -47,10 +47,10 @@ final class QueueCommits {
         QueueRequest.Commit commit = QueueTruth.commit(call);
         Happened seen = truth.isSeen(call);
         if (call.ok() && seen == Happened.NO) {
-            findings.add(TOGETHER, "a commit was acknowledged, and its key " + commit.key() + " is not there", call);
+            findings.add(TOGETHER, "a commit was acknowledged, but its key " + commit.key() + " is not there", call);
         } else if (call.completion() == Completion.FAIL && seen == Happened.YES) {
             findings.add(
-                    FROM_NOWHERE, "a commit claimed to have failed, and its key " + commit.key() + " is there", call);
+                    FROM_NOWHERE, "a commit was reported as failed, but its key " + commit.key() + " is there", call);
         }
     }
 
@@ -63,7 +63,7 @@ final class QueueCommits {
             if (story.sent.completion() == Completion.FAIL) {
                 findings.add(
                         FROM_NOWHERE,
-                        "message " + message.name() + " was delivered, and its commit had claimed to fail",
+                        "message " + message.name() + " was delivered, but its commit was reported as failed",
                         story.sent,
                         delivery.call());
             } else if (!delivery.queue().equals(where)) {
@@ -77,7 +77,7 @@ final class QueueCommits {
             if (isAlone && story.sent.completion() != Completion.FAIL) {
                 findings.add(
                         TOGETHER,
-                        "message " + message.name() + " was delivered, and what was put with it is not there",
+                        "message " + message.name() + " was delivered, but the key of its commit is missing",
                         story.sent,
                         delivery.call());
             }
@@ -98,7 +98,7 @@ final class QueueCommits {
         if (story.deliveries.isEmpty()) {
             findings.add(
                     story.sent.ok() ? KEPT : TOGETHER,
-                    "message " + name + " never came, and what was put with it is there",
+                    "message " + name + " was never delivered, but the key of its commit exists",
                     story.sent);
             return;
         }
@@ -107,7 +107,7 @@ final class QueueCommits {
         if (truth.settled(story.deliveries, Kind.DONE).isEmpty()
                 && truth.settled(letters, Kind.DEAD).isEmpty()) {
             Delivery last = story.deliveries.get(story.deliveries.size() - 1);
-            findings.add(KEPT, "message " + name + " is gone, and nobody was done with it", story.sent, last.call());
+            findings.add(KEPT, "message " + name + " disappeared without being acknowledged", story.sent, last.call());
         }
     }
 
@@ -130,7 +130,10 @@ final class QueueCommits {
             if (senders.stream()
                     .allMatch(call ->
                             call.completion() == Completion.FAIL && call.note().startsWith(DUPLICATE))) {
-                findings.add(FROM_NOWHERE, "id " + id + " was refused as known, and nobody had sent it", senders);
+                findings.add(
+                        FROM_NOWHERE,
+                        "id " + id + " was rejected as a duplicate, but had not been sent before",
+                        senders);
             }
         });
     }

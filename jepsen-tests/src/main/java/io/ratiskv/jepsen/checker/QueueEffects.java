@@ -79,7 +79,7 @@ final class QueueEffects {
                 if (QueueTruth.commit(call).is(Kind.DONE) && truth.happened(call) == Happened.YES) {
                     findings.add(
                             ONCE,
-                            "message " + story.message.name() + " came again after it was done",
+                            "message " + story.message.name() + " was redelivered after its acknowledgement",
                             call,
                             later.call());
                     return;

@@ -36,6 +36,6 @@ final class QueueFindings {
         List<Violation> of = violations.getOrDefault(predicate, List.of());
         return looked == 0 && of.isEmpty()
                 ? Verdict.unknown(predicate.checker(), 0, "nothing happened that could be checked")
-                : Verdict.of(predicate.checker(), looked, looked + " looked at; " + summary, of);
+                : Verdict.of(predicate.checker(), looked, looked + " checked; " + summary, of);
     }
 }

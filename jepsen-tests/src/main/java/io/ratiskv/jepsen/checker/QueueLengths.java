@@ -82,6 +82,8 @@ final class QueueLengths {
 
     private void tooMany(String name, long length, QueueRequest.Define queue, Call<QueueRequest, QueueAnswer> call) {
         findings.add(
-                BOUNDED, "queue " + name + " held " + length + " messages, and may hold " + queue.messagesMax(), call);
+                BOUNDED,
+                "queue " + name + " held " + length + " messages, but its limit is " + queue.messagesMax(),
+                call);
     }
 }

@@ -42,7 +42,7 @@ final class QueueLetters {
                     .ifPresent(delivery -> findings.add(
                             DEAD_EXACT,
                             "message " + story.message.name() + " has failed "
-                                    + delivery.received().failures() + " times, and is no dead letter",
+                                    + delivery.received().failures() + " times, but is not a dead letter",
                             delivery.call()));
         }
     }
@@ -55,13 +55,13 @@ final class QueueLetters {
             findings.add(
                     DEAD_EXACT,
                     "message " + name + " is a dead letter after "
-                            + first.received().failures() + " failures, and nobody declared it dead",
+                            + first.received().failures() + " failures, but no consumer declared it dead",
                     first.call());
         }
         if (letters.stream().map(letter -> letter.received().id()).distinct().count() > 1) {
             findings.add(
                     DEAD_EXACT,
-                    "message " + name + " is several dead letters",
+                    "message " + name + " is in the dead-letter queue more than once",
                     letters.stream().map(Delivery::call).toList());
         }
         story.deliveries.stream()
@@ -104,7 +104,9 @@ final class QueueLetters {
     private void declared(Story story, Call<QueueRequest, QueueAnswer> call, List<Delivery> letters) {
         if (letters.isEmpty() && truth.isDrained(story.message.queue())) {
             findings.add(
-                    DEAD_EXACT, "message " + story.message.name() + " was declared dead, and is no dead letter", call);
+                    DEAD_EXACT,
+                    "message " + story.message.name() + " was declared dead, but is not a dead letter",
+                    call);
         }
     }
 }

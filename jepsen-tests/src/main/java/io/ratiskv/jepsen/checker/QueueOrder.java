@@ -100,7 +100,7 @@ final class QueueOrder {
                 .ifPresent(other -> findings.add(
                         IN_ORDER,
                         "of group " + group + " messages " + first.received().name() + " and "
-                                + other.received().name() + " were out at once",
+                                + other.received().name() + " were in flight at the same time",
                         first.call(),
                         other.call(),
                         settled));

@@ -2,14 +2,18 @@ package io.ratiskv.jepsen.checker;
 
 /** The guarantees of queues that are checked. */
 public enum QueuePredicate {
-    KEPT("kept", "a message that was sent is done, dead, expired or still there"),
-    ONCE("once", "a done message has exactly one effect, any other none, and only the newest delivery settles it"),
-    TOGETHER("together", "data, messages and settlement of one commit are all there, or none of them"),
-    IN_ORDER("in-order", "messages of a group take effect in the order of their ids, and one of them is out at a time"),
-    TIMELY("timely", "nothing is delivered before its time or taken back without a reason, and nothing waits for ever"),
+    KEPT("kept", "every sent message is acknowledged, dead-lettered, expired or still queued"),
+    ONCE(
+            "once",
+            "an acknowledged message has exactly one effect, any other none, and only its newest delivery settles it"),
+    TOGETHER("together", "the data, messages and settlement of a commit take effect together or not at all"),
+    IN_ORDER(
+            "in-order",
+            "messages of a group take effect in the order of their ids, and only one is in flight at a time"),
+    TIMELY("timely", "no message is delivered early, withdrawn without a reason, or left waiting indefinitely"),
     DEAD_EXACT("dead-exact", "a message is a dead letter, once, if it was declared dead or has failed too often"),
-    FROM_NOWHERE("from-nowhere", "what is delivered was sent, by a commit that did not claim to have failed"),
-    BOUNDED("bounded", "a queue never holds more messages than it may");
+    FROM_NOWHERE("from-nowhere", "every delivered message was sent by a commit that was not reported as failed"),
+    BOUNDED("bounded", "a queue never holds more messages than its limit");
 
     private final String checker;
     private final String promise;

@@ -87,7 +87,8 @@ final class QueueTimes {
     private void stays(String queue) {
         if (truth.left(queue) > 0) {
             findings.add(
-                    TIMELY, "queue " + queue + " still has " + truth.left(queue) + " messages, which wait for nothing");
+                    TIMELY,
+                    "queue " + queue + " still has " + truth.left(queue) + " messages that could have been delivered");
         }
     }
 
@@ -115,7 +116,7 @@ final class QueueTimes {
             if (call.ok() && commit.is(Kind.RETRY) && before.queue().equals(next.queue())) {
                 long asked = commit.settles() == null ? 0 : commit.settles().delayMillis();
                 long least = Math.max(asked, backOffMillis(before.received().failures() + 1));
-                notBefore(next, call, least, "its wait after a failure");
+                notBefore(next, call, least, "its backoff");
             }
         }
         // By a clock that is too fast a lease ends before its holder can know.

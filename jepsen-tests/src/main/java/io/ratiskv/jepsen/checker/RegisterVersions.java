@@ -101,7 +101,7 @@ final class RegisterVersions {
         if (other != null) {
             findings.add(
                     Anomaly.LOST_UPDATE,
-                    "two transactions found " + name(before) + " in " + key + ", and both wrote over it",
+                    "two transactions found " + name(before) + " in " + key + ", and both overwrote it",
                     other,
                     txn);
         }
@@ -110,17 +110,17 @@ final class RegisterVersions {
     private void checkFound(String key, long value, int reader) {
         Write write = history.write(key, value);
         if (write == null) {
-            findings.add(Anomaly.PHANTOM, "nobody wrote " + value + " to " + key, reader);
+            findings.add(Anomaly.PHANTOM, "no transaction wrote " + value + " to " + key, reader);
         } else if (history.failed(write.txn())) {
             findings.add(
                     Anomaly.G1A,
-                    "T2 found " + value + " in " + key + ", which T1 claims not to have written",
+                    "T2 found " + value + " in " + key + ", although T1 was reported as aborted",
                     write.txn(),
                     reader);
         } else if (!write.last() && write.txn() != reader) {
             findings.add(
                     Anomaly.G1B,
-                    "T2 found " + value + " in " + key + ", which T1 wrote over itself",
+                    "T2 found " + value + " in " + key + ", which T1 itself overwrote",
                     write.txn(),
                     reader);
         }

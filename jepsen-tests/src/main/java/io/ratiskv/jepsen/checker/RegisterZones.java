@@ -53,7 +53,7 @@ public final class RegisterZones {
         List<Zone> backward = new ArrayList<>();
         for (Zone zone : zones.values()) {
             if (!zone.isWritten()) {
-                violations.add(new Violation("a read found a value that nobody can have written", zone.reads(1)));
+                violations.add(new Violation("a read found a value that no call can have written", zone.reads(1)));
                 continue;
             }
             zone.readBeforeWrite().ifPresent(violations::add);
@@ -71,13 +71,13 @@ public final class RegisterZones {
         for (int i = 0; i < forward.size(); i++) {
             byLow.put(forward.get(i).low(), forward.get(i));
             if (i > 0 && forward.get(i).low() < forward.get(i - 1).high()) {
-                report("two values were both there all the time", forward.get(i - 1), forward.get(i));
+                report("the register held two values at the same time", forward.get(i - 1), forward.get(i));
             }
         }
         for (Zone zone : backward) {
             Map.@Nullable Entry<Integer, Zone> around = byLow.lowerEntry(zone.low());
             if (around != null && zone.high() < around.getValue().high()) {
-                report("a value was written while another one was there before and after", around.getValue(), zone);
+                report("a value was written between two observations of another value", around.getValue(), zone);
             }
         }
     }
@@ -126,7 +126,7 @@ public final class RegisterZones {
             return members.stream()
                     .filter(o -> o.completedAt() < written.invokedAt())
                     .findFirst()
-                    .map(o -> new Violation("a read ended before its write began", List.of(o, written)));
+                    .map(o -> new Violation("a read completed before its write started", List.of(o, written)));
         }
 
         int low() {

@@ -88,11 +88,11 @@ public final class RevisionOrder {
             }
             Operation writer = writers.getOrDefault(reader.key(), Map.of()).get(value);
             if (writer == null) {
-                report("a read found a value that nobody wrote", reader);
+                report("a read found a value that was never written", reader);
             } else if (writer.completion() == Completion.FAIL) {
-                report("a write that claimed not to have happened was seen", writer, reader);
+                report("a write that was reported as not applied was read", writer, reader);
             } else if (writer.invokedAt() > reader.completedAt()) {
-                report("a read ended before the write of what it found began", reader, writer);
+                report("a read completed before the write of its value started", reader, writer);
             } else if (writer.completion() == Completion.INFO && !revealed.containsKey(writer)) {
                 revealed.put(writer, reader.modRevision());
                 place(writer, reader.modRevision());
@@ -152,14 +152,14 @@ public final class RevisionOrder {
                 // Either an older value than the last, or a newer one than the revision that was read.
                 report("a read did not find the last write at its revision", others(last, o));
             } else if (last != null && !String.valueOf(last.getValue().value()).equals(found(o))) {
-                report("a read found another value than was written", last.getValue(), o);
+                report("a read found a value other than the one written", last.getValue(), o);
             } else if (o.refused() && o.modRevision() == o.expectedRevision()) {
-                report("a compare-and-set was refused although it found what it asked for", others(last, o));
+                report("a compare-and-set was rejected although it found the expected revision", others(last, o));
             }
         } else if (o.kind() == Kind.CAS) {
             Map.Entry<Long, Operation> last = writes.lowerEntry(revision(o));
             if ((last == null ? 0 : last.getKey()) != o.expectedRevision()) {
-                report("a compare-and-set went through although its key was written in between", others(last, o));
+                report("a compare-and-set succeeded although its key was written in between", others(last, o));
             }
         }
     }

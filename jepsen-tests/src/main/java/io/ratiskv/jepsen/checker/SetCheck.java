@@ -83,10 +83,10 @@ public final class SetCheck {
             if (!once.add(value)) {
                 report("duplicated: a read found " + value + " twice", read);
             } else if (element == null) {
-                report("phantom: a read found " + value + ", which nobody added", read);
+                report("phantom: a read found " + value + ", which was never added", read);
             } else {
                 if (element.add.completion() == Completion.FAIL) {
-                    report("phantom: the add of " + value + " claimed not to have happened", element.add, read);
+                    report("phantom: the add of " + value + " was reported as not applied", element.add, read);
                 } else if (element.add.invokedAt() > read.endedAt()) {
                     report("phantom: a read ended before the add of " + value + " began", read, element.add);
                 }
@@ -123,7 +123,7 @@ public final class SetCheck {
             if (element.lastFoundAt > read.endedAt()) {
                 report("stale: a read did not find " + value + ", which was known before it began", knownBy, read);
             } else {
-                report("lost: " + value + " was known and then found no more", knownBy, read);
+                report("lost: " + value + " was known and then disappeared", knownBy, read);
             }
         });
     }

@@ -51,10 +51,10 @@ public final class TransactionCycles {
         TransactionCycles cycles = new TransactionCycles(calls, versions);
         long ok = calls.stream().filter(Call::ok).count();
         if (ok == 0) {
-            return Verdict.unknown(name, calls.size(), "no transaction went through");
+            return Verdict.unknown(name, calls.size(), "no transaction committed");
         }
         List<Violation> violations = cycles.run(promise);
-        String summary = ok + " transactions went through, " + cycles.graph.edges() + " orders";
+        String summary = ok + " transactions committed, " + cycles.graph.edges() + " dependencies";
         return Verdict.of(name, calls.size(), summary, violations);
     }
 
@@ -78,7 +78,7 @@ public final class TransactionCycles {
                 findings.add(
                         Anomaly.G2_ITEM,
                         new Violation(
-                                Anomaly.G2_ITEM.label() + ": there are cycles, but none was singled out within "
+                                Anomaly.G2_ITEM.label() + ": there are cycles, but none was isolated within "
                                         + CycleFinder.VISITS_MAX + " visits",
                                 List.of()));
             }

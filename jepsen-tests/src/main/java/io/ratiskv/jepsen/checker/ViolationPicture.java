@@ -192,7 +192,7 @@ public final class ViolationPicture {
                     x, y - 9, colours[0], colours[1]));
             String words = switch (completion) {
                 case OK -> "ok";
-                case FAIL -> "claims not to have happened";
+                case FAIL -> "reported as not applied";
                 case INFO -> "outcome unknown";
             };
             text(x + 18, y, words, "#475467", " font-size=\"10\"");

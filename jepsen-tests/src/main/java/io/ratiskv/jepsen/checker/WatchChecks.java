@@ -88,7 +88,7 @@ public final class WatchChecks {
                     if (!Objects.equals(should.get(key), is.get(key)) && !truth.isUnsure(key)) {
                         findings.add(
                                 WatchPredicate.FROM_NOWHERE,
-                                "the store holds " + is.get(key) + ", but its answers led to " + should.get(key),
+                                "the store holds " + is.get(key) + ", but its responses imply " + should.get(key),
                                 call);
                     }
                 }

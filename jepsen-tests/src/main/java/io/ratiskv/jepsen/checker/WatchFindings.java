@@ -46,7 +46,7 @@ final class WatchFindings {
                 : predicate == WatchPredicate.RELIABLE
                         ? events + " events to " + watchers + " watchers, " + resets + " resets, " + snapshots
                                 + " snapshots"
-                        : looked + " looked at";
+                        : looked + " checked";
         return Verdict.of(predicate.checker(), looked, summary, of);
     }
 }

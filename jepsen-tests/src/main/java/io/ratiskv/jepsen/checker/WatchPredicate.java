@@ -2,17 +2,15 @@ package io.ratiskv.jepsen.checker;
 
 /** The guarantees of watches that are checked. */
 public enum WatchPredicate {
-    ORDERED(
-            "ordered",
-            "items come in the order of revisions, events of one revision in the order in which they were made"),
+    ORDERED("ordered", "items arrive in revision order, and the events of a revision in the order of their changes"),
     UNIQUE("unique", "no event is delivered twice"),
-    ATOMIC("atomic", "all events of one revision come together"),
-    RELIABLE("reliable", "no event is missing, delivered state is complete, and the watch comes up to the end"),
-    RESUMABLE("resumable", "a watcher that resumes misses nothing and receives nothing again"),
-    BOOKMARKABLE("bookmarkable", "a watcher at a revision knows everything up to it"),
-    FILTERED("filtered", "nothing is delivered that was not asked for"),
-    PREVIOUS("previous", "the previous value is what the key was just before"),
-    FROM_NOWHERE("from-nowhere", "what is delivered was written, by a write that did not claim to have failed");
+    ATOMIC("atomic", "all events of a revision arrive together"),
+    RELIABLE("reliable", "no event is missing, delivered state is complete, and the watch reaches the last revision"),
+    RESUMABLE("resumable", "a watcher that resumes misses nothing and receives no duplicate"),
+    BOOKMARKABLE("bookmarkable", "a watcher at a revision has received everything up to it"),
+    FILTERED("filtered", "only requested events are delivered"),
+    PREVIOUS("previous", "the previous value is the key's state immediately before the event"),
+    FROM_NOWHERE("from-nowhere", "every delivered event comes from a write that was not reported as failed");
 
     private final String checker;
     private final String promise;

@@ -78,17 +78,13 @@ final class WatcherEvents {
                 watcher.report(UNIQUE, event + " was delivered before", call);
             }
             if (!watcher.spec.wants(event.key(), event.put())) {
-                watcher.report(FILTERED, event + " was not asked for", call);
+                watcher.report(FILTERED, event + " was not requested", call);
             }
             Version version = made.get(event.key());
             nowhere(call, event, version);
             if (version != null && version.place() >= 0) {
                 if (version.place() < place) {
-                    watcher.report(
-                            ORDERED,
-                            "events of one revision in another order than they were made",
-                            version.write(),
-                            call);
+                    watcher.report(ORDERED, "the events of a revision are out of order", version.write(), call);
                 }
                 place = version.place();
             }
@@ -111,16 +107,16 @@ final class WatcherEvents {
         } else if (!event.put()) {
             watcher.report(
                     FROM_NOWHERE,
-                    event + ", which nobody deleted then",
+                    event + ", which no call deleted at that revision",
                     version == null ? null : version.write(),
                     call);
         } else {
             Call<WatchRequest, WatchAnswer> writer =
                     truth.writerOf(event.state().value());
             if (writer == null) {
-                watcher.report(FROM_NOWHERE, event + ", which nobody wrote", call);
+                watcher.report(FROM_NOWHERE, event + ", which was never written", call);
             } else if (truth.never(writer)) {
-                watcher.report(FROM_NOWHERE, event + " of a write that claimed not to have happened", writer, call);
+                watcher.report(FROM_NOWHERE, event + " of a write that was reported as not applied", writer, call);
             } else {
                 watcher.report(FROM_NOWHERE, event + " of a write of another revision", writer, call);
             }
@@ -131,7 +127,7 @@ final class WatcherEvents {
         ReceivedState was = event.previous();
         if (!watcher.spec.previous()) {
             if (was != null) {
-                watcher.report(FILTERED, event + ": the state before was not asked for", call);
+                watcher.report(FILTERED, event + ": the state before was not requested", call);
             }
             return;
         }

@@ -74,7 +74,7 @@ final class WatcherStates {
         partsRevision = item.revision();
         if (reset) {
             if (!watcher.spec.resets()) {
-                watcher.report(FILTERED, "a reset was not asked for", call);
+                watcher.report(FILTERED, "a reset was not requested", call);
             }
             if (watcher.isPlaced() && item.revision() <= watcher.covered) {
                 watcher.report(
@@ -92,7 +92,7 @@ final class WatcherStates {
                 watcher.report(ORDERED, "reset to a revision that is compacted", call);
             }
         } else if (watcher.spec.start() != WatchSpec.Start.SNAPSHOT) {
-            watcher.report(FILTERED, "a snapshot was not asked for", call);
+            watcher.report(FILTERED, "a snapshot was not requested", call);
         } else if (watcher.isPlaced()) {
             watcher.report(ORDERED, "a second snapshot", call);
         } else if (item.revision() < watcher.floor) {
@@ -139,7 +139,7 @@ final class WatcherStates {
             } else if (is != null && !is.equals(state) && !truth.isUnsure(key)) {
                 watcher.report(
                         is.modRevision() < state.modRevision() ? RELIABLE : FROM_NOWHERE,
-                        "the state at " + revision + " has " + is + " in place of " + state,
+                        "the state at " + revision + " has " + is + " instead of " + state,
                         call);
             }
         });

@@ -93,7 +93,7 @@ final class WatcherWalk {
             case END_COMPACTED -> {
                 watcher.open = false;
                 if (watcher.spec.resets()) {
-                    watcher.report(FILTERED, "ended over compacted history, though a reset was asked for", call);
+                    watcher.report(FILTERED, "ended because of compaction, although a reset was requested", call);
                 }
                 return;
             }
@@ -146,7 +146,7 @@ final class WatcherWalk {
     private void tooLate(Call<WatchRequest, WatchAnswer> call, ReceivedItem item) {
         if (watcher.isGoingOn()) {
             watcher.report(
-                    RESUMABLE, "revision " + item.revision() + " after going on from " + (watcher.covered + 1), call);
+                    RESUMABLE, "revision " + item.revision() + " after resuming from " + (watcher.covered + 1), call);
         } else if (events.repeats(item)) {
             // Reported event by event.
             findings.checked(UNIQUE, 0);
@@ -204,13 +204,13 @@ final class WatcherWalk {
     private void mark(Call<WatchRequest, WatchAnswer> call, long revision) {
         findings.checked(ORDERED, 1);
         if (watcher.isPlaced() && revision < watcher.covered) {
-            watcher.report(ORDERED, "a mark of " + revision + " after " + watcher.covered, watcher.last, call);
+            watcher.report(ORDERED, "a progress mark of " + revision + " after " + watcher.covered, watcher.last, call);
             return;
         }
         if (!watcher.isPlaced() && revision < watcher.floor) {
             watcher.report(
                     BOOKMARKABLE,
-                    "a mark of " + revision + ", though " + watcher.floor + " was acknowledged before",
+                    "a progress mark of " + revision + ", though " + watcher.floor + " was acknowledged before",
                     call);
         }
         if (watcher.isPlaced()) {
@@ -225,7 +225,7 @@ final class WatcherWalk {
             if (watcher.covered < end) {
                 watcher.report(
                         RELIABLE,
-                        "came up to " + watcher.covered + ", not to " + end,
+                        "reached revision " + watcher.covered + ", not to " + end,
                         watcher.last == null ? watcher.opened : watcher.last);
             }
         }

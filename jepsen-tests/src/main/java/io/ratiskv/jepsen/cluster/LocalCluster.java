@@ -247,7 +247,7 @@ public final class LocalCluster implements AutoCloseable {
     /** The host of this member; fails if the cluster is on loopback. */
     public Host host(Member member) {
         if (hosts == null) {
-            throw new IllegalStateException("the members have no hosts of their own");
+            throw new IllegalStateException("the members are not in network namespaces");
         }
         return hosts.all().get(members().indexOf(member));
     }
@@ -280,7 +280,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private static void requireAlive(Member member) {
         if (!member.process().isAlive()) {
-            throw new IllegalStateException(member.id() + " has ended, exit code "
+            throw new IllegalStateException(member.id() + " has exited, exit code "
                     + member.process().awaitExit(Duration.ofSeconds(1)) + "; its log ends:\n" + tail(member));
         }
     }

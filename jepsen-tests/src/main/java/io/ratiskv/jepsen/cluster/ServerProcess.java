@@ -82,7 +82,7 @@ public final class ServerProcess implements AutoCloseable {
 
     private void start(List<String> commandLine, Map<String, String> environment) {
         if (isAlive()) {
-            throw new IllegalStateException(name + " runs already");
+            throw new IllegalStateException(name + " is already running");
         }
         paused = false;
         try {
@@ -151,7 +151,7 @@ public final class ServerProcess implements AutoCloseable {
                     () -> log().substring(known).contains(THREADS_END) ? Optional.of(true) : Optional.empty());
             return true;
         } catch (WaitedInVainException inTrouble) {
-            note("not all of it within " + TELL_TIMEOUT);
+            note("the thread dump was incomplete after " + TELL_TIMEOUT);
             return false;
         }
     }

@@ -7,6 +7,6 @@ public final class WaitedInVainException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
     WaitedInVainException(String what, Duration timeout) {
-        super("waited " + timeout.toSeconds() + " s in vain for " + what);
+        super("timed out after " + timeout.toSeconds() + " s waiting for " + what);
     }
 }

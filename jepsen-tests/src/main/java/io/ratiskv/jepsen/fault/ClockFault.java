@@ -58,7 +58,7 @@ public final class ClockFault {
     /** Both clocks run at this rate from now on; 1 is right. */
     public synchronized void drift(double rate) {
         if (!(rate > 0 && rate < 100)) {
-            throw new IllegalArgumentException("no clock runs at the rate of " + rate);
+            throw new IllegalArgumentException("invalid clock rate: " + rate);
         }
         turn(wall, wallNanos(), rate);
         turn(mono, System.nanoTime(), rate);

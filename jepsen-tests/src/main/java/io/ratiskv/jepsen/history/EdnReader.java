@@ -124,7 +124,7 @@ public final class EdnReader {
                 } else {
                     Events call = open.remove(process);
                     if (call == null) {
-                        throw new IllegalArgumentException("an end without begin: " + event);
+                        throw new IllegalArgumentException("a completion without an invocation: " + event);
                     }
                     call.end = event;
                     call.endedAt = at;
@@ -148,7 +148,7 @@ public final class EdnReader {
         }
 
         Map<?, ?> end() {
-            return Objects.requireNonNull(end, "a call without end");
+            return Objects.requireNonNull(end, "a call without a completion");
         }
 
         int process() {

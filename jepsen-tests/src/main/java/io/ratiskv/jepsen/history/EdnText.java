@@ -102,7 +102,7 @@ public final class EdnText {
 
     private char peek() {
         if (atEnd()) {
-            throw new IllegalArgumentException("EDN ends too soon");
+            throw new IllegalArgumentException("unexpected end of EDN input");
         }
         return text.charAt(at);
     }
@@ -185,7 +185,7 @@ public final class EdnText {
                 string.append(c);
             }
         }
-        throw new IllegalArgumentException("a string without end");
+        throw new IllegalArgumentException("unterminated string");
     }
 
     private String word() {
@@ -196,7 +196,7 @@ public final class EdnText {
             at++;
         }
         if (from == at) {
-            throw new IllegalArgumentException("not understood at " + from + ": " + text.charAt(from));
+            throw new IllegalArgumentException("invalid EDN at " + from + ": " + text.charAt(from));
         }
         return text.substring(from, at);
     }

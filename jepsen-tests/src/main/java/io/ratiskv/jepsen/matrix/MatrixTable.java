@@ -62,7 +62,7 @@ final class MatrixTable {
         }
         if (!clean.isEmpty()) {
             out.println();
-            out.println("| nothing broken | calls | found | took | seed |");
+            out.println("| without sabotage | calls | found | took | seed |");
             out.println("|---|---|---|---|---|");
         }
         for (Trial trial : clean) {

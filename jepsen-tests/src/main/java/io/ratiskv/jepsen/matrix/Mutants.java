@@ -12,15 +12,15 @@ final class Mutants {
     static List<Mutant> all() {
         return List.of(
                 // Linearizable reads.
-                Mutant.of("ratis-read", "Ratis' own linearizable read in place of our barrier", "register")
+                Mutant.of("ratis-read", "Ratis' own linearizable read replaces the read barrier", "register")
                         .under("pause-leader")
                         // Shows only if a new leader has acknowledged a write before the pause ends.
                         .setting("raft.election-timeout-min", "300ms")
                         .setting("raft.election-timeout-max", "600ms"),
-                Mutant.of("no-barrier", "no question who leads: reads show what is applied here", "register"),
-                Mutant.of("minority-barrier", "a leader takes itself for a majority", "register")
+                Mutant.of("no-barrier", "reads return local state without confirming the leader", "register"),
+                Mutant.of("minority-barrier", "a leader counts itself as a majority", "register")
                         .under("pause-leader"),
-                Mutant.of("read-not-awaited", "the read index is confirmed, and not waited for", "register")
+                Mutant.of("read-not-awaited", "a read does not wait until its read index is applied", "register")
                         // A member that has lost an entry gets it again after 200 ms; the question who leads has a
                         // connection of its own.
                         .onHosts("net-loss"),
@@ -28,16 +28,16 @@ final class Mutants {
                 Mutant.of("torn-range", "each page of a range is read at another revision", "bank"),
                 Mutant.of("lost-at-page-end", "a key is lost where a page of a range ends", "bank", "phantom"),
                 Mutant.of("any-min-revision", "a read does not wait for its minimum revision", "session"),
-                Mutant.of("unproved-age", "a read bounded in age believes a clock that stands still", "staleness")
+                Mutant.of("unproved-age", "a bounded-staleness read trusts a stopped clock", "staleness")
                         .under("pause-one"),
                 // Writes and their answers.
                 Mutant.of("no-sessions", "a write is applied as often as it arrives", "counter")
                         .under("proxy-lossy"),
-                Mutant.of("later-answer", "a retry gets the answer of a later write", "counter", "set")
+                Mutant.of("later-answer", "a retry gets the response of a later write", "counter", "set")
                         .under("proxy-lossy"),
-                Mutant.of("swapped-answers", "answers of one entry go to each other's callers", "register"),
+                Mutant.of("swapped-answers", "the responses of one entry are swapped", "register"),
                 Mutant.of("dropped-write", "one write in fifty is acknowledged and never logged", "register"),
-                Mutant.of("refused-but-done", "one write in fifty is applied, and answered as refused", "register"),
+                Mutant.of("refused-but-done", "one write in fifty is applied, but reported as rejected", "register"),
                 Mutant.of("compare-at-proposer", "compares are evaluated when proposed, not when applied", "register"),
                 Mutant.of("no-validation", "optimistic commits are not validated", "append"),
                 Mutant.of("no-range-validation", "optimistic commits validate keys, not ranges", "phantom"),
@@ -49,52 +49,55 @@ final class Mutants {
                 restored("skips-after-restart", "position durable before data: an entry is skipped"),
                 restored("repeats-after-restart", "data durable before position: an entry is done twice"),
                 Mutant.of("compacts-too-far", "compaction frees what is still visible", "past"),
-                restored("snapshot-without-sessions", "a snapshot brings no sessions"),
+                restored("snapshot-without-sessions", "a snapshot omits the sessions"),
                 restored("snapshot-too-old", "a snapshot lacks the last writes that it claims"),
                 Mutant.of("unsafe-flush", "acknowledged before fsync", "set", "register")
                         .under("power-cut"),
                 // Watches.
-                Mutant.of("watch-resume-off-by-one", "a watch from a revision begins one too late", "watch"),
+                Mutant.of("watch-resume-off-by-one", "a watch starts one revision too late", "watch"),
                 Mutant.of(
                         "watch-compaction-off-by-one",
-                        "a watch from the compacted revision itself gets what is left of it",
+                        "a watch from the compaction revision gets its remaining events",
                         "watch"),
                 Mutant.of("watch-drops-on-overflow", "a watcher that falls behind misses events", "watch"),
                 Mutant.of("watch-no-fragment-mark", "a part of a revision is sent as if it were complete", "watch"),
                 Mutant.of("watch-prev-wrong", "the previous value is not the one before", "watch"),
                 // Leases and fences.
-                Mutant.of("lease-early", "a lease ends before its time", "lease"),
-                Mutant.of("lease-keys-left", "a lease ends and leaves keys behind", "lease"),
+                Mutant.of("lease-early", "a lease expires early", "lease"),
+                Mutant.of("lease-keys-left", "a lease expires and leaves keys behind", "lease"),
                 Mutant.of("clock-unguarded", "log time follows a clock that jumps", "lease")
                         .under("clock-hour"),
-                Mutant.of("fence-unchecked", "a stale fence is let through", "lock"),
-                Mutant.of("fence-not-persisted", "the newest fence is forgotten with the process", "lock")
+                Mutant.of("fence-unchecked", "a stale fencing token is accepted", "lock"),
+                Mutant.of("fence-not-persisted", "the newest fencing token is lost at a restart", "lock")
                         // A member that was killed replays its log, and so learns of the fence again: one that was
                         // stopped does not.
                         .under("rolling-restart"),
                 // Queues.
-                Mutant.of("queue-token-unchecked", "who had a message once may commit with it", "queue")
+                Mutant.of("queue-token-unchecked", "an outdated delivery may commit", "queue")
                         .seenBy("queue/once"),
                 Mutant.of("queue-hand-out-by-step", "messages are handed out by the step, not by the command", "queue")
                         .seenBy("run/same-state"),
                 Mutant.of("queue-ids-forgotten", "known message ids are forgotten", "queue")
                         .seenBy("queue/once"),
-                Mutant.of("queue-groups-ignored", "messages of a group go side by side", "queue")
+                Mutant.of("queue-groups-ignored", "messages of a group are delivered concurrently", "queue")
                         .seenBy("queue/in-order"),
                 Mutant.of("queue-letters-copied", "dead letters are copied, not moved", "queue")
                         .seenBy("queue/dead-exact"),
-                Mutant.of("queue-taken-with-connection", "a lost connection takes its messages along", "queue")
+                Mutant.of(
+                                "queue-taken-with-connection",
+                                "deliveries are withdrawn when their connection is lost",
+                                "queue")
                         .under("move-leader")
                         .seenBy("queue/timely"),
                 // Members.
-                Mutant.of("same-incarnation", "a member that lost its disk votes as who it was", "ledger")
+                Mutant.of("same-incarnation", "a member that lost its disk votes with its old identity", "ledger")
                         .under("forgotten-vote")
                         .seenBy("run/faults", "ledger/promises", "run/one-cluster"),
-                Mutant.of("forms-alone", "whoever finds nobody is a cluster of its own", "register")
+                Mutant.of("forms-alone", "a member that finds no peers forms its own cluster", "register")
                         // With proxies, which keep members apart while they start.
                         .under("proxy-cut")
                         .seenBy("run/one-cluster", "register/linearizable"),
-                Mutant.of("answers-for-others", "whoever has a member's address answers for it", "ledger")
+                Mutant.of("answers-for-others", "any member at another's address responds in its name", "ledger")
                         .amongst(5)
                         .under("taken-address")
                         .seenBy("run/faults"),

@@ -109,7 +109,7 @@ public final class MoneyChecks {
 
     private Verdict reportsTrue() {
         List<String> found = new ArrayList<>();
-        history.damaged().forEach(key -> found.add(key + " reports damage by hand, and nobody has done any"));
+        history.damaged().forEach(key -> found.add(key + " reports a manually ended branch, but there was none"));
         long checked = 0;
         for (Transfer transfer : history.transfers()) {
             List<Movement> movements = byTransfer.getOrDefault(transfer.id(), List.of());
@@ -128,7 +128,7 @@ public final class MoneyChecks {
                 found.add(transfer + ", but found " + movements);
             }
         }
-        return verdict("reports-true", checked, "transfers with a definite answer", found);
+        return verdict("reports-true", checked, "transfers with a definite outcome", found);
     }
 
     private Verdict compensateObeyed() {

@@ -7,12 +7,12 @@ public enum Sabotage {
     NONE(""),
     VOTES_IGNORED(
             "the root commits without the branches that other services have voted for", "conserved", "never-both"),
-    INBOX_APART("a step is noted as done in another local transaction than its effect", "conserved", "reports-true"),
-    BEGUN_NOT_UNDONE("a step that has perhaps begun is not undone, because it was never answered", "conserved"),
+    INBOX_APART("a step's inbox row and its effect are written in separate transactions", "conserved", "reports-true"),
+    BEGUN_NOT_UNDONE("a step that may have started is not compensated, because it never responded", "conserved"),
     ERRORS_BELIEVED(
             "a branch whose commit ended with an error counts as not committed, whatever the database says",
             "reports-true"),
-    FENCE_IGNORED("a process may decide although its lease has ended", "conserved", "never-both");
+    FENCE_IGNORED("a process may decide although its lease has expired", "conserved", "never-both");
 
     private static final String PROPERTY = "money.sabotage";
 

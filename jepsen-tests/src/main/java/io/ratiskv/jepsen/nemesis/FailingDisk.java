@@ -51,7 +51,7 @@ final class FailingDisk implements Nemesis {
                 (disk, random) -> {
                     Duration by = Duration.ofMillis(20 + random.nextInt(481));
                     disk.slowSyncs(by);
-                    return "fsync later by " + by.toMillis() + " ms";
+                    return "fsync delayed by " + by.toMillis() + " ms";
                 },
                 DiskFault::slowSyncs,
                 false);
@@ -99,7 +99,7 @@ final class FailingDisk implements Nemesis {
         if (cluster.members().stream().allMatch(member -> member.disk().isPresent())) {
             return Optional.empty();
         }
-        return NativeCode.unavailable().or(() -> Optional.of("the members were started with disks that do not fail"));
+        return NativeCode.unavailable().or(() -> Optional.of("the members were started without disk faults"));
     }
 
     @Override
@@ -115,7 +115,7 @@ final class FailingDisk implements Nemesis {
             failing.add(member);
             what.add(member.id() + ": " + fault.apply(disk, random));
         }
-        return what.isEmpty() ? "nobody is up" : String.join(", ", what);
+        return what.isEmpty() ? "no member is up" : String.join(", ", what);
     }
 
     @Override
@@ -130,7 +130,7 @@ final class FailingDisk implements Nemesis {
                 member.process().awaitExit(ENDS_ITSELF_WITHIN);
             }
             if (!member.process().isAlive()) {
-                ended = ", " + member.id() + " has ended itself";
+                ended = ", " + member.id() + " has exited";
                 member.start();
             }
         }

@@ -78,7 +78,7 @@ final class FalseClock implements Nemesis {
         if (cluster.members().stream().allMatch(member -> member.clock().isPresent())) {
             return Optional.empty();
         }
-        return NativeCode.unavailable().or(() -> Optional.of("the members were started with true clocks"));
+        return NativeCode.unavailable().or(() -> Optional.of("the members were started without clock faults"));
     }
 
     @Override
@@ -93,7 +93,7 @@ final class FalseClock implements Nemesis {
             wrong.add(member);
             what.add(member.id() + ": " + fault.apply(clock, random));
         }
-        return what.isEmpty() ? "nobody is up" : String.join(", ", what);
+        return what.isEmpty() ? "no member is up" : String.join(", ", what);
     }
 
     @Override

@@ -78,7 +78,7 @@ final class Forgetting implements Nemesis {
 
     private static String wipe(Member member) {
         member.killAndWipe();
-        return "everything is gone";
+        return "all files deleted";
     }
 
     @Override
@@ -94,7 +94,7 @@ final class Forgetting implements Nemesis {
     @Override
     public Optional<String> unavailable() {
         return cluster.members().size() < 3
-                ? Optional.of("needs three members, so that a majority remembers")
+                ? Optional.of("needs three members, so that a majority keeps the data")
                 : Optional.empty();
     }
 

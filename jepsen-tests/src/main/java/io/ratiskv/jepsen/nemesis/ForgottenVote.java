@@ -48,7 +48,7 @@ final class ForgottenVote implements Nemesis {
 
     @Override
     public Optional<String> unavailable() {
-        return cluster.members().size() == 3 ? Optional.empty() : Optional.of("needs three members, no more");
+        return cluster.members().size() == 3 ? Optional.empty() : Optional.of("needs exactly three members");
     }
 
     @Override
@@ -74,8 +74,8 @@ final class ForgottenVote implements Nemesis {
         wiped.start();
         behind.start();
         // A process takes seconds to start: the fault is there only from then on.
-        Poll.until(wiped.id() + " to answer", PATIENCE, wiped::status);
-        Poll.until(behind.id() + " to answer", PATIENCE, behind::status);
+        Poll.until(wiped.id() + " to respond", PATIENCE, wiped::status);
+        Poll.until(behind.id() + " to respond", PATIENCE, behind::status);
         requireNobodyLeads(leads);
         return "only " + leads.id() + " has the last write and is dead, " + wiped.id() + " was wiped, " + behind.id()
                 + " is behind";

@@ -175,7 +175,7 @@ final class MemberChanges implements Nemesis {
         while (leads.getMembersList().stream().noneMatch(m -> m.getId().equals(added.id()))) {
             if (System.nanoTime() - until > 0) {
                 throw new BrokenPromise("member " + added.id() + " was reported as added, and " + leads.getMemberId()
-                        + ", which leads, does not count it");
+                        + ", the leader, does not list it");
             }
             LockSupport.parkNanos(LOOK_NANOS);
             leads = ofLeader();

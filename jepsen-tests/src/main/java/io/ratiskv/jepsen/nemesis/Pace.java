@@ -16,7 +16,7 @@ public record Pace(Duration interval, Duration lastsMin, Duration lastsMax, int 
 
     public Pace {
         if (interval.isNegative() || interval.isZero() || lastsMin.isNegative() || lastsMax.compareTo(lastsMin) < 0) {
-            throw new IllegalArgumentException("no such pace: " + interval + ", " + lastsMin + " to " + lastsMax);
+            throw new IllegalArgumentException("invalid pace: " + interval + ", " + lastsMin + " to " + lastsMax);
         }
         if (atOnceMax < 1) {
             throw new IllegalArgumentException("at least one fault at a time, not " + atOnceMax);

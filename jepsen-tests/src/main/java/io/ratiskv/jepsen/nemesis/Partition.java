@@ -61,9 +61,9 @@ final class Partition implements Nemesis {
             // The leader more often than by chance: it is the one that notices.
             List<Member> victims = random.nextBoolean() ? Processes.leader(c, random) : shuffled(c, random);
             boolean deaf = random.nextBoolean();
-            Drawn drawn = new Drawn("nobody is up", new ArrayList<>());
+            Drawn drawn = new Drawn("no member is up", new ArrayList<>());
             for (Member victim : victims.stream().limit(1).toList()) {
-                drawn = new Drawn(victim.id() + (deaf ? " receives nothing" : " reaches nobody"), new ArrayList<>());
+                drawn = new Drawn(victim.id() + (deaf ? " receives nothing" : " reaches no member"), new ArrayList<>());
                 for (Member other : c.members()) {
                     if (other != victim) {
                         drawn.cuts.add(deaf ? cut(c, victim, other) : cut(c, other, victim));
@@ -126,7 +126,7 @@ final class Partition implements Nemesis {
     static Optional<String> needsHosts(LocalCluster cluster) {
         return cluster.hosts().isPresent()
                 ? Optional.empty()
-                : Hosts.unavailable().or(() -> Optional.of("the members have no hosts of their own"));
+                : Hosts.unavailable().or(() -> Optional.of("the members are not in network namespaces"));
     }
 
     @Override

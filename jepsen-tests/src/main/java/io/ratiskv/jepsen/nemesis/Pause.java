@@ -59,7 +59,7 @@ final class Pause implements Nemesis {
             // Another fault may have killed it meanwhile, and then it is that one's to start it.
             if (member.process().isPaused()) {
                 if (member.process().isStopped()) {
-                    evidence.add(member.id() + " stood still");
+                    evidence.add(member.id() + " was paused");
                 }
                 member.process().resume();
             }

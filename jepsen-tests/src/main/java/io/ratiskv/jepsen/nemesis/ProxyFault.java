@@ -58,15 +58,15 @@ final class ProxyFault implements Nemesis {
                     double drop = random.nextDouble() * DROP_MAX;
                     double duplicate = random.nextDouble() * DUPLICATE_MAX;
                     proxy.setFaults(io.ratiskv.jepsen.proxy.ProxyFaults.lossy(drop, duplicate));
-                    return Math.round(drop * 100) + " % of answers lost, " + Math.round(duplicate * 100)
-                            + " % of requests doubled";
+                    return Math.round(drop * 100) + " % of responses lost, " + Math.round(duplicate * 100)
+                            + " % of requests duplicated";
                 },
                 proxy -> proxy.setFaults(io.ratiskv.jepsen.proxy.ProxyFaults.NONE),
                 proxy -> {
                     ProxyCounts counts = proxy.counts();
                     return counts.droppedAnswers() + counts.duplicatedRequests();
                 },
-                "answers lost and requests doubled");
+                "responses lost and requests duplicated");
     }
 
     /** One member's clients are cut off and find nobody for a while. */
@@ -126,7 +126,7 @@ final class ProxyFault implements Nemesis {
             countAtBegin += count.applyAsLong(member.proxy());
             what.add(member.id() + " " + begin.apply(member.proxy(), random));
         }
-        return what.isEmpty() ? "nobody is up" : String.join(", ", what);
+        return what.isEmpty() ? "no member is up" : String.join(", ", what);
     }
 
     @Override

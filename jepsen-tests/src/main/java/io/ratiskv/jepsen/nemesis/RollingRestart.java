@@ -55,7 +55,7 @@ final class RollingRestart implements Nemesis {
             OptionalInt code = member.process().awaitExit(END_TIMEOUT);
             if (code.isEmpty()) {
                 throw new IllegalStateException(
-                        member.id() + " did not end within " + END_TIMEOUT.toSeconds() + " s after SIGTERM");
+                        member.id() + " did not exit within " + END_TIMEOUT.toSeconds() + " s after SIGTERM");
             }
             member.start();
             evidence.add(member.id() + " exit " + code.getAsInt() + ", pid " + before + " -> "

@@ -153,14 +153,14 @@ public final class Schedule implements AutoCloseable {
     }
 
     private Nemesis kind(Plan.Step step) {
-        return Objects.requireNonNull(nemeses.get(step.nemesis()), "the plan knows our kinds only");
+        return Objects.requireNonNull(nemeses.get(step.nemesis()), "the plan contains only the chosen kinds");
     }
 
     private void begin(Plan.Step step) {
         Nemesis nemesis = kind(step);
         Timeline.Entry entry = timeline.begin(nemesis.name(), "");
         behindNanos += System.nanoTime() - dueNanos(step);
-        guarded("begin of " + nemesis.name(), () -> entry.what(nemesis.begin(new Random(step.seed()))));
+        guarded("start of " + nemesis.name(), () -> entry.what(nemesis.begin(new Random(step.seed()))));
         // Also one whose begin has failed: half of it may be there.
         running.add(new Running(nemesis, entry, System.nanoTime() + step.lasts().toNanos()));
     }

@@ -80,10 +80,10 @@ final class TakenAddress implements Nemesis {
                 Clients.patient(cluster.endpoints(), "operator").deadline(WRITE).build()) {
             client.put("nemesis/taken-address", "on two disks");
             throw new BrokenPromise("a write was acknowledged that only " + leader.id() + " and " + twice.id()
-                    + " of five can have: the latter answered for " + gone.id());
+                    + " of five can have: the latter responded for " + gone.id());
         } catch (KvException notAcknowledged) {
             return "at the address of " + gone.id() + " is " + twice.id()
-                    + ", and two others stand still; a write was not" + " acknowledged: "
+                    + ", and two others are paused; a write was not" + " acknowledged: "
                     + notAcknowledged.getMessage();
         } finally {
             bytes = taken.bytes();
@@ -104,6 +104,6 @@ final class TakenAddress implements Nemesis {
 
     @Override
     public Optional<String> evidence() {
-        return bytes == 0 ? Optional.empty() : Optional.of(bytes + " bytes came to it");
+        return bytes == 0 ? Optional.empty() : Optional.of(bytes + " bytes arrived at the address");
     }
 }

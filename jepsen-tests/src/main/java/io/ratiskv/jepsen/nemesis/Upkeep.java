@@ -93,7 +93,7 @@ final class Upkeep implements Nemesis {
         if (random != null && seen.isEmpty()) {
             String answers = ask(random);
             if (!seen.isEmpty()) {
-                seen += " when asked again: " + answers;
+                seen += " on the second request: " + answers;
             }
         }
     }
@@ -108,13 +108,13 @@ final class Upkeep implements Nemesis {
                 // Other faults are at work: a member may well refuse. Only an answer is evidence.
                 answers.add(member.id() + " refused: " + e.getMessage());
             } catch (IOException e) {
-                answers.add(member.id() + " did not answer: " + e.getMessage());
+                answers.add(member.id() + " did not respond: " + e.getMessage());
             }
             if (oneIsEnough && !seen.isEmpty()) {
                 break;
             }
         }
-        return answers.isEmpty() ? "nobody is up" : String.join(", ", answers);
+        return answers.isEmpty() ? "no member is up" : String.join(", ", answers);
     }
 
     @Override

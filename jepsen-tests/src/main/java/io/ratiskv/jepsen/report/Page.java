@@ -186,8 +186,8 @@ public final class Page {
             html.raw("<p class=\"note\">None.</p>");
         } else {
             html.raw("<div class=\"wide\"><table><thead><tr><th scope=\"col\" class=\"number\">No.</th>"
-                    + "<th scope=\"col\">Fault</th><th scope=\"col\" class=\"number\">Begin</th>"
-                    + "<th scope=\"col\" class=\"number\">Lasted</th><th scope=\"col\">What, and the evidence</th>"
+                    + "<th scope=\"col\">Fault</th><th scope=\"col\" class=\"number\">Start</th>"
+                    + "<th scope=\"col\" class=\"number\">Lasted</th><th scope=\"col\">Action and evidence</th>"
                     + "</tr></thead><tbody>");
             int number = 1;
             for (FaultSpan fault : report.faults()) {
@@ -203,7 +203,7 @@ public final class Page {
             html.raw("</tbody></table></div>");
         }
         if (!report.skippedFaults().isEmpty()) {
-            html.raw("<h3>Not possible here</h3><ul>");
+            html.raw("<h3>Unavailable on this machine</h3><ul>");
             report.skippedFaults().forEach(skipped -> html.add("<li>%s</li>", skipped));
             html.raw("</ul>");
         }

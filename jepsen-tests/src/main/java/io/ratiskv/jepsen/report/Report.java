@@ -33,9 +33,9 @@ public record Report(
         List<String> files) {
     /** Of the run. */
     public enum Result {
-        VALID("Valid", "Every checker agrees, and enough happened for that to mean something."),
-        VIOLATION("Violation", "A promise was broken. The calls that prove it are below."),
-        UNKNOWN("Unknown", "No violation was seen, but a checker met a limit or too little happened.");
+        VALID("Valid", "All checks passed, and the run did enough for the result to be meaningful."),
+        VIOLATION("Violation", "A guarantee was violated. The calls that prove it are shown below."),
+        UNKNOWN("Unknown", "No violation was found, but a checker reached a limit or the run did too little.");
 
         private final String word;
         private final String sentence;

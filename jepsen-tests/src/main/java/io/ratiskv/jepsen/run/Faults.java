@@ -118,7 +118,7 @@ final class Faults implements AutoCloseable {
                 .map(sentence -> new Violation(sentence, List.of()))
                 .toList();
         if (!broken.isEmpty()) {
-            return Verdict.of("faults", begun, "faults saw promises broken", broken);
+            return Verdict.of("faults", begun, "faults observed violated guarantees", broken);
         }
         List<String> troubles = new ArrayList<>(timeline.problems());
         timeline.unseen().forEach(kind -> troubles.add(kind + " left no evidence"));

@@ -41,24 +41,24 @@ final class LogCheck {
 
     /** Errors that faults lead to by design. */
     private static final List<Expected> EXPECTED = List.of(
-            new Expected("i\\.r\\.server\\.KvServerMain ", DISKS, "the sentence with which a member ends itself"),
-            new Expected("ERROR .* o\\.a\\.r(atis)?\\.", DISKS, "Ratis, of the disk that failed, before that sentence"),
+            new Expected("i\\.r\\.server\\.KvServerMain ", DISKS, "the message with which a member exits"),
+            new Expected("ERROR .* o\\.a\\.r(atis)?\\.", DISKS, "Ratis reports the failed disk before that message"),
             new Expected("SnapshotArchive .* Set aside as", DISKS, "a damaged snapshot is not used"),
-            new Expected("StateLoader The live store cannot be used", DISKS, "a damaged store is made anew"),
+            new Expected("StateLoader The live store cannot be used", DISKS, "a damaged store is rebuilt"),
             new Expected(
                     "i\\.r\\.server\\.KvServerMain .* belongs to member ",
                     WRONG_DISKS,
-                    "the sentence with which a member refuses another's disk"),
+                    "the message with which a member rejects another member's disk"),
             new Expected(
                     "ERROR .* Failed appendEntries\\* ",
                     "ServerNotReadyException: .* current state is CLOSING$",
                     STOPS,
-                    "Ratis, of entries that reach a member while it stops: refused, and sent again when it is back"),
+                    "Ratis rejects entries that reach a stopping member; they are resent after its restart"),
             new Expected(
                     "ERROR .* Exception while .* applying txn index",
                     "IllegalStateException: available = -\\d+ < 0$",
                     STEP_DOWNS,
-                    "Ratis, of its count of pending requests: the entry is applied and answered (docs/ratis.md)"));
+                    "Ratis miscounts pending requests; the entry is still applied and gets a response (docs/ratis.md)"));
 
     /**
      * An error that is no news.

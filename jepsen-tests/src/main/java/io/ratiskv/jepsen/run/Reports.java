@@ -90,17 +90,17 @@ public final class Reports {
         RunPlan plan = outcome.plan();
         List<Fact> facts = new ArrayList<>(List.of(
                 new Fact("Seed", Long.toString(plan.seed())),
-                new Fact("Members", plan.members() + (plan.hosts() ? ", hosts of their own" : ", on loopback")),
+                new Fact("Members", plan.members() + (plan.hosts() ? ", in network namespaces" : ", on loopback")),
                 new Fact("Under faults", plan.duration().toSeconds() + " s"),
                 new Fact("Whole run", outcome.took().toSeconds() + " s"),
                 new Fact("Calls recorded", String.format(Locale.ROOT, "%,d", outcome.calls())),
                 new Fact(
-                        "Most calls per second",
+                        "Maximum calls per second",
                         plan.opsPerSecond() > 0
                                 ? String.format(Locale.ROOT, "%,.0f", plan.opsPerSecond())
                                 : "no limit"),
                 new Fact("Faults", plan.faults().isEmpty() ? "none" : String.join(", ", plan.faults())),
-                new Fact("A fault about every", plan.faultInterval().toMillis() + " ms"),
+                new Fact("Mean fault interval", plan.faultInterval().toMillis() + " ms"),
                 new Fact("Workloads", String.join(", ", plan.workloads()))));
         plan.sabotage().ifPresent(mechanism -> facts.add(new Fact("Sabotaged", mechanism)));
         plan.settings().forEach((key, value) -> facts.add(new Fact(key, value)));

@@ -90,7 +90,7 @@ public final class Runner {
         Nemeses.names(String.join(",", plan.faults()));
         if (plan.hosts()) {
             Hosts.unavailable().ifPresent(why -> {
-                throw new IllegalArgumentException("no hosts of their own: " + why);
+                throw new IllegalArgumentException("network namespaces are unavailable: " + why);
             });
         }
         for (String name : plan.workloads()) {
@@ -192,7 +192,7 @@ public final class Runner {
     private String liveness(LocalCluster cluster, DiskProbe disk) {
         long healedNanos = System.nanoTime();
         cluster.awaitServing(LIVENESS_AT_ALL);
-        Poll.until("a write to go through", LIVENESS_AT_ALL, () -> {
+        Poll.until("a write to succeed", LIVENESS_AT_ALL, () -> {
             try {
                 return Optional.of(clients.get(0).put("run/liveness", "1"));
             } catch (UnavailableException | OutcomeUnknownException e) {
@@ -202,7 +202,7 @@ public final class Runner {
         Duration took = Duration.ofNanos(System.nanoTime() - healedNanos);
         Duration hung = disk.hung();
         String words = took.toMillis() + " ms"
-                + (hung.isZero() ? "" : ", for " + hung.toMillis() + " ms of which the disk held every sync");
+                + (hung.isZero() ? "" : ", for " + hung.toMillis() + " ms of which the disk blocked every sync");
         if (took.minus(hung).compareTo(LIVENESS) > 0) {
             throw new IllegalStateException("it took " + words + " until every member served");
         }

@@ -173,7 +173,8 @@ public final class SagaRun implements AutoCloseable {
         long end = System.nanoTime() + STAGE_MAX.toNanos();
         while (number(query) < wanted) {
             if (System.nanoTime() > end) {
-                throw new IllegalStateException("waited in vain for " + what + ": " + number(query) + " of " + wanted);
+                throw new IllegalStateException(
+                        "timed out waiting for " + what + ": " + number(query) + " of " + wanted);
             }
             if (System.nanoTime() > nextKillNanos) {
                 replace(processes.get(random.nextInt(PROCESSES)));

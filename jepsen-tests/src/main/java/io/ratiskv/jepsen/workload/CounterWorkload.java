@@ -142,7 +142,7 @@ public final class CounterWorkload {
             thread.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while increments were under way", e);
+            throw new IllegalStateException("interrupted while increments were in flight", e);
         }
     }
 }

@@ -73,7 +73,7 @@ final class Increments {
     private void take(long place) {
         int index = Math.toIntExact(place);
         if (places.get(index)) {
-            problems.add("two increments got the place " + place);
+            problems.add("two increments got the position " + place);
         }
         places.set(index);
     }
@@ -107,11 +107,11 @@ final class Increments {
         long stands = counter.getAsLong();
         long known = acknowledged + applied;
         if (stands != known) {
-            problems.add("the counter stands at " + stands + ", but " + known + " increments are known to be applied");
+            problems.add("the counter is " + stands + ", but " + known + " increments are known to be applied");
         }
         long answered = places.cardinality() + placesUnknown;
         if (places.length() > stands + 1 || answered != known) {
-            problems.add(answered + " places answered, the highest " + Math.max(0, places.length() - 1) + ", for "
+            problems.add(answered + " positions returned, the highest " + Math.max(0, places.length() - 1) + ", for "
                     + known + " increments");
         }
         return new Sum(acknowledged, unknowns.size(), applied, never, stands, List.copyOf(problems));

@@ -105,7 +105,7 @@ final class PausedConsumer {
                 -1,
                 0,
                 0,
-                "stopped again and again"));
+                "paused repeatedly"));
         calls.addAll(QueueHolderHistory.of(ended, workload.setup.beganNanos(), number));
         return calls;
     }

@@ -85,7 +85,7 @@ final class Promises {
         });
         notApplied.forEach((key, why) -> {
             if (stored.remove(key) != null) {
-                problems.add("called not applied (" + why + "), but stored: " + key);
+                problems.add("reported as not applied (" + why + "), but stored: " + key);
             }
         });
         resolved.forEach((key, outcome) -> {
@@ -94,7 +94,7 @@ final class Promises {
                 problems.add("resolved as " + outcome + ", but " + (there ? "" : "not ") + "stored: " + key);
             }
         });
-        stored.keySet().forEach(key -> problems.add("stored, but nobody wrote it: " + key));
+        stored.keySet().forEach(key -> problems.add("stored, but never written: " + key));
         return problems;
     }
 

@@ -150,7 +150,7 @@ class LinearizabilityTest {
         assertThat(verdict.result()).isEqualTo(Result.INVALID);
         Violation violation = verdict.violations().get(0);
         assertThat(violation.operations()).hasSizeLessThanOrEqualTo(4);
-        assertThat(violation.reason()).contains("can be put in order, but not with the answer of process 2");
+        assertThat(violation.reason()).contains("can be ordered, but not with the response of process 2");
     }
 
     @Test

@@ -112,7 +112,7 @@ class QueueChecksTest {
     void in_order_two_messages_of_a_group_out_at_once() {
         story.send(message("1").group("a"), message("2").group("a"));
         story.receive("1", 1, 1, 0).receive("2", 2, 2, 0).done("1", 1).done("2", 2);
-        assertOnly(IN_ORDER, "of group q a messages 1 and 2 were out at once", story.end());
+        assertOnly(IN_ORDER, "of group q a messages 1 and 2 were in flight at the same time", story.end());
     }
 
     @Test
@@ -196,7 +196,8 @@ class QueueChecksTest {
         story.send(message("2")).receive("2", 2, 4, 0).settle(4, Kind.DEAD);
         story.letter("2", 2, 5, 0).receive("2", 2, 6, 0).done("2", 6);
         assertThat(reasons(DEAD_EXACT, story.end()))
-                .anyMatch(reason -> reason.startsWith("dead-exact: message 1 is several dead letters"))
+                .anyMatch(
+                        reason -> reason.startsWith("dead-exact: message 1 is in the dead-letter queue more than once"))
                 .anyMatch(reason -> reason.startsWith("dead-exact: message 2 is a dead letter, and was delivered"));
     }
 

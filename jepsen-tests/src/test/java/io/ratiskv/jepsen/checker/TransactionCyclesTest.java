@@ -160,7 +160,7 @@ class TransactionCyclesTest {
         assertThat(kinds(Isolation.STRICT_SERIALIZABLE)).containsExactly("G-single-realtime");
         assertThat(verdict.violations().get(0).toString())
                 .contains("T1's read of x did not find 1, which T2 wrote")
-                .contains("T2 had ended (event 1) before T1 began (event 2)");
+                .contains("T2 completed (event 1) before T1 started (event 2)");
     }
 
     @Test

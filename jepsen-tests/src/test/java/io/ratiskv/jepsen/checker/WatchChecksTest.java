@@ -130,7 +130,7 @@ class WatchChecksTest {
         story.ask(put("z", "never told")).unknown("timeout");
         story.readAll(0);
         assertThat(broken()).containsExactly(RELIABLE);
-        assertThat(reasons(RELIABLE)).allMatch(reason -> reason.contains("came up to " + fifth));
+        assertThat(reasons(RELIABLE)).allMatch(reason -> reason.contains("reached revision " + fifth));
     }
 
     @Test

@@ -130,7 +130,7 @@ class ChecksTest {
         Verdict late = Checks.compare(
                 "same-state", () -> Poll.until("the same state on all members", Duration.ZERO, Optional::empty));
         assertThat(late.result()).isEqualTo(Verdict.Result.UNKNOWN);
-        assertThat(late.summary()).isEqualTo("waited 0 s in vain for the same state on all members");
+        assertThat(late.summary()).isEqualTo("timed out after 0 s waiting for the same state on all members");
 
         Verdict differ = Checks.compare("same-state", () -> {
             throw new IllegalStateException("members differ at one index");
@@ -149,10 +149,10 @@ class ChecksTest {
     @Test
     void a_question_that_fails_is_a_violation_with_its_reason() {
         Verdict verdict = Checks.ask("liveness", () -> {
-            throw new IllegalStateException("waited in vain\nfor n1");
+            throw new IllegalStateException("timed out\nfor n1");
         });
         assertThat(verdict.result()).isEqualTo(Verdict.Result.INVALID);
-        assertThat(verdict.summary()).isEqualTo("waited in vain");
+        assertThat(verdict.summary()).isEqualTo("timed out");
         assertThat(verdict.violations().get(0).reason()).contains("for n1");
     }
 }
