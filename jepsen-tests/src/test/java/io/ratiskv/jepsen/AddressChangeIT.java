@@ -35,7 +35,8 @@ class AddressChangeIT {
     @Test
     void a_candidate_reaches_a_voter_that_has_moved() {
         assumeTrue(Hosts.unavailable().isEmpty(), "needs network namespaces");
-        underLoad(Scenario.spec("moved-voter").hosts(), (cluster, operator) -> {
+        // With the default election timeouts, a busy machine is less likely to move leadership between the steps.
+        underLoad(ClusterSpec.named("moved-voter").setting("storage.min-free-bytes", "0").hosts(), (cluster, operator) -> {
             MovingHosts hosts = cluster.movingHosts().orElseThrow();
             Member leader = cluster.awaitLeader(PATIENCE);
             List<Member> followers = cluster.members().stream()

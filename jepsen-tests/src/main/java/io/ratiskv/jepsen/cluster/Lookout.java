@@ -40,11 +40,11 @@ public final class Lookout implements AutoCloseable {
     /** Begins; the members may change. */
     public static Lookout over(Supplier<List<Member>> members) {
         Lookout lookout = new Lookout(members);
-        lookout.thread.scheduleWithFixedDelay(lookout::look, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        lookout.thread.scheduleWithFixedDelay(lookout::poll, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
         return lookout;
     }
 
-    private void look() {
+    private void poll() {
         for (Member member : members.get()) {
             if (member.isUp() && !Thread.currentThread().isInterrupted()) {
                 ask(member);
