@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -36,32 +36,34 @@ class AddressChangeIT {
     void a_candidate_reaches_a_voter_that_has_moved() {
         assumeTrue(Hosts.unavailable().isEmpty(), "needs network namespaces");
         // With the default election timeouts, a busy machine is less likely to move leadership between the steps.
-        underLoad(ClusterSpec.named("moved-voter").setting("storage.min-free-bytes", "0").hosts(), (cluster, operator) -> {
-            MovingHosts hosts = cluster.movingHosts().orElseThrow();
-            Member leader = cluster.awaitLeader(PATIENCE);
-            List<Member> followers = cluster.members().stream()
-                    .filter(member -> member != leader)
-                    .toList();
-            Member successor = followers.get(0);
-            Member voter = followers.get(1);
-            moveLeadership(cluster, operator, successor);
-            moveLeadership(cluster, operator, leader);
-            hosts.takeOffline(voter);
-            hosts.startElsewhere(voter, new Random(1));
-            cluster.awaitServing(RECOVERY_TIMEOUT);
+        underLoad(
+                ClusterSpec.named("moved-voter")
+                        .setting("storage.min-free-bytes", "0")
+                        .hosts(),
+                (cluster, operator) -> {
+                    MovingHosts hosts = cluster.movingHosts().orElseThrow();
+                    Member leader = cluster.awaitLeader(TIMEOUT);
+                    List<Member> followers = cluster.members().stream()
+                            .filter(member -> member != leader)
+                            .toList();
+                    Member successor = followers.get(0);
+                    Member voter = followers.get(1);
+                    moveLeadership(cluster, operator, successor);
+                    moveLeadership(cluster, operator, leader);
+                    hosts.takeOffline(voter);
+                    startElsewhere(cluster, voter);
 
-            String leadersAddress = cluster.host(leader).address();
-            cluster.host(voter).dropFrom(leadersAddress);
-            await("the voter to fall behind")
-                    .atMost(RECOVERY_TIMEOUT)
-                    .until(() -> appliedIndex(successor) - appliedIndex(voter) >= MISSING_ENTRIES_MIN);
-            hosts.takeOffline(leader);
+                    String leadersAddress = cluster.host(leader).address();
+                    cluster.host(voter).dropFrom(leadersAddress);
+                    await("the voter to fall behind")
+                            .atMost(RECOVERY_TIMEOUT)
+                            .until(() -> appliedIndex(successor) - appliedIndex(voter) >= MISSING_ENTRIES_MIN);
+                    hosts.takeOffline(leader);
 
-            assertThat(cluster.awaitLeader(RECOVERY_TIMEOUT).id()).isEqualTo(successor.id());
-            cluster.host(voter).acceptFrom(leadersAddress);
-            hosts.startElsewhere(leader, new Random(1));
-            cluster.awaitServing(RECOVERY_TIMEOUT);
-        });
+                    assertThat(cluster.awaitLeader(RECOVERY_TIMEOUT).id()).isEqualTo(successor.id());
+                    cluster.host(voter).acceptFrom(leadersAddress);
+                    startElsewhere(cluster, leader);
+                });
     }
 
     @Test
@@ -94,8 +96,15 @@ class AddressChangeIT {
                 Scenario scenario = new Scenario()) {
             scenario.assertConsistentDuring(
                     cluster, cluster::members, () -> faults.accept(cluster, scenario.client(cluster)));
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitSameState(TIMEOUT);
         }
+    }
+
+    private static void startElsewhere(LocalCluster cluster, Member member) {
+        cluster.movingHosts().orElseThrow().startElsewhere(member, new Random(1));
+        // The time that a JVM needs to start depends on the machine and does not count.
+        Poll.until(member.id() + " to listen", LocalCluster.START_TIMEOUT, member::greeting);
+        cluster.awaitServing(RECOVERY_TIMEOUT);
     }
 
     private static void moveLeadership(LocalCluster cluster, KvClient operator, Member to) {
@@ -106,7 +115,7 @@ class AddressChangeIT {
     }
 
     private static long appliedIndex(Member member) {
-        return Poll.until(member.id() + " to report its status", PATIENCE, member::status)
+        return Poll.until(member.id() + " to report its status", TIMEOUT, member::status)
                 .getAppliedIndex();
     }
 }

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -82,7 +82,7 @@ final class ApplicationTraffic implements AutoCloseable {
     void awaitPuts(int count) {
         long target = puts.succeeded() + count;
         await(count + " more puts")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> puts.resultSoFar().requireNoFailure().succeeded() >= target);
     }
 
@@ -94,7 +94,7 @@ final class ApplicationTraffic implements AutoCloseable {
         System.out.println("fenced puts: " + fencedPuts.stop().requireNoFailure());
         assertThat(lock.isHeld()).as("the lock is still held").isTrue();
         lock.unlock();
-        events.awaitCount(puts.succeeded(), PATIENCE);
+        events.awaitCount(puts.succeeded(), TIMEOUT);
         System.out.println("from put to event: " + Load.describe(events.takeDelays()));
         Scenario.assertLinearizable(history, cluster);
         assertThat(history.operations().stream()

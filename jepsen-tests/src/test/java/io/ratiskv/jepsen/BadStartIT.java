@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.KvClient;
@@ -52,7 +52,7 @@ class BadStartIT {
                 member, BAD_DATA_DIRECTORY, other.id(), other.dataDirectory().toString());
         member.set("member.data-directory", own);
         other.start();
-        cluster.awaitServing(other, PATIENCE);
+        cluster.awaitServing(other, TIMEOUT);
     }
 
     @Test
@@ -65,11 +65,11 @@ class BadStartIT {
 
     @Test
     void a_directory_in_use_is_refused_by_name() {
-        Member running = cluster.awaitLeader(PATIENCE);
+        Member running = cluster.awaitLeader(TIMEOUT);
         try (Member twin = running.twin(Ports.free(1).get(0))) {
             assertRefused(twin, BAD_DATA_DIRECTORY, running.dataDirectory().toString());
         }
-        cluster.awaitServing(running, PATIENCE);
+        cluster.awaitServing(running, TIMEOUT);
     }
 
     @Test
@@ -121,10 +121,10 @@ class BadStartIT {
         try (Scenario scenario = new Scenario()) {
             List<KvClient> clients = scenario.clients(cluster, 2);
             LedgerWorkload ledger = LedgerWorkload.start("drain/", clients, 4);
-            Member leader = cluster.awaitLeader(PATIENCE);
+            Member leader = cluster.awaitLeader(TIMEOUT);
             leader.process().terminate();
-            assertThat(leader.process().awaitExit(PATIENCE)).hasValue(0);
-            cluster.awaitLeaderOtherThan(leader, PATIENCE);
+            assertThat(leader.process().awaitExit(TIMEOUT)).hasValue(0);
+            cluster.awaitLeaderOtherThan(leader, TIMEOUT);
             restarted(leader);
             ledger.stop();
             assertThat(ledger.verify(clients.get(0))).as(ledger.summary()).isEmpty();
@@ -146,13 +146,13 @@ class BadStartIT {
 
     private static void restarted(Member member) {
         member.start();
-        cluster.awaitServing(PATIENCE);
+        cluster.awaitServing(TIMEOUT);
     }
 
     private static void assertRefused(Member member, int exitCode, String... named) {
         int before = member.process().log().length();
         member.start();
-        assertThat(member.process().awaitExit(PATIENCE)).hasValue(exitCode);
+        assertThat(member.process().awaitExit(TIMEOUT)).hasValue(exitCode);
         String output = member.process().log().substring(before);
         // After our own note of the command line, which names everything.
         assertThat(output.substring(output.indexOf('\n'))).contains(named).doesNotContain("\tat ");

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 
 import com.google.protobuf.ByteString;
 import io.ratiskv.jepsen.cluster.LocalCluster;
@@ -58,9 +58,9 @@ final class Conversation {
     record Line(String name, Request request, Response answer) {}
 
     static void record(LocalCluster cluster, Path release) throws IOException {
-        Member leader = cluster.awaitLeader(PATIENCE);
+        Member leader = cluster.awaitLeader(TIMEOUT);
         StringBuilder lines = new StringBuilder();
-        try (WireConnection connection = leader.connect(PATIENCE)) {
+        try (WireConnection connection = leader.connect(TIMEOUT)) {
             Map<String, Request.Builder> questions = fill(cluster, connection);
             StringBuilder hash = new StringBuilder();
             for (Map.Entry<String, Request.Builder> question : questions.entrySet()) {
@@ -76,7 +76,7 @@ final class Conversation {
             }
             lines.insert(0, hash);
         }
-        cluster.awaitSameState(PATIENCE);
+        cluster.awaitSameState(TIMEOUT);
         Files.writeString(release.resolve(NAME), lines);
     }
 
@@ -116,7 +116,7 @@ final class Conversation {
                 .setProtect(ProtectRequest.newBuilder().setKey(utf8("guarded/")).setRangeEnd(utf8("guarded0"))));
         connection.callOrThrow(fenced(TOKEN));
         for (Member member : cluster.members()) {
-            member.takeSnapshot(PATIENCE);
+            member.takeSnapshot(TIMEOUT);
         }
         // From here on it is in the log alone.
         history(connection, 30, 40);

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -60,7 +60,7 @@ class DamagedFilesIT {
         scenario = new Scenario();
         client = scenario.client(cluster);
         write();
-        cluster.awaitSameState(PATIENCE);
+        cluster.awaitSameState(TIMEOUT);
     }
 
     @AfterAll
@@ -157,8 +157,8 @@ class DamagedFilesIT {
             // Whole again for the next test, where the flipped bit may still be although nobody has read it.
             member.killAndWipe();
             member.start();
-            cluster.awaitServing(member, PATIENCE);
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitServing(member, TIMEOUT);
+            cluster.awaitSameState(TIMEOUT);
         }
     }
 
@@ -167,12 +167,12 @@ class DamagedFilesIT {
         takeSnapshot(member);
         // More than one segment of entries that only the log has: the snapshot purges the segments that it covers.
         write();
-        cluster.awaitSameState(PATIENCE);
+        cluster.awaitSameState(TIMEOUT);
         member.kill();
         damage.accept(member);
         int before = member.process().log().length();
         member.start();
-        Fate fate = Poll.until(member.id() + " to heal or refuse", PATIENCE, () -> fate(member));
+        Fate fate = Poll.until(member.id() + " to heal or refuse", TIMEOUT, () -> fate(member));
         if (fate == Fate.REFUSED) {
             String output = member.process().log().substring(before);
             assertThat(output)
@@ -180,7 +180,7 @@ class DamagedFilesIT {
                     .contains(member.dataDirectory().toString());
             assertThat(member.process().awaitExit(ASK_TIMEOUT).orElseThrow()).isPositive();
         } else {
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitSameState(TIMEOUT);
         }
         assertThat(client.get(key(0)).orElseThrow().value().toArray()).isEqualTo(value(0));
         return fate;
@@ -188,7 +188,7 @@ class DamagedFilesIT {
 
     private static void takeSnapshot(Member member) {
         try {
-            member.takeSnapshot(PATIENCE);
+            member.takeSnapshot(TIMEOUT);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

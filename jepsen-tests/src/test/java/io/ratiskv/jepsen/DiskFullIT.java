@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -40,7 +40,7 @@ class DiskFullIT {
             Path filler = fillUpTo(disk, 8);
             // Until the guard looks, writes go through: each try has a key of its own, and the last one was refused.
             AtomicInteger tries = new AtomicInteger();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThatThrownBy(() -> client.withDeadline(Duration.ofSeconds(1))
                                     .put("try/" + tries.incrementAndGet(), "1"))
                             .isInstanceOf(KvException.class)
@@ -81,11 +81,11 @@ class DiskFullIT {
             disk.resize(2 * DISK_MIB);
             if (!member.process().isAlive()) {
                 // It has ended by itself rather than guess: with a code and a sentence.
-                assertThat(member.process().awaitExit(PATIENCE).orElseThrow()).isPositive();
+                assertThat(member.process().awaitExit(TIMEOUT).orElseThrow()).isPositive();
                 assertThat(member.process().log()).containsIgnoringCase("space");
                 member.start();
             }
-            cluster.awaitServing(member, PATIENCE);
+            cluster.awaitServing(member, TIMEOUT);
             for (String key : acknowledged) {
                 assertThat(client.get(key)).as(key).isPresent();
             }

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -40,12 +40,12 @@ class ExactlyOnceIT {
                     CompletableFuture.supplyAsync(() -> counter.run(INCREMENTS));
             for (int kills = 1; kills <= 2; kills++) {
                 int third = kills * INCREMENTS / 3;
-                await().atMost(PATIENCE).until(() -> run.isDone() || counter.acknowledged() > third);
-                Member leader = cluster.awaitLeader(PATIENCE);
+                await().atMost(TIMEOUT).until(() -> run.isDone() || counter.acknowledged() > third);
+                Member leader = cluster.awaitLeader(TIMEOUT);
                 leader.kill();
-                cluster.awaitLeaderOtherThan(leader, PATIENCE);
+                cluster.awaitLeaderOtherThan(leader, TIMEOUT);
                 leader.start();
-                cluster.awaitServing(leader, PATIENCE);
+                cluster.awaitServing(leader, TIMEOUT);
             }
             CounterWorkload.Result result = run.join();
             List<String> problems = new ArrayList<>(result.problems());
@@ -56,7 +56,7 @@ class ExactlyOnceIT {
             assertThat(cluster.proxyCounts().droppedAnswers()).isGreaterThan(INCREMENTS / 5);
             assertThat(cluster.proxyCounts().duplicatedRequests()).isGreaterThan(INCREMENTS / 20);
             cluster.setFaults(ProxyFaults.NONE);
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitSameState(TIMEOUT);
         }
     }
 
@@ -89,7 +89,7 @@ class ExactlyOnceIT {
             while (!run.isDone()) {
                 long before = counter.acknowledged();
                 // Looked at often: all increments take half a second on a quick machine.
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .pollDelay(Duration.ZERO)
                         .pollInterval(Duration.ofMillis(2))
                         .until(() -> run.isDone() || counter.acknowledged() > before + INCREMENTS / 20);

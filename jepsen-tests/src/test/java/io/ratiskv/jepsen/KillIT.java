@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,7 +25,7 @@ class KillIT {
             List<KvClient> clients = scenario.clients(cluster, 3);
             RegisterWorkload registers = RegisterWorkload.start(clients, 4, 3, 1);
             LedgerWorkload ledger = LedgerWorkload.start("ledger/", clients, 4);
-            Member leader = cluster.awaitLeader(PATIENCE);
+            Member leader = cluster.awaitLeader(TIMEOUT);
             for (Member victim : cluster.members().stream()
                     .sorted((a, b) -> Boolean.compare(b == leader, a == leader))
                     .limit(2)
@@ -34,12 +34,12 @@ class KillIT {
                 victim.kill();
                 awaitMore(ledger);
                 victim.start();
-                cluster.awaitServing(victim, PATIENCE);
+                cluster.awaitServing(victim, TIMEOUT);
             }
             ledger.stop();
             Scenario.assertLinearizable(registers.stop(), cluster);
             assertThat(ledger.verify(clients.get(0))).as(ledger.summary()).isEmpty();
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitSameState(TIMEOUT);
         }
     }
 
@@ -55,13 +55,13 @@ class KillIT {
                 awaitMore(ledger);
                 cluster.members().parallelStream().forEach(Member::kill);
                 cluster.members().forEach(Member::start);
-                cluster.awaitServing(PATIENCE);
+                cluster.awaitServing(TIMEOUT);
             }
             awaitMore(ledger);
             ledger.stop();
             Scenario.assertLinearizable(registers.stop(), cluster);
             assertThat(ledger.verify(clients.get(0))).as(ledger.summary()).isEmpty();
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitSameState(TIMEOUT);
         }
     }
 
@@ -79,7 +79,7 @@ class KillIT {
                 awaitMore(ledger);
                 only.kill();
                 only.start();
-                cluster.awaitServing(PATIENCE);
+                cluster.awaitServing(TIMEOUT);
             }
             ledger.stop();
             assertThat(ledger.verify(clients.get(0))).as(ledger.summary()).isEmpty();
@@ -88,6 +88,6 @@ class KillIT {
 
     private static void awaitMore(LedgerWorkload ledger) {
         int now = ledger.acknowledged();
-        await().atMost(PATIENCE).until(() -> ledger.acknowledged() > now + WRITES);
+        await().atMost(TIMEOUT).until(() -> ledger.acknowledged() > now + WRITES);
     }
 }

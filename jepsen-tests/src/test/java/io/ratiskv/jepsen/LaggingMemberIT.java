@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,11 +37,11 @@ class LaggingMemberIT {
             for (int i = 0; i < 50; i++) {
                 client.put("k" + i, "v" + i);
             }
-            HashResponse before = cluster.awaitSameState(PATIENCE);
+            HashResponse before = cluster.awaitSameState(TIMEOUT);
             Member follower = cluster.follower();
             follower.killAndWipe();
             follower.start();
-            HashResponse after = cluster.awaitSameState(PATIENCE);
+            HashResponse after = cluster.awaitSameState(TIMEOUT);
             assertThat(after.getRevision()).isEqualTo(before.getRevision());
         }
     }
@@ -59,10 +59,10 @@ class LaggingMemberIT {
             long until = System.nanoTime() + LONG_AWAY.toNanos();
             await().atMost(LONG_AWAY.multipliedBy(2)).until(() -> System.nanoTime() - until >= 0);
             follower.start();
-            cluster.awaitServing(follower, PATIENCE);
+            cluster.awaitServing(follower, TIMEOUT);
             ledger.stop();
             assertThat(ledger.verify(clients.get(0))).as(ledger.summary()).isEmpty();
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitSameState(TIMEOUT);
         }
     }
 
@@ -75,16 +75,16 @@ class LaggingMemberIT {
             CounterWorkload.Result before = new CounterWorkload("counter", clients, 4).run(100);
             assertThat(before.problems()).isEmpty();
             fillLog(cluster, clients.get(0));
-            HashResponse state = cluster.awaitSameState(PATIENCE);
+            HashResponse state = cluster.awaitSameState(TIMEOUT);
 
             // Wiped while nobody writes.
             Member wiped = cluster.follower();
             wiped.killAndWipe();
             wiped.start();
-            assertThat(cluster.awaitSameState(PATIENCE).getHash()).isEqualTo(state.getHash());
+            assertThat(cluster.awaitSameState(TIMEOUT).getHash()).isEqualTo(state.getHash());
             // It took none itself. Files of a live member may go while they are listed.
             await("snapshots of the wiped member")
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                     .until(() -> !FileDamage.find(wiped.dataDirectory(), "MANIFEST.ratiskv")
                             .isEmpty());
@@ -97,9 +97,9 @@ class LaggingMemberIT {
                     cluster, lagging, clients, () -> lagging.process().resume());
 
             // Whoever leads now, sessions came with the snapshot: the same clients go on.
-            Member leader = cluster.awaitLeader(PATIENCE);
+            Member leader = cluster.awaitLeader(TIMEOUT);
             leader.kill();
-            cluster.awaitLeaderOtherThan(leader, PATIENCE);
+            cluster.awaitLeaderOtherThan(leader, TIMEOUT);
             assertThat(new CounterWorkload("counter/2", clients, 4).run(100).problems())
                     .isEmpty();
         }
@@ -123,10 +123,10 @@ class LaggingMemberIT {
             LocalCluster cluster, Member lagging, List<KvClient> clients, Runnable back) {
         LedgerWorkload ledger = LedgerWorkload.start("ledger/", clients, 4);
         back.run();
-        cluster.awaitServing(lagging, PATIENCE);
+        cluster.awaitServing(lagging, TIMEOUT);
         ledger.stop();
         assertThat(ledger.verify(clients.get(0))).as(ledger.summary()).isEmpty();
-        cluster.awaitSameState(PATIENCE);
+        cluster.awaitSameState(TIMEOUT);
     }
 
     private static ClusterSpec shortLog(String name) {
@@ -141,7 +141,7 @@ class LaggingMemberIT {
         }
         for (Member member : cluster.members()) {
             if (member.process().isAlive() && !member.process().isPaused()) {
-                assertThat(member.takeSnapshot(PATIENCE)).isPositive();
+                assertThat(member.takeSnapshot(TIMEOUT)).isPositive();
             }
         }
     }

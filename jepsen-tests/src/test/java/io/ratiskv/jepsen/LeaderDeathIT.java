@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.KvClient;
@@ -27,7 +27,7 @@ class LeaderDeathIT {
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);
             client.put("k", "before");
-            Member leader = cluster.awaitLeader(PATIENCE);
+            Member leader = cluster.awaitLeader(TIMEOUT);
             assertThat(leader.id())
                     .as("those that are left wait long for silence")
                     .isEqualTo("n1");

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.KvClient;
@@ -27,7 +27,7 @@ class LeaderlessWatchIT {
                         LocalCluster.start(Scenario.spec("leaderless-watch").setting("watch.leaderless", "1s"));
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);
-            Member leader = cluster.awaitLeader(PATIENCE);
+            Member leader = cluster.awaitLeader(TIMEOUT);
             List<Member> followers =
                     cluster.members().stream().filter(one -> one != leader).toList();
             Member left = followers.get(0);
@@ -40,7 +40,7 @@ class LeaderlessWatchIT {
                 other.process().pause();
                 Poll.until(
                         "the watch to end at " + left.id(),
-                        PATIENCE,
+                        TIMEOUT,
                         () -> Optional.of(namesAt(left, client)).filter(List::isEmpty));
                 // The leader of before stays away: two of three elect another.
                 other.process().resume();
@@ -75,7 +75,7 @@ class LeaderlessWatchIT {
 
     /** The value that is delivered next, alone in its revision. */
     private static String next(WatchStream watch) throws InterruptedException {
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() < endNanos) {
             Optional<WatchItem> item = watch.poll(Duration.ofSeconds(1));
             if (item.isPresent() && item.get() instanceof WatchItem.Changes changes) {
@@ -83,7 +83,7 @@ class LeaderlessWatchIT {
                 return changes.events().get(0).keyValue().valueText();
             }
         }
-        throw new AssertionError("nothing was delivered within " + PATIENCE.toSeconds() + " s");
+        throw new AssertionError("nothing was delivered within " + TIMEOUT.toSeconds() + " s");
     }
 
     private static void resume(Member member) {

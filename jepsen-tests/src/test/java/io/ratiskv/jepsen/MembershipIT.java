@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests membership changes with real processes. Members n1 to n3 form the cluster, and the others wait to be added. */
 class MembershipIT {
-    private static final Duration LONG = PATIENCE.multipliedBy(2);
+    private static final Duration LONG = TIMEOUT.multipliedBy(2);
 
     @Test
     void three_members_become_five_and_three_again_while_everybody_writes() {
@@ -42,7 +42,7 @@ class MembershipIT {
             assertThat(admin.admin().change(adding(cluster.member("n5")))).isFalse();
             assertThat(names(admin)).containsExactlyInAnyOrder("n1", "n2", "n3", "n4", "n5");
 
-            Member leader = cluster.awaitLeader(PATIENCE);
+            Member leader = cluster.awaitLeader(TIMEOUT);
             Member other = cluster.members().stream()
                     .filter(m -> m != leader && !m.id().equals("n5"))
                     .findFirst()
@@ -55,10 +55,10 @@ class MembershipIT {
                         .isFalse();
             }
             assertThat(names(admin)).hasSize(3).doesNotContain(leader.id(), other.id());
-            assertThat(leader.process().awaitExit(PATIENCE)).isEqualTo(OptionalInt.of(0));
+            assertThat(leader.process().awaitExit(TIMEOUT)).isEqualTo(OptionalInt.of(0));
 
             int before = ledger.acknowledged();
-            await("the three that are left to go on").atMost(PATIENCE).until(() -> ledger.acknowledged() > before + 50);
+            await("the three that are left to go on").atMost(TIMEOUT).until(() -> ledger.acknowledged() > before + 50);
             ledger.stop();
             assertThat(ledger.verify(admin)).as(ledger.summary()).isEmpty();
         }
@@ -71,7 +71,7 @@ class MembershipIT {
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);
             client.put("first", "1");
-            Member leader = cluster.awaitLeader(PATIENCE);
+            Member leader = cluster.awaitLeader(TIMEOUT);
             List<Member> followers =
                     cluster.members().stream().filter(m -> m != leader).toList();
             Member behind = followers.get(0);
@@ -104,7 +104,7 @@ class MembershipIT {
                 Scenario scenario = new Scenario()) {
             cluster.member("n3").start();
             await("n3 to have an identity")
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() ->
                             Files.exists(cluster.member("n3").dataDirectory().resolve("member.properties")));
             cluster.member("n1").start();
@@ -130,7 +130,7 @@ class MembershipIT {
             client.put("kept", "yes");
             Member elsewhere = cluster.member("n4");
             Member moving = cluster.members().stream()
-                    .filter(m -> m != elsewhere && m != cluster.awaitLeader(PATIENCE))
+                    .filter(m -> m != elsewhere && m != cluster.awaitLeader(TIMEOUT))
                     .findFirst()
                     .orElseThrow();
             // The process at n4's place is started anew under the other's name.
@@ -151,7 +151,7 @@ class MembershipIT {
 
             assertThat(client.admin().change(MembershipChange.remove(moving.id())))
                     .isTrue();
-            assertThat(elsewhere.process().awaitExit(PATIENCE)).isEqualTo(OptionalInt.of(0));
+            assertThat(elsewhere.process().awaitExit(TIMEOUT)).isEqualTo(OptionalInt.of(0));
             elsewhere.start();
             MembershipChange again = MembershipChange.add(moving.id(), elsewhere.raftEndpoint(), elsewhere.endpoint());
             await("the removed one to answer")
@@ -169,7 +169,7 @@ class MembershipIT {
         try (LocalCluster cluster = cluster("refused-changes", 3);
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);
-            Member leader = cluster.awaitLeader(PATIENCE);
+            Member leader = cluster.awaitLeader(TIMEOUT);
             Member dead = cluster.follower();
 
             refused(

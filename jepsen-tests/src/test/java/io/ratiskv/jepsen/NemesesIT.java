@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -69,7 +69,7 @@ class NemesesIT {
             awaitMore(ledger);
             ledger.stop();
             assertThat(ledger.verify(clients.get(0))).as(ledger.summary()).isEmpty();
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitSameState(TIMEOUT);
         }
     }
 
@@ -92,7 +92,7 @@ class NemesesIT {
             nemeses.heal();
             ledger.stop();
             assertThat(ledger.verify(clients.get(0))).as(ledger.summary()).isEmpty();
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitSameState(TIMEOUT);
         }
     }
 
@@ -105,12 +105,12 @@ class NemesesIT {
             nemesis.end();
         }
         assertThat(nemesis.evidence()).as(nemesis.name() + ": " + what).isPresent();
-        cluster.awaitServing(PATIENCE);
+        cluster.awaitServing(TIMEOUT);
         awaitMore(ledger);
     }
 
     private static void awaitMore(LedgerWorkload ledger) {
         int now = ledger.acknowledged();
-        await().atMost(PATIENCE).until(() -> ledger.acknowledged() > now + 20);
+        await().atMost(TIMEOUT).until(() -> ledger.acknowledged() > now + 20);
     }
 }

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -91,13 +91,13 @@ class PausedLeaderIT {
 
     private static Reads pauseAndRead(LocalCluster cluster, KvClient client, int round) throws IOException {
         client.put("x", "old " + round);
-        Member old = cluster.awaitLeader(PATIENCE);
+        Member old = cluster.awaitLeader(TIMEOUT);
         Reads reads = new Reads(0, 0, 0);
         try (WireConnection connection = old.connect(ANSWER_TIMEOUT)) {
             // One read that the leader has confirmed: what Ratis' own read then takes for a promise for ever.
             assertThat(connection.get("x", Consistency.LINEARIZABLE).hasRange()).isTrue();
             old.process().pause();
-            Member next = cluster.awaitLeaderOtherThan(old, PATIENCE);
+            Member next = cluster.awaitLeaderOtherThan(old, TIMEOUT);
             assertThat(next).isNotSameAs(old);
             client.put("x", "new " + round);
             for (int i = 0; i < READS_WAITING; i++) {
@@ -117,7 +117,7 @@ class PausedLeaderIT {
         }
         Poll.until(
                 old.id() + " to know that it was deposed",
-                PATIENCE,
+                TIMEOUT,
                 () -> old.status().filter(status -> status.getRole() != StatusResponse.Role.LEADER));
         return reads;
     }

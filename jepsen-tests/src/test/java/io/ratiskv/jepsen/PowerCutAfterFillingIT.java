@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -72,15 +72,15 @@ class PowerCutAfterFillingIT {
 
         filled.start();
         third.start();
-        cluster.awaitServing(PATIENCE);
+        cluster.awaitServing(TIMEOUT);
         for (int i = 1; i <= cuts; i++) {
             assertThat(client.get("acknowledged/" + i))
                     .as("write %d, after %d cuts, the last one after %s was filled %s", i, cuts, filled.id(), filling)
                     .isPresent();
         }
         lost.start();
-        cluster.awaitServing(PATIENCE);
-        cluster.awaitSameState(PATIENCE);
+        cluster.awaitServing(TIMEOUT);
+        cluster.awaitSameState(TIMEOUT);
     }
 
     private static void fill(LocalCluster cluster, KvClient client, Member member, Filling filling) throws IOException {
@@ -96,21 +96,21 @@ class PowerCutAfterFillingIT {
                 }
                 for (Member other : cluster.members()) {
                     if (other != member) {
-                        other.takeSnapshot(PATIENCE);
+                        other.takeSnapshot(TIMEOUT);
                     }
                 }
             }
             case WIPED_AND_TAKEN_IN_AGAIN -> member.killAndWipe();
         }
         member.start();
-        cluster.awaitServing(member, PATIENCE);
-        cluster.awaitSameState(PATIENCE);
+        cluster.awaitServing(member, TIMEOUT);
+        cluster.awaitSameState(TIMEOUT);
     }
 
     /** As long as a member is replaced, the lost one counts as well, and nothing is acknowledged without all others. */
     private static void awaitGroupOfThree(LocalCluster cluster) {
         await("a group of three")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> cluster.leader()
                         .flatMap(Member::status)
                         .filter(status -> status.getMembersCount() == 3)

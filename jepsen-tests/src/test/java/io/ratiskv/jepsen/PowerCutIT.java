@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -31,18 +31,18 @@ class PowerCutIT {
             disk.failSyncs(DiskFault.EIO, DiskFault.ALWAYS);
             assertThatThrownBy(() -> client.withDeadline(Duration.ofSeconds(2)).put("unsynced", "1"))
                     .isInstanceOf(KvException.class);
-            assertThat(member.process().awaitExit(PATIENCE)).isPresent();
+            assertThat(member.process().awaitExit(TIMEOUT)).isPresent();
             disk.heal();
 
             member.start();
-            cluster.awaitServing(PATIENCE);
+            cluster.awaitServing(TIMEOUT);
             boolean thereAfterTheNextStart = client.get("unsynced").isPresent();
             client.put("acknowledged", "1");
             member.kill();
             assertThat(disk.cutPower()).as("writes taken back").isPositive();
 
             member.start();
-            cluster.awaitServing(PATIENCE);
+            cluster.awaitServing(TIMEOUT);
             assertThat(client.get("synced")).isPresent();
             assertThat(client.get("acknowledged")).isPresent();
             assertThat(client.get("unsynced").isPresent()).isEqualTo(thereAfterTheNextStart);

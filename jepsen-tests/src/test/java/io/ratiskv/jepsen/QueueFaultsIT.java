@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.Consume;
@@ -59,7 +59,7 @@ class QueueFaultsIT {
                 });
             }
             Poll.until(
-                    "all messages are done", PATIENCE, () -> queues.find("jobs").filter(jobs -> jobs.messages() == 0));
+                    "all messages are done", TIMEOUT, () -> queues.find("jobs").filter(jobs -> jobs.messages() == 0));
             cluster.setFaults(ProxyFaults.NONE);
 
             assertThat(sender.range(Range.prefix("effect/")).entries())
@@ -84,9 +84,9 @@ class QueueFaultsIT {
 
     private static void breakSomething(LocalCluster cluster, int message) {
         if (message == LEADER_DIES_AT) {
-            Member leader = cluster.awaitLeader(PATIENCE);
+            Member leader = cluster.awaitLeader(TIMEOUT);
             leader.kill();
-            cluster.awaitLeaderOtherThan(leader, PATIENCE);
+            cluster.awaitLeaderOtherThan(leader, TIMEOUT);
             leader.start();
         } else if (message % CONNECTIONS_BREAK_EVERY == 0) {
             cutAll(cluster);

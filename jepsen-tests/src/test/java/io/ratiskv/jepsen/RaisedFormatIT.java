@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.KvClient;
@@ -38,7 +38,7 @@ class RaisedFormatIT {
             for (Member member : cluster.members()) {
                 startAs(member, ServerCommand.PREVIOUS_MAIN);
             }
-            cluster.awaitServing(PATIENCE);
+            cluster.awaitServing(TIMEOUT);
             KvClient client = scenario.client(cluster);
             Map<Long, String> past = new TreeMap<>();
             write(client, "first", past);
@@ -63,11 +63,11 @@ class RaisedFormatIT {
             assertThat(client.leases().list()).extracting(LeaseInfo::id).containsExactly(7L);
 
             Member lost = cluster.follower();
-            cluster.awaitLeader(PATIENCE).takeSnapshot(PATIENCE);
+            cluster.awaitLeader(TIMEOUT).takeSnapshot(TIMEOUT);
             lost.killAndWipe();
             lost.start();
-            cluster.awaitServing(lost, PATIENCE);
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitServing(lost, TIMEOUT);
+            cluster.awaitSameState(TIMEOUT);
             past.forEach((revision, value) -> assertThat(valueAt(client, revision))
                     .as("as of revision %d", revision)
                     .isEqualTo(value));
@@ -89,7 +89,7 @@ class RaisedFormatIT {
     private static void awaitRaised(LocalCluster cluster, Member member, KvClient client) {
         ServerCommand present = member.command();
         AtomicInteger writes = new AtomicInteger(WRITES);
-        Poll.until("the version before to refuse the store", PATIENCE, () -> {
+        Poll.until("the version before to refuse the store", TIMEOUT, () -> {
             // More each time: a new leader writes the old format until it has asked what the members read.
             for (int left = writes.getAndUpdate(count -> 2 * count); left > 0; left--) {
                 client.put("raise", "");
@@ -98,13 +98,13 @@ class RaisedFormatIT {
             startAs(member, ServerCommand.PREVIOUS_MAIN);
             int exit = Poll.until(
                     "the version before to serve or to end",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> member.process().isAlive()
                             ? member.status().map(serves -> 0)
-                            : Optional.of(member.process().awaitExit(PATIENCE).orElseThrow()));
+                            : Optional.of(member.process().awaitExit(TIMEOUT).orElseThrow()));
             stop(member);
             member.startNextAs(present).start();
-            cluster.awaitServing(member, PATIENCE);
+            cluster.awaitServing(member, TIMEOUT);
             return exit == EXIT_OTHER_FORMAT ? Optional.of(exit) : Optional.empty();
         });
         assertThat(member.process().log()).contains("has format 5, but this build reads formats 2 to 4 only");
@@ -128,13 +128,13 @@ class RaisedFormatIT {
     private static void restartAll(LocalCluster cluster) {
         cluster.members().parallelStream().forEach(RaisedFormatIT::stop);
         cluster.members().forEach(member -> startAs(member, ServerCommand.SERVER_MAIN));
-        cluster.awaitServing(PATIENCE);
+        cluster.awaitServing(TIMEOUT);
     }
 
     private static void restartAs(LocalCluster cluster, Member member, String mainClass) {
         stop(member);
         startAs(member, mainClass);
-        cluster.awaitServing(member, PATIENCE);
+        cluster.awaitServing(member, TIMEOUT);
     }
 
     private static void startAs(Member member, String mainClass) {
@@ -144,7 +144,7 @@ class RaisedFormatIT {
     private static void stop(Member member) {
         if (member.process().isAlive()) {
             member.process().terminate();
-            assertThat(member.process().awaitExit(PATIENCE)).isPresent();
+            assertThat(member.process().awaitExit(TIMEOUT)).isPresent();
         }
     }
 }

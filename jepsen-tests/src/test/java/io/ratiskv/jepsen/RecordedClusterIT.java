@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.client.KvClient;
@@ -57,7 +57,7 @@ class RecordedClusterIT {
             Conversation.record(cluster, directory);
             for (Member member : cluster.members()) {
                 member.process().terminate();
-                assertThat(member.process().awaitExit(PATIENCE)).isPresent();
+                assertThat(member.process().awaitExit(TIMEOUT)).isPresent();
             }
             RecordedDisks.pack(data, directory);
         }
@@ -83,7 +83,7 @@ class RecordedClusterIT {
                 KvClient client = KvClient.builder()
                         .endpoints(List.of(cluster.endpoints().split(",")))
                         .build()) {
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitSameState(TIMEOUT);
             for (Conversation.Line line : Conversation.read(release)) {
                 assertThat(Conversation.plain(answer(cluster, line.request())))
                         .as(line.name())
@@ -96,14 +96,14 @@ class RecordedClusterIT {
             lost.killAndWipe();
             lost.start();
             cluster.awaitServing(lost, TURN);
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitSameState(TIMEOUT);
         }
     }
 
     /** From whoever leads; asked again if nobody does just now. */
     private static Response answer(LocalCluster cluster, Request request) {
         return Poll.until("an answer of a leader", TURN, () -> {
-            try (WireConnection connection = cluster.awaitLeader(TURN).connect(PATIENCE)) {
+            try (WireConnection connection = cluster.awaitLeader(TURN).connect(TIMEOUT)) {
                 return Optional.of(connection.call(request.toBuilder()))
                         .filter(answer -> answer.getError().getCodeValue() >= REJECTED
                                 || answer.getError().getCodeValue() == 0);
@@ -116,12 +116,12 @@ class RecordedClusterIT {
     private static int events(KvClient client) throws InterruptedException {
         int events = 0;
         try (WatchStream stream = client.watch(Watch.prefix("history/").from(Conversation.FIRST_KEPT + 1))) {
-            Optional<WatchItem> item = stream.poll(PATIENCE);
+            Optional<WatchItem> item = stream.poll(TIMEOUT);
             while (events < Conversation.EVENTS && item.isPresent()) {
                 if (item.get() instanceof WatchItem.Changes changes) {
                     events += changes.events().size();
                 }
-                item = events < Conversation.EVENTS ? stream.poll(PATIENCE) : Optional.empty();
+                item = events < Conversation.EVENTS ? stream.poll(TIMEOUT) : Optional.empty();
             }
         }
         return events;

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -27,7 +27,7 @@ class RejectedConnectionsIT {
                         LocalCluster.start(Scenario.spec("rejected-connections").hosts());
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);
-            Member leader = cluster.awaitLeader(PATIENCE);
+            Member leader = cluster.awaitLeader(TIMEOUT);
             List<Member> followers =
                     cluster.members().stream().filter(one -> one != leader).toList();
             Member victim = followers.get(0);

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Takes backups of real members and restores clusters from them. */
 class RestoreIT {
-    private static final Duration LONG = PATIENCE.multipliedBy(2);
+    private static final Duration LONG = TIMEOUT.multipliedBy(2);
 
     @TempDir
     Path directory;
@@ -64,7 +64,7 @@ class RestoreIT {
                     acknowledged.incrementAndGet();
                 }
             });
-            await().atMost(PATIENCE).until(() -> acknowledged.get() > 50);
+            await().atMost(TIMEOUT).until(() -> acknowledged.get() > 50);
 
             long promised = acknowledged.get();
             Path file = save(clients.get(1), "prefix");
@@ -141,7 +141,7 @@ class RestoreIT {
             NearCache cache = NearCache.of(client, KeyRange.prefix("kept"))
                     .maxAge(Duration.ofHours(1))
                     .build();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> cache.get("kept").entry().isPresent()
                             && cache.statistics().entries() > 0);
 
@@ -155,7 +155,7 @@ class RestoreIT {
                     return e;
                 }
             });
-            await("the write to be applied").atMost(PATIENCE).until(() -> appliedUnseen(old));
+            await("the write to be applied").atMost(TIMEOUT).until(() -> appliedUnseen(old));
             old.members().forEach(Member::kill);
             old.setFaults(ProxyFaults.NONE);
             old.close();
@@ -235,7 +235,7 @@ class RestoreIT {
                     64,
                     Load.UNLIMITED,
                     n -> client.async().put(Put.of(Load.key("load/", n % 10_000), Load.value(n, valueBytes))))) {
-                await().atMost(PATIENCE).until(() -> load.succeeded() > 640);
+                await().atMost(TIMEOUT).until(() -> load.succeeded() > 640);
                 file = timed("backup", () -> save(scenario.client(old), "large"));
                 System.out.println("puts during the backup: " + load.stop().requireNoFailure());
             }
@@ -245,7 +245,7 @@ class RestoreIT {
             NearCache cache = NearCache.of(client, KeyRange.prefix("load/"))
                     .maxAge(Duration.ofHours(1))
                     .build();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> cache.get(Load.key("load/", 0)).entry().isPresent()
                             && cache.statistics().entries() > 0);
             old.close();
@@ -328,7 +328,7 @@ class RestoreIT {
 
     /** Asked past the proxies. */
     private static boolean appliedUnseen(LocalCluster cluster) throws IOException {
-        try (WireConnection connection = cluster.awaitLeader(PATIENCE).connect(PATIENCE)) {
+        try (WireConnection connection = cluster.awaitLeader(TIMEOUT).connect(TIMEOUT)) {
             return connection
                             .get("counted", Consistency.LINEARIZABLE)
                             .getRange()

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -41,13 +41,13 @@ class ReturningMemberIT {
     @Test
     void a_leader_that_lost_its_disk_is_taken_in_again_by_itself_as_another_incarnation() {
         client.put("kept", "yes");
-        Member leader = cluster.awaitLeader(PATIENCE);
+        Member leader = cluster.awaitLeader(TIMEOUT);
         Map<String, String> before = MembershipIT.incarnations(leader);
 
         leader.killAndWipe();
         leader.start();
-        cluster.awaitServing(leader, PATIENCE);
-        cluster.awaitSameState(PATIENCE);
+        cluster.awaitServing(leader, TIMEOUT);
+        cluster.awaitSameState(TIMEOUT);
 
         Map<String, String> after = MembershipIT.incarnations(leader);
         assertThat(after.get(leader.id())).isNotEqualTo(before.get(leader.id()));
@@ -65,29 +65,29 @@ class ReturningMemberIT {
         Path copy = member.dataDirectory().resolveSibling("copy");
         Directories.copy(member.dataDirectory(), copy);
         member.start();
-        cluster.awaitServing(member, PATIENCE);
+        cluster.awaitServing(member, TIMEOUT);
         client.put("after", "2");
-        cluster.awaitSameState(PATIENCE);
+        cluster.awaitSameState(TIMEOUT);
 
         member.killAndWipe();
         Directories.copy(copy, member.dataDirectory());
         member.start();
-        cluster.awaitServing(member, PATIENCE);
+        cluster.awaitServing(member, TIMEOUT);
 
         assertThat(member.process().log()).contains("is older than what this member has promised");
         await("a new incarnation of " + member.id())
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> !MembershipIT.incarnations(member).get(member.id()).equals(before.get(member.id())));
-        cluster.awaitSameState(PATIENCE);
+        cluster.awaitSameState(TIMEOUT);
     }
 
     @Test
     void a_member_that_was_removed_while_it_was_down_is_added_again_with_the_log_that_it_has() {
         client.put("before", "the snapshot");
         Member away = cluster.follower();
-        client.admin().snapshot(cluster.awaitLeader(PATIENCE).endpoint());
+        client.admin().snapshot(cluster.awaitLeader(TIMEOUT).endpoint());
         client.put("behind", "the snapshot");
-        cluster.awaitSameState(PATIENCE);
+        cluster.awaitSameState(TIMEOUT);
         String incarnation = MembershipIT.incarnations(away).get(away.id());
         away.kill();
         // Without its store it does not know how much of its log was committed.
@@ -96,12 +96,12 @@ class ReturningMemberIT {
         away.start();
 
         await("the removed one to answer")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> client.admin().change(MembershipIT.adding(away)));
 
-        cluster.awaitServing(away, PATIENCE);
-        cluster.awaitSameState(PATIENCE);
+        cluster.awaitServing(away, TIMEOUT);
+        cluster.awaitSameState(TIMEOUT);
         assertThat(MembershipIT.incarnations(away)).containsEntry(away.id(), incarnation);
     }
 
@@ -115,9 +115,9 @@ class ReturningMemberIT {
         member.kill();
         Directories.move(member.dataDirectory(), oldDisk);
         member.start();
-        cluster.awaitServing(member, PATIENCE);
+        cluster.awaitServing(member, TIMEOUT);
         client.put("idle", "after");
-        cluster.awaitSameState(PATIENCE);
+        cluster.awaitSameState(TIMEOUT);
 
         cluster.members().forEach(Member::kill);
         Directories.delete(member.dataDirectory());
@@ -125,10 +125,10 @@ class ReturningMemberIT {
         cluster.members().forEach(Member::start);
 
         // The outdated incarnation exits when it learns that it was replaced. A supervisor would restart it.
-        assertThat(member.process().awaitExit(PATIENCE)).isPresent();
+        assertThat(member.process().awaitExit(TIMEOUT)).isPresent();
         member.start();
-        cluster.awaitServing(PATIENCE);
-        cluster.awaitSameState(PATIENCE);
+        cluster.awaitServing(TIMEOUT);
+        cluster.awaitSameState(TIMEOUT);
         assertThat(client.get("idle").orElseThrow().valueText()).isEqualTo("after");
     }
 }

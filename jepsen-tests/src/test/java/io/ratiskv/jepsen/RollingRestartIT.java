@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
@@ -42,7 +42,7 @@ class RollingRestartIT {
                 }
             }
             traffic.stopAndVerify();
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitSameState(TIMEOUT);
         }
     }
 }

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.jepsen.checker.RegisterZones;
 import io.ratiskv.jepsen.checker.RevisionOrder;
+import io.ratiskv.jepsen.cluster.ClusterObserver;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.Distribution;
 import io.ratiskv.jepsen.cluster.LocalCluster;
-import io.ratiskv.jepsen.cluster.Lookout;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.history.Completion;
@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 /** Shared test support: small members, clients that close with the test, restarts and checks of histories. */
 final class Scenario implements AutoCloseable {
     /** Virtual disks were seen to hold every sync for a minute; nobody waits longer than it takes. */
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** The limit that docs/operations.md states. */
     private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(30);
@@ -81,11 +81,11 @@ final class Scenario implements AutoCloseable {
         Meter meter = new Meter(100, 60_000);
         RegisterWorkload registers = RegisterWorkload.start(writers, 4, 8, 1, meter);
         LedgerWorkload ledger = LedgerWorkload.start("ledger/", writers, 2);
-        try (Lookout lookout = Lookout.over(members)) {
+        try (ClusterObserver observer = ClusterObserver.over(members)) {
             awaitProgress(meter);
             steps.run();
             awaitProgress(meter);
-            assertThat(lookout.verdict().violations()).isEmpty();
+            assertThat(observer.verdict().violations()).isEmpty();
         } finally {
             meter.stop();
             ledger.stop();
@@ -96,7 +96,7 @@ final class Scenario implements AutoCloseable {
 
     private static void awaitProgress(Meter meter) {
         long target = meter.counts().ok() + 150;
-        await("requests to succeed").atMost(PATIENCE).until(() -> meter.counts().ok() > target);
+        await("requests to succeed").atMost(TIMEOUT).until(() -> meter.counts().ok() > target);
     }
 
     /** Restarts a member with this command as an operator does, and requires a timely, clean shutdown. */
@@ -112,7 +112,7 @@ final class Scenario implements AutoCloseable {
                 .isPresent();
         assertThat(exit.getAsInt()).as("the exit code of %s", member.id()).isIn(exitCodes);
         member.startNextAs(next).start();
-        cluster.awaitServing(member, PATIENCE);
+        cluster.awaitServing(member, TIMEOUT);
     }
 
     /** Returns the client's default deadline, or {@code -Dclient.deadline-ms} on a machine that is too slow for it. */

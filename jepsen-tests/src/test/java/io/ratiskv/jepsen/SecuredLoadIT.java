@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 /** Opens a very large number of connections to secured members. */
 @Tag("soak")
 class SecuredLoadIT {
-    private static final int STRANGERS = Integer.getInteger("strangers", 20_000);
+    private static final int UNAUTHENTICATED = Integer.getInteger("strangers", 20_000);
     private static final int RETURNING = Integer.getInteger("clients", 10_000);
     /** Strangers come at an even pace within this time. It is what a member gives each, so all would be there at once. */
     private static final Duration COMING = Duration.ofSeconds(Integer.getInteger("strangers.seconds", 10));
@@ -57,7 +57,7 @@ class SecuredLoadIT {
 
     private static final int FIRST_PORT = 10_000;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final byte TLS_HANDSHAKE = 0x16;
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -90,15 +90,15 @@ class SecuredLoadIT {
                 long before = p99Nanos(client, quietEnded);
                 usual.get();
                 InetAddress machine = InetAddress.getByName("127.9.9." + round);
-                Future<Void> strangers = threads.submit(() -> open(cluster.members(), machine));
-                Future<Waits> others = threads.submit(() -> comeUntil(strangers::isDone, cluster, probes));
-                long during = p99Nanos(client, strangers::isDone);
-                strangers.get();
+                Future<Void> unauthenticated = threads.submit(() -> open(cluster.members(), machine));
+                Future<Waits> others = threads.submit(() -> comeUntil(unauthenticated::isDone, cluster, probes));
+                long during = p99Nanos(client, unauthenticated::isDone);
+                unauthenticated.get();
                 Waits slowest = others.get();
                 System.out.printf(
                         "%,d silent connections, round %d: p99 of gets and puts %.1f ms before, %.1f ms meanwhile; the slowest"
                                 + " new client was served after %.1f s, the slowest probe answered after %.2f s%n",
-                        STRANGERS,
+                        UNAUTHENTICATED,
                         round,
                         before / 1e6,
                         during / 1e6,
@@ -149,7 +149,7 @@ class SecuredLoadIT {
             Path user = Identity.userIn(cluster.directory().resolve("certificates"));
             try (ReturningClients clients = new ReturningClients(address(leader), user, RETURNING, read)) {
                 long begun = System.nanoTime();
-                await().atMost(PATIENCE).until(() -> clients.served() == RETURNING);
+                await().atMost(TIMEOUT).until(() -> clients.served() == RETURNING);
                 double first = secondsSince(begun);
                 clients.know(
                         cluster.members().stream().map(SecuredLoadIT::address).toList());
@@ -157,7 +157,7 @@ class SecuredLoadIT {
                 leader.kill();
                 long killed = System.nanoTime();
                 await().until(() -> clients.served() < RETURNING / 2);
-                await().atMost(PATIENCE).until(() -> clients.served() == RETURNING);
+                await().atMost(TIMEOUT).until(() -> clients.served() == RETURNING);
                 System.out.printf(
                         "%,d clients were served by a leader after %.1f s; after its death all were served again by two"
                                 + " others after %.1f s%n",
@@ -184,8 +184,8 @@ class SecuredLoadIT {
         Deque<Socket> silent = new ArrayDeque<>();
         long begun = System.nanoTime();
         try {
-            for (int i = 0; i < STRANGERS; i++) {
-                TimeUnit.NANOSECONDS.sleep(begun + COMING.toNanos() * i / STRANGERS - System.nanoTime());
+            for (int i = 0; i < UNAUTHENTICATED; i++) {
+                TimeUnit.NANOSECONDS.sleep(begun + COMING.toNanos() * i / UNAUTHENTICATED - System.nanoTime());
                 Member to = members.get(i % members.size());
                 silent.add(connect(new InetSocketAddress(machine, FIRST_PORT + i), address(to)));
                 silent.getLast().getOutputStream().write(beginnings[i / members.size() % beginnings.length]);

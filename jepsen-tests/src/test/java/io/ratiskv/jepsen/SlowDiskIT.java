@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -22,9 +22,9 @@ class SlowDiskIT {
                 Scenario scenario = new Scenario()) {
             List<KvClient> clients = scenario.clients(cluster, 2);
             LedgerWorkload ledger = LedgerWorkload.start("ledger/", clients, 4);
-            Member slow = cluster.awaitLeader(PATIENCE);
+            Member slow = cluster.awaitLeader(TIMEOUT);
             slow.disk().orElseThrow().slowSyncs(Duration.ofMillis(100));
-            cluster.awaitLeaderOtherThan(slow, PATIENCE);
+            cluster.awaitLeaderOtherThan(slow, TIMEOUT);
             ledger.stop();
             assertThat(ledger.verify(clients.get(0))).as(ledger.summary()).isEmpty();
         }

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cluster runs out of space and recovers through client deletes alone. */
 class SpaceIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration REFUSED_FOR = Duration.ofSeconds(4);
     private static final int VALUE_BYTES = 32 * 1024;
     private static final int WRITERS = 4;
@@ -85,17 +85,17 @@ class SpaceIT {
             spec.dataDirectory("n3", disk.path().resolve("data"));
             try (LocalCluster cluster = LocalCluster.start(spec);
                     KvClient client = patient(cluster)) {
-                Member leader = cluster.awaitLeader(PATIENCE);
+                Member leader = cluster.awaitLeader(TIMEOUT);
                 if (leader.id().equals("n3")) {
                     leader.kill();
-                    cluster.awaitLeaderOtherThan(leader, PATIENCE);
+                    cluster.awaitLeaderOtherThan(leader, TIMEOUT);
                     leader.start();
-                    cluster.awaitServing(leader, PATIENCE);
+                    cluster.awaitServing(leader, TIMEOUT);
                 }
                 OptionalLong process = cluster.member("n3").process().pid();
                 client.put("before", "1");
                 Path filler = fillUpTo(disk, 20);
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .untilAsserted(() -> assertThatThrownBy(() -> client.withDeadline(Duration.ofSeconds(5))
                                         .put("refused", "1"))
                                 .isInstanceOfSatisfying(OutOfSpaceException.class, e -> {
@@ -105,15 +105,15 @@ class SpaceIT {
                 client.delete("before");
                 assertThat(cluster.member("n3").process().pid()).isEqualTo(process);
                 cluster.member("n3").kill();
-                await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+                await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
                     client.put("without it", "1");
                     return true;
                 });
                 Files.delete(filler);
                 cluster.member("n3").start();
-                cluster.awaitServing(cluster.member("n3"), PATIENCE);
+                cluster.awaitServing(cluster.member("n3"), TIMEOUT);
                 client.put("after", "1");
-                cluster.awaitSameState(PATIENCE);
+                cluster.awaitSameState(TIMEOUT);
             }
         }
     }
@@ -142,8 +142,8 @@ class SpaceIT {
             // 100 MiB went through it. Two segments, what a snapshot waits for, and what is allocated ahead.
             assertThat(largest).isBetween(4 * MIB, 40 * MIB);
             gone.start();
-            cluster.awaitServing(gone, PATIENCE);
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitServing(gone, TIMEOUT);
+            cluster.awaitSameState(TIMEOUT);
             // Ratis keeps a checksum beside each file that it received.
             assertThat(Directories.files(gone.dataDirectory().resolve("raft")))
                     .as("filled from a snapshot")
@@ -157,7 +157,7 @@ class SpaceIT {
         try (LocalCluster cluster = LocalCluster.start(spec);
                 KvClient client = patient(cluster)) {
             Set<Long> stored = fillUntilRejected(client);
-            assertThat(cluster.awaitLeader(PATIENCE).status().orElseThrow().getAlarmsCount())
+            assertThat(cluster.awaitLeader(TIMEOUT).status().orElseThrow().getAlarmsCount())
                     .isPositive();
             cluster.requireAlive();
             assertStored(client, stored);
@@ -172,7 +172,7 @@ class SpaceIT {
                     .requireNoFailure();
             deleted.forEach(stored::remove);
             await("the alarms to clear")
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> cluster.members().stream()
                             .allMatch(member -> member.status()
                                     .filter(status -> status.getAlarmsCount() == 0)
@@ -186,7 +186,7 @@ class SpaceIT {
                     .requireNoFailure();
             cluster.requireAlive();
             assertStored(client, stored);
-            cluster.awaitSameState(PATIENCE);
+            cluster.awaitSameState(TIMEOUT);
         }
     }
 
@@ -200,7 +200,7 @@ class SpaceIT {
                 n -> writer.put(Put.of(Load.key("fill/", n), Load.value(n, VALUE_BYTES)))
                         .thenRun(() -> stored.add(n)))) {
             await("writes to be rejected")
-                    .atMost(PATIENCE.multipliedBy(2))
+                    .atMost(TIMEOUT.multipliedBy(2))
                     .until(() -> fill.resultSoFar().failed(OutOfSpaceException.class) >= WRITERS);
             assertThat(requireNonNull(fill.stop().failures().get(OutOfSpaceException.class))
                             .last())
@@ -240,7 +240,7 @@ class SpaceIT {
     /** Elections on a busy machine are no matter here. */
     private static KvClient patient(LocalCluster cluster) {
         return Clients.patient(cluster.endpoints(), "space")
-                .deadline(PATIENCE)
+                .deadline(TIMEOUT)
                 .attemptTimeout(Duration.ofSeconds(5))
                 .build();
     }

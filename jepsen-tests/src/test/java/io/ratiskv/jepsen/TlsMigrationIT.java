@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -80,7 +80,7 @@ class TlsMigrationIT {
                 }
             }
         }
-        cluster.awaitSameState(PATIENCE);
+        cluster.awaitSameState(TIMEOUT);
     }
 
     private void requirePermissions(Path files, WriterProcess plaintext) {
@@ -104,7 +104,7 @@ class TlsMigrationIT {
         try (KvClient operator = KvClient.builder()
                 .endpoints(cluster.endpoints().split(","))
                 .certificates(Identity.memberIn(files))
-                .deadline(PATIENCE)
+                .deadline(TIMEOUT)
                 .build()) {
             change.accept(operator.accessControl());
         }
@@ -124,11 +124,11 @@ class TlsMigrationIT {
 
     private void awaitWrites() {
         long target = appliedIndex() + 200;
-        await("the writers to make progress").atMost(PATIENCE).until(() -> appliedIndex() > target);
+        await("the writers to make progress").atMost(TIMEOUT).until(() -> appliedIndex() > target);
     }
 
     private long appliedIndex() {
-        return Poll.until("n1 to report its status", PATIENCE, cluster.member("n1")::status)
+        return Poll.until("n1 to report its status", TIMEOUT, cluster.member("n1")::status)
                 .getAppliedIndex();
     }
 

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -70,7 +70,7 @@ class UpgradeIT {
                 newCommands.put(member, own.running(ServerCommand.NEXT_MAIN));
                 member.startNextAs(oldBuild(member)).start();
             }
-            cluster.awaitServing(PATIENCE);
+            cluster.awaitServing(TIMEOUT);
             try (KvClient operator = Clients.open(cluster.endpoints(), "operator");
                     ApplicationTraffic traffic =
                             new ApplicationTraffic(cluster, CALLS_PER_SECOND, Scenario.clientDeadline())) {
@@ -88,7 +88,7 @@ class UpgradeIT {
                 wipeAndAwaitSnapshot(cluster, first);
 
                 operator.admin().change(MembershipChange.moveLeader(first.id()));
-                cluster.awaitServing(PATIENCE);
+                cluster.awaitServing(TIMEOUT);
                 traffic.awaitPuts(PUTS_BETWEEN_STEPS);
                 assertThatThrownBy(() -> operator.admin().protect(KeyRange.prefix("rejected/")))
                         .isInstanceOf(ProtocolMismatchException.class)
@@ -101,24 +101,24 @@ class UpgradeIT {
                     traffic.awaitPuts(PUTS_BETWEEN_STEPS);
                 }
                 await("the leader to learn that all members read the new format")
-                        .atMost(PATIENCE)
+                        .atMost(TIMEOUT)
                         .ignoreException(ProtocolMismatchException.class)
                         .until(() -> operator.admin().protect(KeyRange.prefix("accepted/")));
                 traffic.awaitPuts(PUTS_BETWEEN_STEPS);
                 assertOldBuildRefusesToStart(cluster, cluster.follower());
 
                 traffic.stopAndVerify();
-                cluster.awaitSameState(PATIENCE);
+                cluster.awaitSameState(TIMEOUT);
             }
         }
     }
 
     private static void wipeAndAwaitSnapshot(LocalCluster cluster, Member member) throws IOException {
-        cluster.awaitLeader(PATIENCE).takeSnapshot(PATIENCE);
+        cluster.awaitLeader(TIMEOUT).takeSnapshot(TIMEOUT);
         member.killAndWipe();
         member.start();
-        cluster.awaitServing(member, PATIENCE);
-        assertThat(Poll.until(member.id() + " to report its status", PATIENCE, member::status)
+        cluster.awaitServing(member, TIMEOUT);
+        assertThat(Poll.until(member.id() + " to report its status", TIMEOUT, member::status)
                         .getSnapshotIndex())
                 .as("the snapshot index of %s", member.id())
                 .isPositive();
@@ -126,17 +126,17 @@ class UpgradeIT {
 
     private void assertOldBuildRefusesToStart(LocalCluster cluster, Member member) {
         member.process().terminate();
-        member.process().awaitExit(PATIENCE);
+        member.process().awaitExit(TIMEOUT);
         int logStart = member.process().log().length();
         member.startNextAs(oldBuild(member)).start();
 
-        assertThat(member.process().awaitExit(PATIENCE).orElse(0))
+        assertThat(member.process().awaitExit(TIMEOUT).orElse(0))
                 .as("the old build's exit code")
                 .isNotZero();
         assertThat(member.process().log().substring(logStart)).containsPattern("has format.*but this build reads");
 
         member.startNextAs(newBuild(member)).start();
-        cluster.awaitServing(member, PATIENCE);
+        cluster.awaitServing(member, TIMEOUT);
     }
 
     private ServerCommand oldBuild(Member member) {

@@ -1,6 +1,6 @@
 package io.ratiskv.jepsen;
 
-import static io.ratiskv.jepsen.Scenario.PATIENCE;
+import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -65,7 +65,7 @@ class WatchResourcesIT {
                             .setRangeEnd(ByteString.copyFromUtf8("watched0")))
                     .build());
             for (int i = 0; i < STALLED_WATCHERS; i++) {
-                stalled.add(member.connect(PATIENCE));
+                stalled.add(member.connect(TIMEOUT));
                 stalled.get(i).sendRaw(watch);
             }
             awaitWatches(member, WATCHES + STALLED_WATCHERS);
@@ -152,7 +152,7 @@ class WatchResourcesIT {
     }
 
     private static void awaitWatches(Member member, int count) {
-        Poll.until(count + " watches", PATIENCE, () -> member.status().filter(status -> status.getWatches() >= count));
+        Poll.until(count + " watches", TIMEOUT, () -> member.status().filter(status -> status.getWatches() >= count));
     }
 
     private void writePhase(KvClient writer, long phase, String description) {
@@ -171,6 +171,6 @@ class WatchResourcesIT {
     }
 
     private void awaitEvents(long count) {
-        watchers.forEach(watcher -> watcher.awaitCount(count, PATIENCE));
+        watchers.forEach(watcher -> watcher.awaitCount(count, TIMEOUT));
     }
 }

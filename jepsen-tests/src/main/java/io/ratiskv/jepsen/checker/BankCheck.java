@@ -32,7 +32,7 @@ public final class BankCheck {
         List<Violation> violations = new ArrayList<>();
         for (Call<BankRequest, Map<String, Long>> call : calls) {
             if (isRead(call) && violations.size() < MOST_REPORTED) {
-                Map<String, Long> balances = Answers.of(call);
+                Map<String, Long> balances = Responses.of(call);
                 long sum = balances.values().stream().mapToLong(Long::longValue).sum();
                 if (sum != total) {
                     violations.add(new Violation("wrong total: " + sum + " instead of " + total, List.of(call)));

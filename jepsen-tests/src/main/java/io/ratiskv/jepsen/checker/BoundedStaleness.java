@@ -1,8 +1,8 @@
 package io.ratiskv.jepsen.checker;
 
 import io.ratiskv.jepsen.history.Call;
-import io.ratiskv.jepsen.history.RevisionAnswer;
 import io.ratiskv.jepsen.history.RevisionRequest;
+import io.ratiskv.jepsen.history.RevisionResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +18,7 @@ public final class BoundedStaleness {
     private BoundedStaleness() {}
 
     /** The same with counts; {@code UNKNOWN} if no read was bounded. */
-    public static Verdict verdict(List<Call<RevisionRequest, RevisionAnswer>> calls, Duration slack) {
+    public static Verdict verdict(List<Call<RevisionRequest, RevisionResponse>> calls, Duration slack) {
         long bounded = calls.stream().filter(c -> maxAge(c) != null).count();
         String summary = bounded + " bounded reads";
         return bounded == 0
@@ -31,24 +31,24 @@ public final class BoundedStaleness {
      *
      * @param slack added to each bound, for clocks that do not run alike; zero if they do
      */
-    public static List<Violation> check(List<Call<RevisionRequest, RevisionAnswer>> calls, Duration slack) {
+    public static List<Violation> check(List<Call<RevisionRequest, RevisionResponse>> calls, Duration slack) {
         List<Violation> violations = new ArrayList<>();
-        List<Call<RevisionRequest, RevisionAnswer>> answered =
+        List<Call<RevisionRequest, RevisionResponse>> answered =
                 new ArrayList<>(calls.stream().filter(Call::ok).toList());
         answered.sort(Comparator.comparingInt(Call::endedAt));
         // The newest of all that had ended by then.
-        List<Call<RevisionRequest, RevisionAnswer>> newest = new ArrayList<>();
-        for (Call<RevisionRequest, RevisionAnswer> call : answered) {
-            Call<RevisionRequest, RevisionAnswer> best = newest.isEmpty() ? call : newest.get(newest.size() - 1);
-            newest.add(Answers.of(call).revision() > Answers.of(best).revision() ? call : best);
+        List<Call<RevisionRequest, RevisionResponse>> newest = new ArrayList<>();
+        for (Call<RevisionRequest, RevisionResponse> call : answered) {
+            Call<RevisionRequest, RevisionResponse> best = newest.isEmpty() ? call : newest.get(newest.size() - 1);
+            newest.add(Responses.of(call).revision() > Responses.of(best).revision() ? call : best);
         }
-        for (Call<RevisionRequest, RevisionAnswer> call : answered) {
+        for (Call<RevisionRequest, RevisionResponse> call : answered) {
             Duration maxAge = maxAge(call);
             if (maxAge != null) {
                 int before = answeredBefore(answered, call, maxAge.plus(slack).toNanos());
                 if (before > 0
-                        && Answers.of(newest.get(before - 1)).revision()
-                                > Answers.of(call).revision()) {
+                        && Responses.of(newest.get(before - 1)).revision()
+                                > Responses.of(call).revision()) {
                     violations.add(new Violation(
                             "a read with a maximum age of " + maxAge.toMillis()
                                     + " ms missed a write that was acknowledged earlier than that",
@@ -56,24 +56,24 @@ public final class BoundedStaleness {
                 }
             }
         }
-        violations.addAll(SnapshotTruth.check(calls));
+        violations.addAll(ReadAtRevisionCheck.check(calls));
         return violations;
     }
 
-    private static @Nullable Duration maxAge(Call<RevisionRequest, RevisionAnswer> call) {
+    private static @Nullable Duration maxAge(Call<RevisionRequest, RevisionResponse> call) {
         return call.ok() && call.input() instanceof RevisionRequest.Read read ? read.maxAge() : null;
     }
 
     /** How many calls had ended so long before this one began. */
     private static int answeredBefore(
-            List<Call<RevisionRequest, RevisionAnswer>> answered,
-            Call<RevisionRequest, RevisionAnswer> read,
+            List<Call<RevisionRequest, RevisionResponse>> answered,
+            Call<RevisionRequest, RevisionResponse> read,
             long ageNanos) {
         int low = 0;
         int high = answered.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            Call<RevisionRequest, RevisionAnswer> call = answered.get(middle);
+            Call<RevisionRequest, RevisionResponse> call = answered.get(middle);
             boolean longAgo = call.endedAt() < read.invokedAt() && read.invokedNanos() - call.endedNanos() >= ageNanos;
             low = longAgo ? middle + 1 : low;
             high = longAgo ? high : middle;

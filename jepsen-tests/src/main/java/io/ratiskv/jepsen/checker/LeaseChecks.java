@@ -2,8 +2,8 @@ package io.ratiskv.jepsen.checker;
 
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.Completion;
-import io.ratiskv.jepsen.history.LeaseAnswer;
 import io.ratiskv.jepsen.history.LeaseRequest;
+import io.ratiskv.jepsen.history.LeaseResponse;
 import io.ratiskv.jepsen.history.Recorded;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Only calls in this history may write the keys. A key with a call of unknown outcome is not checked.
  */
 public final class LeaseChecks {
-    private final List<Call<LeaseRequest, LeaseAnswer>> calls;
+    private final List<Call<LeaseRequest, LeaseResponse>> calls;
     private final Duration lateMax;
     private final double clockRateMax;
-    private final AnsweredTime answered;
+    private final AvailableTime answered;
     private final Map<Long, Known> leases = new TreeMap<>();
-    private final Map<String, TreeMap<Long, Call<LeaseRequest, LeaseAnswer>>> puts = new TreeMap<>();
+    private final Map<String, TreeMap<Long, Call<LeaseRequest, LeaseResponse>>> puts = new TreeMap<>();
     private final Map<String, Set<Long>> deletedByHand = new HashMap<>();
     private final Set<String> unsure = new TreeSet<>();
     /** The store counts in whole milliseconds. */
@@ -47,8 +47,8 @@ public final class LeaseChecks {
 
     /** What is known of one lease. */
     private static final class Known {
-        private final List<Call<LeaseRequest, LeaseAnswer>> renewals = new ArrayList<>();
-        private final TreeMap<Long, Call<LeaseRequest, LeaseAnswer>> goneAt = new TreeMap<>();
+        private final List<Call<LeaseRequest, LeaseResponse>> renewals = new ArrayList<>();
+        private final TreeMap<Long, Call<LeaseRequest, LeaseResponse>> goneAt = new TreeMap<>();
         private long ttlNanos;
         private long revokedNanos = Long.MAX_VALUE;
         private boolean renewalUnknown;
@@ -56,12 +56,12 @@ public final class LeaseChecks {
         private long lastRenewalNanos;
     }
 
-    private LeaseChecks(List<Call<LeaseRequest, LeaseAnswer>> calls, Duration lateMax, double clockRateMax) {
+    private LeaseChecks(List<Call<LeaseRequest, LeaseResponse>> calls, Duration lateMax, double clockRateMax) {
         this.clockRateMax = clockRateMax;
         this.calls = calls;
         this.lateMax = lateMax;
         // The watch that reports deleted keys, and times to live, are answered by followers, too.
-        this.answered = new AnsweredTime(calls.stream()
+        this.answered = new AvailableTime(calls.stream()
                 .filter(call -> call.ok()
                         && !(call.input() instanceof LeaseRequest.Observed)
                         && !(call.input() instanceof LeaseRequest.TimeToLive))
@@ -71,11 +71,11 @@ public final class LeaseChecks {
     /**
      * Both verdicts.
      *
-     * @param lateMax a lease that is still there so long after its end stays for ever; only {@link AnsweredTime} counts
+     * @param lateMax a lease that is still there so long after its end stays for ever; only {@link AvailableTime} counts
      * @param clockRateMax how fast the clock of a leader may have run: it is what leases end by
      */
     public static List<Verdict> verdicts(
-            List<Call<LeaseRequest, LeaseAnswer>> calls, Duration lateMax, double clockRateMax) {
+            List<Call<LeaseRequest, LeaseResponse>> calls, Duration lateMax, double clockRateMax) {
         LeaseChecks checks = new LeaseChecks(calls, lateMax, clockRateMax);
         checks.collect();
         checks.observe();
@@ -95,7 +95,7 @@ public final class LeaseChecks {
      * How long after its time to live each lease was found ended: from the begin of the last keep-alive that was answered, so
      * that the time of that call counts too. Ascending, in nanoseconds.
      */
-    public static long[] lateness(List<Call<LeaseRequest, LeaseAnswer>> calls) {
+    public static long[] lateness(List<Call<LeaseRequest, LeaseResponse>> calls) {
         LeaseChecks checks = new LeaseChecks(calls, Duration.ZERO, 1);
         checks.collect();
         checks.observe();
@@ -114,19 +114,19 @@ public final class LeaseChecks {
     }
 
     private void collect() {
-        for (Call<LeaseRequest, LeaseAnswer> call : calls) {
+        for (Call<LeaseRequest, LeaseResponse> call : calls) {
             LeaseRequest asked = call.input();
-            if (asked instanceof LeaseRequest.Grant grant && call.output() instanceof LeaseAnswer.Granted granted) {
+            if (asked instanceof LeaseRequest.Grant grant && call.output() instanceof LeaseResponse.Granted granted) {
                 Known known = known(granted.id());
                 known.ttlNanos = grant.ttlMillis() * 1_000_000;
                 renewed(known, call);
             } else if (asked instanceof LeaseRequest.KeepAlive keep && call.completion() != Completion.FAIL) {
                 Known known = known(keep.id());
-                if (!(call.output() instanceof LeaseAnswer.Remaining remaining) || remaining.millis() > 0) {
+                if (!(call.output() instanceof LeaseResponse.Remaining remaining) || remaining.millis() > 0) {
                     renewed(known, call);
                 }
             } else if (asked instanceof LeaseRequest.TimeToLive ttl
-                    && call.output() instanceof LeaseAnswer.Remaining remaining
+                    && call.output() instanceof LeaseResponse.Remaining remaining
                     && remaining.millis() > 0) {
                 known(ttl.id()).renewals.add(call);
             } else if (asked instanceof LeaseRequest.Revoke revoke && call.completion() != Completion.FAIL) {
@@ -144,7 +144,7 @@ public final class LeaseChecks {
         return leases.computeIfAbsent(id, i -> new Known());
     }
 
-    private static void renewed(Known known, Call<LeaseRequest, LeaseAnswer> call) {
+    private static void renewed(Known known, Call<LeaseRequest, LeaseResponse> call) {
         long upTo = call.endedAt() == Call.NEVER ? call.invokedNanos() : call.endedNanos();
         known.lastRenewalNanos = Math.max(known.lastRenewalNanos, upTo);
         if (call.ok()) {
@@ -154,10 +154,10 @@ public final class LeaseChecks {
         }
     }
 
-    private void keyed(String key, Call<LeaseRequest, LeaseAnswer> call) {
+    private void keyed(String key, Call<LeaseRequest, LeaseResponse> call) {
         if (call.completion() == Completion.INFO) {
             unsure.add(key);
-        } else if (call.output() instanceof LeaseAnswer.At at) {
+        } else if (call.output() instanceof LeaseResponse.At at) {
             if (call.input() instanceof LeaseRequest.Put) {
                 puts.computeIfAbsent(key, k -> new TreeMap<>()).put(at.revision(), call);
             } else {
@@ -167,22 +167,22 @@ public final class LeaseChecks {
     }
 
     private void observe() {
-        for (Call<LeaseRequest, LeaseAnswer> call : calls) {
-            if (call.output() instanceof LeaseAnswer.Gone gone) {
+        for (Call<LeaseRequest, LeaseResponse> call : calls) {
+            if (call.output() instanceof LeaseResponse.Gone gone) {
                 gone(call, gone);
-            } else if (call.output() instanceof LeaseAnswer.Remaining remaining && remaining.millis() == 0) {
+            } else if (call.output() instanceof LeaseResponse.Remaining remaining && remaining.millis() == 0) {
                 long id = call.input() instanceof LeaseRequest.KeepAlive keep
                         ? keep.id()
                         : ((LeaseRequest.TimeToLive) call.input()).id();
                 ended(known(id), call, "lease " + Long.toHexString(id) + " was reported as ended");
-            } else if (call.output() instanceof LeaseAnswer.Keys keys) {
+            } else if (call.output() instanceof LeaseResponse.Keys keys) {
                 read(call, keys);
             }
         }
     }
 
-    private void gone(Call<LeaseRequest, LeaseAnswer> call, LeaseAnswer.Gone gone) {
-        Call<LeaseRequest, LeaseAnswer> put = putBefore(gone.key(), gone.revision());
+    private void gone(Call<LeaseRequest, LeaseResponse> call, LeaseResponse.Gone gone) {
+        Call<LeaseRequest, LeaseResponse> put = putBefore(gone.key(), gone.revision());
         if (put == null
                 || unsure.contains(gone.key())
                 || deletedByHand.getOrDefault(gone.key(), Set.of()).contains(gone.revision())) {
@@ -199,19 +199,19 @@ public final class LeaseChecks {
         ended(known, call, "key " + gone.key() + " of lease " + Long.toHexString(lease) + " was gone");
     }
 
-    private @Nullable Call<LeaseRequest, LeaseAnswer> putBefore(String key, long revision) {
+    private @Nullable Call<LeaseRequest, LeaseResponse> putBefore(String key, long revision) {
         var found = puts.getOrDefault(key, new TreeMap<>()).lowerEntry(revision);
         return found == null ? null : found.getValue();
     }
 
     /** Nobody may find it ended before the time to live of any answered renewal is over. */
-    private void ended(Known known, Call<LeaseRequest, LeaseAnswer> seen, String what) {
+    private void ended(Known known, Call<LeaseRequest, LeaseResponse> seen, String what) {
         if (seen.endedNanos() >= known.revokedNanos) {
             return;
         }
-        for (Call<LeaseRequest, LeaseAnswer> renewal : known.renewals) {
+        for (Call<LeaseRequest, LeaseResponse> renewal : known.renewals) {
             long valid = renewal.input() instanceof LeaseRequest.TimeToLive
-                            && renewal.output() instanceof LeaseAnswer.Remaining remaining
+                            && renewal.output() instanceof LeaseResponse.Remaining remaining
                     ? remaining.millis() * 1_000_000
                     : known.ttlNanos;
             long missing = renewal.invokedNanos() + (long) (valid / clockRateMax) - GRAIN_NANOS - seen.endedNanos();
@@ -226,14 +226,14 @@ public final class LeaseChecks {
         }
     }
 
-    private void read(Call<LeaseRequest, LeaseAnswer> call, LeaseAnswer.Keys keys) {
+    private void read(Call<LeaseRequest, LeaseResponse> call, LeaseResponse.Keys keys) {
         Set<String> there = new TreeSet<>(keys.keys());
         puts.forEach((key, all) -> {
-            Call<LeaseRequest, LeaseAnswer> put = putBefore(key, keys.revision() + 1);
+            Call<LeaseRequest, LeaseResponse> put = putBefore(key, keys.revision() + 1);
             if (put == null || unsure.contains(key)) {
                 return;
             }
-            long putAt = ((LeaseAnswer.At) java.util.Objects.requireNonNull(put.output())).revision();
+            long putAt = ((LeaseResponse.At) java.util.Objects.requireNonNull(put.output())).revision();
             boolean byHand = deletedByHand.getOrDefault(key, Set.of()).stream()
                     .anyMatch(revision -> revision > putAt && revision <= keys.revision());
             long lease = ((LeaseRequest.Put) put.input()).lease();

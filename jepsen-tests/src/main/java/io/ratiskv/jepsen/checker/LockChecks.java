@@ -2,8 +2,8 @@ package io.ratiskv.jepsen.checker;
 
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.Completion;
-import io.ratiskv.jepsen.history.LockAnswer;
 import io.ratiskv.jepsen.history.LockRequest;
+import io.ratiskv.jepsen.history.LockResponse;
 import io.ratiskv.jepsen.history.Recorded;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,30 +29,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LockChecks {
     /** A write that took effect. */
-    private record Effect(long fence, String value, long revision, Call<LockRequest, LockAnswer> call) {}
+    private record Effect(long fence, String value, long revision, Call<LockRequest, LockResponse> call) {}
 
     /** Somebody had the lock. */
     private record Hold(
             long fence,
-            Call<LockRequest, LockAnswer> acquired,
-            @Nullable Call<LockRequest, LockAnswer> released) {}
+            Call<LockRequest, LockResponse> acquired,
+            @Nullable Call<LockRequest, LockResponse> released) {}
 
-    private final List<Call<LockRequest, LockAnswer>> calls;
+    private final List<Call<LockRequest, LockResponse>> calls;
     private final Map<String, TreeMap<Long, Effect>> effects = new TreeMap<>();
     private final Map<String, List<Hold>> holds = new TreeMap<>();
     private final List<Violation> overlaps = new ArrayList<>();
     private final List<Violation> order = new ArrayList<>();
     private final List<Violation> exclusion = new ArrayList<>();
-    private final List<Call<LockRequest, LockAnswer>> reads = new ArrayList<>();
+    private final List<Call<LockRequest, LockResponse>> reads = new ArrayList<>();
     private long overlapping;
     private long refused;
 
-    private LockChecks(List<Call<LockRequest, LockAnswer>> calls) {
+    private LockChecks(List<Call<LockRequest, LockResponse>> calls) {
         this.calls = calls;
     }
 
     /** The three verdicts. */
-    public static List<Verdict> verdicts(List<Call<LockRequest, LockAnswer>> calls) {
+    public static List<Verdict> verdicts(List<Call<LockRequest, LockResponse>> calls) {
         LockChecks checks = checked(calls);
         long written = checks.effects.values().stream().mapToLong(Map::size).sum();
         long held = checks.holds.values().stream().mapToLong(List::size).sum();
@@ -75,11 +75,11 @@ public final class LockChecks {
     }
 
     /** Effects of an older fence after one of a newer. */
-    public static long overlapping(List<Call<LockRequest, LockAnswer>> calls) {
+    public static long overlapping(List<Call<LockRequest, LockResponse>> calls) {
         return checked(calls).overlapping;
     }
 
-    private static LockChecks checked(List<Call<LockRequest, LockAnswer>> calls) {
+    private static LockChecks checked(List<Call<LockRequest, LockResponse>> calls) {
         LockChecks checks = new LockChecks(calls);
         checks.collect();
         checks.effects.forEach(checks::checkEffects);
@@ -95,31 +95,31 @@ public final class LockChecks {
     }
 
     private void collect() {
-        Map<String, Call<LockRequest, LockAnswer>> writes = new HashMap<>();
-        Map<String, Map<Long, Call<LockRequest, LockAnswer>>> releases = new HashMap<>();
-        for (Call<LockRequest, LockAnswer> call : calls) {
+        Map<String, Call<LockRequest, LockResponse>> writes = new HashMap<>();
+        Map<String, Map<Long, Call<LockRequest, LockResponse>>> releases = new HashMap<>();
+        for (Call<LockRequest, LockResponse> call : calls) {
             if (call.input() instanceof LockRequest.Write write) {
                 writes.put(write.value(), call);
                 refused += call.completion() == Completion.FAIL ? 1 : 0;
-                if (call.output() instanceof LockAnswer.At at) {
+                if (call.output() instanceof LockResponse.At at) {
                     effect(write.lock(), new Effect(write.fence(), write.value(), at.revision(), call));
                 }
             } else if (call.input() instanceof LockRequest.Release release) {
                 releases.computeIfAbsent(release.lock(), l -> new HashMap<>()).put(release.fence(), call);
             }
         }
-        for (Call<LockRequest, LockAnswer> call : calls) {
+        for (Call<LockRequest, LockResponse> call : calls) {
             String lock = call.input().lock();
             if (call.input() instanceof LockRequest.Read && call.ok()) {
                 reads.add(call);
             }
-            if (call.output() instanceof LockAnswer.Effect effect) {
+            if (call.output() instanceof LockResponse.Effect effect) {
                 effect(lock, new Effect(effect.fence(), effect.value(), effect.revision(), call));
-                Call<LockRequest, LockAnswer> write = writes.get(effect.value());
+                Call<LockRequest, LockResponse> write = writes.get(effect.value());
                 if (write == null || write.completion() == Completion.FAIL) {
                     report(overlaps, "refused: an effect of a write that was rejected or never sent", write, call);
                 }
-            } else if (call.output() instanceof LockAnswer.Acquired acquired) {
+            } else if (call.output() instanceof LockResponse.Acquired acquired) {
                 holds.computeIfAbsent(lock, l -> new ArrayList<>())
                         .add(new Hold(
                                 acquired.fence(),
@@ -158,8 +158,8 @@ public final class LockChecks {
      * An effect that its holder was answered, or the watch delivered, before the read began is there, unless a newer
      * one is.
      */
-    private void checkRead(Call<LockRequest, LockAnswer> read) {
-        long found = read.output() instanceof LockAnswer.Effect effect ? effect.revision() : 0;
+    private void checkRead(Call<LockRequest, LockResponse> read) {
+        long found = read.output() instanceof LockResponse.Effect effect ? effect.revision() : 0;
         for (Effect newer : effects.getOrDefault(read.input().lock(), new TreeMap<>())
                 .tailMap(found, false)
                 .values()) {
@@ -195,12 +195,12 @@ public final class LockChecks {
     }
 
     private static boolean sure(Hold hold) {
-        Call<LockRequest, LockAnswer> released = hold.released();
+        Call<LockRequest, LockResponse> released = hold.released();
         return released != null && released.input() instanceof LockRequest.Release release && release.held();
     }
 
     private void checkExclusion(String lock, Hold hold, List<Hold> all) {
-        Call<LockRequest, LockAnswer> released = java.util.Objects.requireNonNull(hold.released());
+        Call<LockRequest, LockResponse> released = java.util.Objects.requireNonNull(hold.released());
         for (Hold other : all) {
             if (!other.equals(hold)
                     && other.acquired().endedAt() > hold.acquired().endedAt()

@@ -1,8 +1,8 @@
 package io.ratiskv.jepsen.checker;
 
 import io.ratiskv.jepsen.history.Call;
-import io.ratiskv.jepsen.history.RevisionAnswer;
 import io.ratiskv.jepsen.history.RevisionRequest;
+import io.ratiskv.jepsen.history.RevisionResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +17,7 @@ public final class MonotonicSession {
     private MonotonicSession() {}
 
     /** The same with counts; {@code UNKNOWN} if nothing was read. */
-    public static Verdict verdict(List<Call<RevisionRequest, RevisionAnswer>> calls) {
+    public static Verdict verdict(List<Call<RevisionRequest, RevisionResponse>> calls) {
         long reads = calls.stream()
                 .filter(c -> c.ok() && c.input() instanceof RevisionRequest.Read)
                 .count();
@@ -29,19 +29,19 @@ public final class MonotonicSession {
     }
 
     /** Everything that is wrong. Calls stand in the order of their invocation. */
-    public static List<Violation> check(List<Call<RevisionRequest, RevisionAnswer>> calls) {
+    public static List<Violation> check(List<Call<RevisionRequest, RevisionResponse>> calls) {
         List<Violation> violations = new ArrayList<>();
-        Map<Integer, Call<RevisionRequest, RevisionAnswer>> newest = new HashMap<>();
-        for (Call<RevisionRequest, RevisionAnswer> call : calls) {
+        Map<Integer, Call<RevisionRequest, RevisionResponse>> newest = new HashMap<>();
+        for (Call<RevisionRequest, RevisionResponse> call : calls) {
             if (!call.ok()) {
                 continue;
             }
-            RevisionAnswer answer = Answers.of(call);
-            Call<RevisionRequest, RevisionAnswer> before = newest.get(call.process());
+            RevisionResponse answer = Responses.of(call);
+            Call<RevisionRequest, RevisionResponse> before = newest.get(call.process());
             if (before != null && before.endedAt() > call.invokedAt()) {
                 throw new IllegalArgumentException("two calls of one process at a time: " + call.describe());
             }
-            if (before != null && answer.revision() < Answers.of(before).revision()) {
+            if (before != null && answer.revision() < Responses.of(before).revision()) {
                 violations.add(new Violation("a session went back in time", List.of(before, call)));
             } else {
                 newest.put(call.process(), call);
@@ -53,7 +53,7 @@ public final class MonotonicSession {
                         List.of(call)));
             }
         }
-        violations.addAll(SnapshotTruth.check(calls));
+        violations.addAll(ReadAtRevisionCheck.check(calls));
         return violations;
     }
 }

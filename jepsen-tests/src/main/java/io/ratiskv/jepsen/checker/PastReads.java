@@ -1,8 +1,8 @@
 package io.ratiskv.jepsen.checker;
 
 import io.ratiskv.jepsen.history.Call;
-import io.ratiskv.jepsen.history.RevisionAnswer;
 import io.ratiskv.jepsen.history.RevisionRequest;
+import io.ratiskv.jepsen.history.RevisionResponse;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,18 +14,18 @@ public final class PastReads {
     private PastReads() {}
 
     /** The same with counts; {@code UNKNOWN} if nothing was read. A read's minimum revision is the one that it asked for. */
-    public static Verdict verdict(List<Call<RevisionRequest, RevisionAnswer>> calls) {
+    public static Verdict verdict(List<Call<RevisionRequest, RevisionResponse>> calls) {
         List<Violation> violations = new ArrayList<>();
         long reads = 0;
-        for (Call<RevisionRequest, RevisionAnswer> call : calls) {
+        for (Call<RevisionRequest, RevisionResponse> call : calls) {
             if (call.ok() && call.input() instanceof RevisionRequest.Read read) {
                 reads++;
-                if (Answers.of(call).revision() != read.minRevision()) {
+                if (Responses.of(call).revision() != read.minRevision()) {
                     violations.add(new Violation("a read is not at the revision that it asked for", List.of(call)));
                 }
             }
         }
-        violations.addAll(SnapshotTruth.check(calls));
+        violations.addAll(ReadAtRevisionCheck.check(calls));
         String summary = reads + " reads of the past";
         return reads == 0
                 ? Verdict.unknown("past", calls.size(), "nothing was read")

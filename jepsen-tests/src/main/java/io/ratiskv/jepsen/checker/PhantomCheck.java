@@ -2,8 +2,8 @@ package io.ratiskv.jepsen.checker;
 
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.Completion;
-import io.ratiskv.jepsen.history.PlaceAnswer;
-import io.ratiskv.jepsen.history.PlaceRequest;
+import io.ratiskv.jepsen.history.PhantomRequest;
+import io.ratiskv.jepsen.history.PhantomResponse;
 import io.ratiskv.jepsen.history.Recorded;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,10 +27,10 @@ public final class PhantomCheck {
     }
 
     /** The same with counts; {@code UNKNOWN} if no range was ever full. */
-    public static Verdict verdict(List<Call<PlaceRequest, PlaceAnswer>> calls, int limit) {
+    public static Verdict verdict(List<Call<PhantomRequest, PhantomResponse>> calls, int limit) {
         List<Violation> violations = check(calls, limit);
         long full = calls.stream()
-                .filter(c -> c.ok() && Answers.of(c).found().size() >= limit)
+                .filter(c -> c.ok() && Responses.of(c).found().size() >= limit)
                 .map(c -> c.input().range())
                 .distinct()
                 .count();
@@ -45,60 +45,61 @@ public final class PhantomCheck {
      *
      * @param limit most keys of a range
      */
-    public static List<Violation> check(List<Call<PlaceRequest, PlaceAnswer>> calls, int limit) {
+    public static List<Violation> check(List<Call<PhantomRequest, PhantomResponse>> calls, int limit) {
         PhantomCheck check = new PhantomCheck(limit);
-        Map<String, List<Call<PlaceRequest, PlaceAnswer>>> ranges = new HashMap<>();
+        Map<String, List<Call<PhantomRequest, PhantomResponse>>> ranges = new HashMap<>();
         calls.forEach(c -> ranges.computeIfAbsent(c.input().range(), r -> new ArrayList<>())
                 .add(c));
         ranges.values().forEach(check::checkRange);
         return check.violations;
     }
 
-    private void checkRange(List<Call<PlaceRequest, PlaceAnswer>> calls) {
-        Map<String, Call<PlaceRequest, PlaceAnswer>> claims = new HashMap<>();
-        Map<Integer, Call<PlaceRequest, PlaceAnswer>> byCount = new HashMap<>();
-        for (Call<PlaceRequest, PlaceAnswer> call : calls) {
-            if (call.input() instanceof PlaceRequest.Claim claim) {
+    private void checkRange(List<Call<PhantomRequest, PhantomResponse>> calls) {
+        Map<String, Call<PhantomRequest, PhantomResponse>> claims = new HashMap<>();
+        Map<Integer, Call<PhantomRequest, PhantomResponse>> byCount = new HashMap<>();
+        for (Call<PhantomRequest, PhantomResponse> call : calls) {
+            if (call.input() instanceof PhantomRequest.Claim claim) {
                 claims.put(claim.key(), call);
             }
             if (!call.ok()) {
                 continue;
             }
-            PlaceAnswer answer = Answers.of(call);
+            PhantomResponse answer = Responses.of(call);
             int size = answer.found().size();
             if (size > limit || (answer.placed() && size >= limit)) {
                 report("more than " + limit + " keys", call);
             }
             if (answer.placed()) {
-                Call<PlaceRequest, PlaceAnswer> other = byCount.put(size, call);
+                Call<PhantomRequest, PhantomResponse> other = byCount.put(size, call);
                 if (other != null) {
                     report("two successful inserts both counted " + size, other, call);
                 }
-            } else if (call.input() instanceof PlaceRequest.Claim && size < limit) {
+            } else if (call.input() instanceof PhantomRequest.Claim && size < limit) {
                 report("an insert was not made although there was room", call);
             }
         }
         calls.stream().filter(Recorded::ok).forEach(call -> checkFound(call, claims));
     }
 
-    private void checkFound(Call<PlaceRequest, PlaceAnswer> call, Map<String, Call<PlaceRequest, PlaceAnswer>> claims) {
-        Set<String> found = new HashSet<>(Answers.of(call).found());
-        if (found.size() < Answers.of(call).found().size()) {
+    private void checkFound(
+            Call<PhantomRequest, PhantomResponse> call, Map<String, Call<PhantomRequest, PhantomResponse>> claims) {
+        Set<String> found = new HashSet<>(Responses.of(call).found());
+        if (found.size() < Responses.of(call).found().size()) {
             report("a key was found twice", call);
         }
         for (String key : found) {
-            Call<PlaceRequest, PlaceAnswer> claim = claims.get(key);
+            Call<PhantomRequest, PhantomResponse> claim = claims.get(key);
             if (claim == null) {
                 report("a key was found that was never inserted: " + key, call);
             } else if (claim.completion() == Completion.FAIL
-                    || (claim.ok() && !Answers.of(claim).placed())) {
+                    || (claim.ok() && !Responses.of(claim).placed())) {
                 report("a key was found although its insert was rejected", claim, call);
             } else if (claim.invokedAt() > call.endedAt()) {
                 report("a key was found before its insert started", call, claim);
             }
         }
         claims.forEach((key, claim) -> {
-            boolean mustBeThere = claim.ok() && Answers.of(claim).placed() && claim.endedAt() < call.invokedAt();
+            boolean mustBeThere = claim.ok() && Responses.of(claim).placed() && claim.endedAt() < call.invokedAt();
             if (mustBeThere && !found.contains(key)) {
                 report("an acknowledged key was not found", claim, call);
             }

@@ -1,10 +1,10 @@
 package io.ratiskv.jepsen.checker;
 
-import io.ratiskv.jepsen.checker.QueueTruth.Delivery;
+import io.ratiskv.jepsen.checker.QueueHistoryIndex.Delivery;
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.Completion;
-import io.ratiskv.jepsen.history.QueueAnswer;
 import io.ratiskv.jepsen.history.QueueRequest;
+import io.ratiskv.jepsen.history.QueueResponse;
 import io.ratiskv.jepsen.history.QueueSettlement.Kind;
 import java.util.Arrays;
 import java.util.List;
@@ -25,14 +25,14 @@ public final class QueueChecks {
      *
      * @param clockRateMax how fast the clock of a leader may have run: messages that wait trust it
      */
-    public static List<Verdict> verdicts(List<Call<QueueRequest, QueueAnswer>> calls, double clockRateMax) {
+    public static List<Verdict> verdicts(List<Call<QueueRequest, QueueResponse>> calls, double clockRateMax) {
         QueueFindings findings = new QueueFindings();
-        QueueTruth truth = new QueueTruth(calls);
+        QueueHistoryIndex truth = new QueueHistoryIndex(calls);
         new QueueCommits(truth, findings).check();
         new QueueEffects(truth, findings).check();
         new QueueOrder(truth, findings).check();
         new QueueTimes(truth, findings, clockRateMax).check();
-        new QueueLetters(truth, findings).check();
+        new DeadLetterCheck(truth, findings).check();
         new QueueLengths(truth, findings).check();
         String summary = summary(truth);
         return Arrays.stream(QueuePredicate.values())
@@ -40,7 +40,7 @@ public final class QueueChecks {
                 .toList();
     }
 
-    private static String summary(QueueTruth truth) {
+    private static String summary(QueueHistoryIndex truth) {
         long sent = truth.stories.values().stream().filter(s -> s.sent.ok()).count();
         long deliveries = truth.stories.values().stream()
                 .mapToLong(s -> s.deliveries.size())

@@ -5,15 +5,15 @@ import static io.ratiskv.jepsen.checker.QueuePredicate.KEPT;
 import static io.ratiskv.jepsen.checker.QueuePredicate.ONCE;
 import static io.ratiskv.jepsen.checker.QueuePredicate.TOGETHER;
 
-import io.ratiskv.jepsen.checker.QueueTruth.Delivery;
-import io.ratiskv.jepsen.checker.QueueTruth.Happened;
-import io.ratiskv.jepsen.checker.QueueTruth.Story;
+import io.ratiskv.jepsen.checker.QueueHistoryIndex.Delivery;
+import io.ratiskv.jepsen.checker.QueueHistoryIndex.Happened;
+import io.ratiskv.jepsen.checker.QueueHistoryIndex.Story;
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.Completion;
-import io.ratiskv.jepsen.history.QueueAnswer;
-import io.ratiskv.jepsen.history.QueueAnswer.Data;
 import io.ratiskv.jepsen.history.QueueMessage;
 import io.ratiskv.jepsen.history.QueueRequest;
+import io.ratiskv.jepsen.history.QueueResponse;
+import io.ratiskv.jepsen.history.QueueResponse.Data;
 import io.ratiskv.jepsen.history.QueueSettlement.Kind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,10 +25,10 @@ final class QueueCommits {
     /** How the client names this refusal. */
     static final String DUPLICATE = "DuplicateMessageException";
 
-    private final QueueTruth truth;
+    private final QueueHistoryIndex truth;
     private final QueueFindings findings;
 
-    QueueCommits(QueueTruth truth, QueueFindings findings) {
+    QueueCommits(QueueHistoryIndex truth, QueueFindings findings) {
         this.truth = truth;
         this.findings = findings;
     }
@@ -43,8 +43,8 @@ final class QueueCommits {
         messageIds();
     }
 
-    private void data(Call<QueueRequest, QueueAnswer> call) {
-        QueueRequest.Commit commit = QueueTruth.commit(call);
+    private void data(Call<QueueRequest, QueueResponse> call) {
+        QueueRequest.Commit commit = QueueHistoryIndex.commit(call);
         Happened seen = truth.isSeen(call);
         if (call.ok() && seen == Happened.NO) {
             findings.add(TOGETHER, "a commit was acknowledged, but its key " + commit.key() + " is not there", call);
@@ -59,7 +59,7 @@ final class QueueCommits {
         Happened data = truth.isSeen(story.sent);
         for (Delivery delivery : story.deliveries) {
             findings.checked(FROM_NOWHERE);
-            String where = delivery.isLetter() ? message.queue() + QueueTruth.DEAD_SUFFIX : message.queue();
+            String where = delivery.isLetter() ? message.queue() + QueueHistoryIndex.DEAD_SUFFIX : message.queue();
             if (story.sent.completion() == Completion.FAIL) {
                 findings.add(
                         FROM_NOWHERE,
@@ -113,7 +113,7 @@ final class QueueCommits {
 
     /** While an id is known, one commit with it takes effect. */
     private void messageIds() {
-        Map<String, List<Call<QueueRequest, QueueAnswer>>> byId = new LinkedHashMap<>();
+        Map<String, List<Call<QueueRequest, QueueResponse>>> byId = new LinkedHashMap<>();
         for (Story story : truth.stories.values()) {
             if (!story.message.messageId().isEmpty()) {
                 String id = story.message.queue() + " " + story.message.messageId();
@@ -121,7 +121,7 @@ final class QueueCommits {
             }
         }
         byId.forEach((id, senders) -> {
-            List<Call<QueueRequest, QueueAnswer>> happened = senders.stream()
+            List<Call<QueueRequest, QueueResponse>> happened = senders.stream()
                     .filter(call -> truth.happened(call) == Happened.YES)
                     .toList();
             if (happened.size() > 1) {

@@ -2,12 +2,12 @@ package io.ratiskv.jepsen.checker;
 
 import static io.ratiskv.jepsen.checker.QueuePredicate.ONCE;
 
-import io.ratiskv.jepsen.checker.QueueTruth.Delivery;
-import io.ratiskv.jepsen.checker.QueueTruth.Happened;
-import io.ratiskv.jepsen.checker.QueueTruth.Story;
+import io.ratiskv.jepsen.checker.QueueHistoryIndex.Delivery;
+import io.ratiskv.jepsen.checker.QueueHistoryIndex.Happened;
+import io.ratiskv.jepsen.checker.QueueHistoryIndex.Story;
 import io.ratiskv.jepsen.history.Call;
-import io.ratiskv.jepsen.history.QueueAnswer;
 import io.ratiskv.jepsen.history.QueueRequest;
+import io.ratiskv.jepsen.history.QueueResponse;
 import io.ratiskv.jepsen.history.QueueSettlement.Kind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,10 +16,10 @@ import java.util.Map;
 
 /** Checks that each acknowledged message has exactly one effect and every other message has none. */
 final class QueueEffects {
-    private final QueueTruth truth;
+    private final QueueHistoryIndex truth;
     private final QueueFindings findings;
 
-    QueueEffects(QueueTruth truth, QueueFindings findings) {
+    QueueEffects(QueueHistoryIndex truth, QueueFindings findings) {
         this.truth = truth;
         this.findings = findings;
     }
@@ -45,15 +45,15 @@ final class QueueEffects {
 
     /** A key that was put twice is a second effect of its message. */
     private void versions() {
-        Map<String, List<Call<QueueRequest, QueueAnswer>>> byKey = new LinkedHashMap<>();
-        for (Call<QueueRequest, QueueAnswer> call : truth.commits) {
-            String key = QueueTruth.commit(call).key();
+        Map<String, List<Call<QueueRequest, QueueResponse>>> byKey = new LinkedHashMap<>();
+        for (Call<QueueRequest, QueueResponse> call : truth.commits) {
+            String key = QueueHistoryIndex.commit(call).key();
             if (!key.isEmpty()) {
                 byKey.computeIfAbsent(key, any -> new ArrayList<>()).add(call);
             }
         }
         byKey.forEach((name, commits) -> {
-            QueueAnswer.Key key = truth.key(name);
+            QueueResponse.Key key = truth.key(name);
             findings.checked(ONCE);
             if (key != null && key.version() > 1) {
                 findings.add(ONCE, "key " + name + " was put " + key.version() + " times", commits);
@@ -62,7 +62,7 @@ final class QueueEffects {
     }
 
     private void settled(Story story, Delivery delivery) {
-        for (Call<QueueRequest, QueueAnswer> call : truth.settled(delivery)) {
+        for (Call<QueueRequest, QueueResponse> call : truth.settled(delivery)) {
             for (Delivery later : story.deliveries) {
                 if (later.token() <= delivery.token()) {
                     continue;
@@ -76,7 +76,7 @@ final class QueueEffects {
                             call);
                     return;
                 }
-                if (QueueTruth.commit(call).is(Kind.DONE) && truth.happened(call) == Happened.YES) {
+                if (QueueHistoryIndex.commit(call).is(Kind.DONE) && truth.happened(call) == Happened.YES) {
                     findings.add(
                             ONCE,
                             "message " + story.message.name() + " was redelivered after its acknowledgement",

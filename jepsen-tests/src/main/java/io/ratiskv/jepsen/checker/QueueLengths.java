@@ -2,11 +2,11 @@ package io.ratiskv.jepsen.checker;
 
 import static io.ratiskv.jepsen.checker.QueuePredicate.BOUNDED;
 
-import io.ratiskv.jepsen.checker.QueueTruth.Delivery;
-import io.ratiskv.jepsen.checker.QueueTruth.Story;
+import io.ratiskv.jepsen.checker.QueueHistoryIndex.Delivery;
+import io.ratiskv.jepsen.checker.QueueHistoryIndex.Story;
 import io.ratiskv.jepsen.history.Call;
-import io.ratiskv.jepsen.history.QueueAnswer;
 import io.ratiskv.jepsen.history.QueueRequest;
+import io.ratiskv.jepsen.history.QueueResponse;
 import io.ratiskv.jepsen.history.Recorded;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,21 +16,21 @@ import java.util.Map;
 
 /** Checks that queues stay within their limits, according to both their own statistics and their clients' calls. */
 final class QueueLengths {
-    private final QueueTruth truth;
+    private final QueueHistoryIndex truth;
     private final QueueFindings findings;
 
-    QueueLengths(QueueTruth truth, QueueFindings findings) {
+    QueueLengths(QueueHistoryIndex truth, QueueFindings findings) {
         this.truth = truth;
         this.findings = findings;
     }
 
     /** A message was certainly there from one event on, or perhaps not any more. */
-    private record Step(int place, String queue, int change, Call<QueueRequest, QueueAnswer> call) {}
+    private record Step(int place, String queue, int change, Call<QueueRequest, QueueResponse> call) {}
 
     void check() {
-        for (Call<QueueRequest, QueueAnswer> call : truth.calls) {
+        for (Call<QueueRequest, QueueResponse> call : truth.calls) {
             if (call.input() instanceof QueueRequest.Length asked
-                    && call.output() instanceof QueueAnswer.Messages messages) {
+                    && call.output() instanceof QueueResponse.Messages messages) {
                 QueueRequest.Define queue = truth.queues.get(asked.queue());
                 findings.checked(BOUNDED);
                 if (queue != null && messages.count() > queue.messagesMax()) {
@@ -62,7 +62,7 @@ final class QueueLengths {
                 // It may have left its queue as soon as it was delivered for the first time.
                 return Math.min(end, story.deliveries.get(0).call().invokedAt());
             }
-            for (Call<QueueRequest, QueueAnswer> call : truth.settled(delivery)) {
+            for (Call<QueueRequest, QueueResponse> call : truth.settled(delivery)) {
                 end = Math.min(end, call.invokedAt());
             }
         }
@@ -80,7 +80,7 @@ final class QueueLengths {
         }
     }
 
-    private void tooMany(String name, long length, QueueRequest.Define queue, Call<QueueRequest, QueueAnswer> call) {
+    private void tooMany(String name, long length, QueueRequest.Define queue, Call<QueueRequest, QueueResponse> call) {
         findings.add(
                 BOUNDED,
                 "queue " + name + " held " + length + " messages, but its limit is " + queue.messagesMax(),

@@ -2,11 +2,11 @@ package io.ratiskv.jepsen.checker;
 
 import static io.ratiskv.jepsen.checker.QueuePredicate.IN_ORDER;
 
-import io.ratiskv.jepsen.checker.QueueTruth.Delivery;
-import io.ratiskv.jepsen.checker.QueueTruth.Story;
+import io.ratiskv.jepsen.checker.QueueHistoryIndex.Delivery;
+import io.ratiskv.jepsen.checker.QueueHistoryIndex.Story;
 import io.ratiskv.jepsen.history.Call;
-import io.ratiskv.jepsen.history.QueueAnswer;
 import io.ratiskv.jepsen.history.QueueRequest;
+import io.ratiskv.jepsen.history.QueueResponse;
 import io.ratiskv.jepsen.history.QueueSettlement.Kind;
 import io.ratiskv.jepsen.history.Recorded;
 import java.util.ArrayList;
@@ -17,16 +17,16 @@ import java.util.Map;
 
 /** Checks that the messages of a group are delivered one at a time and in order. */
 final class QueueOrder {
-    private final QueueTruth truth;
+    private final QueueHistoryIndex truth;
     private final QueueFindings findings;
 
-    QueueOrder(QueueTruth truth, QueueFindings findings) {
+    QueueOrder(QueueHistoryIndex truth, QueueFindings findings) {
         this.truth = truth;
         this.findings = findings;
     }
 
     /** What a message led to. */
-    private record Effect(String name, long id, long revision, Call<QueueRequest, QueueAnswer> call) {}
+    private record Effect(String name, long id, long revision, Call<QueueRequest, QueueResponse> call) {}
 
     void check() {
         Map<String, List<Effect>> effects = new LinkedHashMap<>();
@@ -49,8 +49,8 @@ final class QueueOrder {
     }
 
     private void effects(Delivery delivery, List<Effect> of) {
-        for (Call<QueueRequest, QueueAnswer> call : truth.settled(List.of(delivery), Kind.DONE)) {
-            QueueAnswer.Key key = truth.key(QueueTruth.commit(call).key());
+        for (Call<QueueRequest, QueueResponse> call : truth.settled(List.of(delivery), Kind.DONE)) {
+            QueueResponse.Key key = truth.key(QueueHistoryIndex.commit(call).key());
             if (key != null && key.version() == 1 && key.token() == delivery.token()) {
                 of.add(new Effect(
                         delivery.received().name(), delivery.received().id(), key.revision(), call));
@@ -82,7 +82,7 @@ final class QueueOrder {
         int earliestLater = Recorded.NEVER;
         for (int i = deliveries.size() - 1; i >= 0; i--) {
             Delivery delivery = deliveries.get(i);
-            for (Call<QueueRequest, QueueAnswer> settled : truth.settled(delivery)) {
+            for (Call<QueueRequest, QueueResponse> settled : truth.settled(delivery)) {
                 if (settled.ok() && earliestLater < settled.invokedAt()) {
                     overlap(group, delivery, deliveries.subList(i + 1, deliveries.size()), settled);
                 }
@@ -91,7 +91,8 @@ final class QueueOrder {
         }
     }
 
-    private void overlap(String group, Delivery first, List<Delivery> later, Call<QueueRequest, QueueAnswer> settled) {
+    private void overlap(
+            String group, Delivery first, List<Delivery> later, Call<QueueRequest, QueueResponse> settled) {
         later.stream()
                 .filter(other -> other.call().endedAt() < settled.invokedAt())
                 .filter(other ->

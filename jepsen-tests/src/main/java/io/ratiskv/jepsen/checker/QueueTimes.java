@@ -2,11 +2,11 @@ package io.ratiskv.jepsen.checker;
 
 import static io.ratiskv.jepsen.checker.QueuePredicate.TIMELY;
 
-import io.ratiskv.jepsen.checker.QueueTruth.Delivery;
-import io.ratiskv.jepsen.checker.QueueTruth.Story;
+import io.ratiskv.jepsen.checker.QueueHistoryIndex.Delivery;
+import io.ratiskv.jepsen.checker.QueueHistoryIndex.Story;
 import io.ratiskv.jepsen.history.Call;
-import io.ratiskv.jepsen.history.QueueAnswer;
 import io.ratiskv.jepsen.history.QueueRequest;
+import io.ratiskv.jepsen.history.QueueResponse;
 import io.ratiskv.jepsen.history.QueueSettlement.Kind;
 import io.ratiskv.jepsen.history.Recorded;
 import java.util.HashSet;
@@ -27,7 +27,7 @@ final class QueueTimes {
     /** A client that could not reach the cluster loses its consumers so long afterwards, at most. */
     private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final QueueTruth truth;
+    private final QueueHistoryIndex truth;
     private final QueueFindings findings;
     private final double clockRateMax;
     /**
@@ -39,12 +39,12 @@ final class QueueTimes {
     /** By token: the earliest moment at which the store can have handed it out. A consumer may learn of it much later. */
     private final NavigableMap<Long, Long> handedOutAfter = new TreeMap<>();
 
-    QueueTimes(QueueTruth truth, QueueFindings findings, double clockRateMax) {
+    QueueTimes(QueueHistoryIndex truth, QueueFindings findings, double clockRateMax) {
         this.clockRateMax = clockRateMax;
         this.truth = truth;
         this.findings = findings;
-        for (Call<QueueRequest, QueueAnswer> call : truth.calls) {
-            if (call.output() instanceof QueueAnswer.Alive answer) {
+        for (Call<QueueRequest, QueueResponse> call : truth.calls) {
+            if (call.output() instanceof QueueResponse.Alive answer) {
                 if (truth.consumers.contains(call.process())) {
                     stopped.add(call.process());
                 } else {
@@ -80,7 +80,7 @@ final class QueueTimes {
         }
         truth.queues.keySet().forEach(queue -> {
             stays(queue);
-            stays(queue + QueueTruth.DEAD_SUFFIX);
+            stays(queue + QueueHistoryIndex.DEAD_SUFFIX);
         });
     }
 
@@ -92,7 +92,7 @@ final class QueueTimes {
         }
     }
 
-    private void notBefore(Delivery delivery, Call<QueueRequest, QueueAnswer> since, long millis, String what) {
+    private void notBefore(Delivery delivery, Call<QueueRequest, QueueResponse> since, long millis, String what) {
         long missing = since.invokedNanos()
                 + (long) (TimeUnit.MILLISECONDS.toNanos(millis) / clockRateMax)
                 - GRAIN_NANOS
@@ -109,8 +109,8 @@ final class QueueTimes {
 
     private void again(Delivery before, Delivery next) {
         boolean settled = false;
-        for (Call<QueueRequest, QueueAnswer> call : truth.settled(before)) {
-            QueueRequest.Commit commit = QueueTruth.commit(call);
+        for (Call<QueueRequest, QueueResponse> call : truth.settled(before)) {
+            QueueRequest.Commit commit = QueueHistoryIndex.commit(call);
             settled |= !commit.is(Kind.EXTEND) && call.invokedAt() < next.call().endedAt();
             // One that has failed too often is a dead letter at once.
             if (call.ok() && commit.is(Kind.RETRY) && before.queue().equals(next.queue())) {

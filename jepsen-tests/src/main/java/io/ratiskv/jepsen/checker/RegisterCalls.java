@@ -4,8 +4,8 @@ import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.History;
 import io.ratiskv.jepsen.history.Operation;
 import io.ratiskv.jepsen.history.Operation.Kind;
-import io.ratiskv.jepsen.history.RegisterAnswer;
 import io.ratiskv.jepsen.history.RegisterRequest;
+import io.ratiskv.jepsen.history.RegisterResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class RegisterCalls {
     }
 
     /** The same calls for another model. */
-    public static List<Call<RegisterRequest, RegisterAnswer>> of(History history) {
+    public static List<Call<RegisterRequest, RegisterResponse>> of(History history) {
         record Version(String key, long revision) {}
         Map<Version, String> values = new HashMap<>();
         for (Operation o : history.operations()) {
@@ -42,7 +42,7 @@ public final class RegisterCalls {
                 }
             }
         }
-        List<Call<RegisterRequest, RegisterAnswer>> calls = new ArrayList<>();
+        List<Call<RegisterRequest, RegisterResponse>> calls = new ArrayList<>();
         for (Operation o : history.operations()) {
             String expected =
                     o.expected() != null ? o.expected() : values.get(new Version(o.key(), o.expectedRevision()));
@@ -54,8 +54,8 @@ public final class RegisterCalls {
             } else {
                 request = new RegisterRequest.Write(o.key(), String.valueOf(o.value()));
             }
-            RegisterAnswer answer = o.ok()
-                    ? new RegisterAnswer(o.value(), o.kind() == Kind.READ ? o.modRevision() : o.revision())
+            RegisterResponse answer = o.ok()
+                    ? new RegisterResponse(o.value(), o.kind() == Kind.READ ? o.modRevision() : o.revision())
                     : null;
             calls.add(new Call<>(
                     o.process(),

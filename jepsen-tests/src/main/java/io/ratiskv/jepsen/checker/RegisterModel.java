@@ -1,14 +1,14 @@
 package io.ratiskv.jepsen.checker;
 
-import io.ratiskv.jepsen.history.RegisterAnswer;
 import io.ratiskv.jepsen.history.RegisterRequest;
+import io.ratiskv.jepsen.history.RegisterResponse;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Models independent registers with read, write and compare-and-set. The initial value is never written. */
-public final class RegisterModel implements Model<RegisterModel.Held, RegisterRequest, RegisterAnswer> {
+public final class RegisterModel implements Model<RegisterModel.Held, RegisterRequest, RegisterResponse> {
     private static final Held NEVER_WRITTEN = new Held(null, 0, true);
 
     /**
@@ -45,7 +45,7 @@ public final class RegisterModel implements Model<RegisterModel.Held, RegisterRe
     }
 
     @Override
-    public @Nullable Held step(Held state, RegisterRequest input, @Nullable RegisterAnswer output) {
+    public @Nullable Held step(Held state, RegisterRequest input, @Nullable RegisterResponse output) {
         if (input instanceof RegisterRequest.Read) {
             return output == null || (Objects.equals(output.value(), state.value()) && fits(state, output))
                     ? state
@@ -61,13 +61,13 @@ public final class RegisterModel implements Model<RegisterModel.Held, RegisterRe
         return output.modRevision() > state.revision() ? new Held(value, output.modRevision(), true) : null;
     }
 
-    private boolean fits(Held state, RegisterAnswer read) {
+    private boolean fits(Held state, RegisterResponse read) {
         return unknown(read)
                 || (state.exact() ? read.modRevision() == state.revision() : read.modRevision() > state.revision());
     }
 
-    private boolean unknown(RegisterAnswer answer) {
-        return !believesRevisions || answer.modRevision() == RegisterAnswer.UNKNOWN;
+    private boolean unknown(RegisterResponse answer) {
+        return !believesRevisions || answer.modRevision() == RegisterResponse.UNKNOWN;
     }
 
     @Override
@@ -89,7 +89,7 @@ public final class RegisterModel implements Model<RegisterModel.Held, RegisterRe
     }
 
     @Override
-    public Collection<?> recognises(RegisterRequest input, @Nullable RegisterAnswer output) {
+    public Collection<?> recognises(RegisterRequest input, @Nullable RegisterResponse output) {
         String there = null;
         if (input instanceof RegisterRequest.Cas cas) {
             there = cas.expected();

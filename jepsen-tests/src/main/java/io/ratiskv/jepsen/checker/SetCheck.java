@@ -76,7 +76,7 @@ public final class SetCheck {
     }
 
     private void checkFound(Call<SetRequest, List<Long>> read) {
-        List<Long> found = Answers.of(read);
+        List<Long> found = Responses.of(read);
         Set<Long> once = new HashSet<>();
         for (Long value : found) {
             Element element = elements.get(value);
@@ -103,7 +103,7 @@ public final class SetCheck {
                 .toArray();
         Map<Element, Call<SetRequest, List<Long>>> firstMissing = new LinkedHashMap<>();
         for (Call<SetRequest, List<Long>> read : reads) {
-            Set<Long> found = new HashSet<>(Answers.of(read));
+            Set<Long> found = new HashSet<>(Responses.of(read));
             long expected = below(knownAt, read.invokedAt());
             long there = found.stream()
                     .map(elements::get)

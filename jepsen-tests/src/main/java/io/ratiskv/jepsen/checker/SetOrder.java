@@ -47,9 +47,9 @@ final class SetOrder {
 
     private @Nullable Violation findStages(List<Call<SetRequest, List<Long>>> all) {
         List<Call<SetRequest, List<Long>>> bySize = new ArrayList<>(all);
-        bySize.sort(Comparator.comparingInt(read -> Answers.of(read).size()));
+        bySize.sort(Comparator.comparingInt(read -> Responses.of(read).size()));
         for (Call<SetRequest, List<Long>> read : bySize) {
-            List<Long> found = Answers.of(read);
+            List<Long> found = Responses.of(read);
             List<Long> more = found.stream().filter(e -> !stages.containsKey(e)).toList();
             if (found.size() - more.size() < stages.size()) {
                 return fork(reads.get(reads.size() - 1), read, more.get(0));
@@ -63,8 +63,8 @@ final class SetOrder {
     }
 
     private Violation fork(Call<SetRequest, List<Long>> smaller, Call<SetRequest, List<Long>> larger, long onlyThere) {
-        Set<Long> there = new HashSet<>(Answers.of(larger));
-        long onlyHere = Answers.of(smaller).stream()
+        Set<Long> there = new HashSet<>(Responses.of(larger));
+        long onlyHere = Responses.of(smaller).stream()
                 .filter(element -> !there.contains(element))
                 .findFirst()
                 .orElseThrow();

@@ -101,7 +101,7 @@ public final class TransactionCycles {
     }
 
     private boolean report(Anomaly anomaly, String suffix, List<int[]> cycles) {
-        CycleWords words = new CycleWords(history, graph, keys);
+        CycleDescription words = new CycleDescription(history, graph, keys);
         for (int[] cycle : cycles) {
             findings.add(anomaly, words.violation(anomaly.label() + suffix, cycle));
         }

@@ -38,7 +38,7 @@ final class TxnHistory {
         }
         for (Call<List<Mop>, List<Mop>> call : calls) {
             if (call.ok()) {
-                for (Mop mop : Answers.of(call)) {
+                for (Mop mop : Responses.of(call)) {
                     found(mop).forEach(value -> seen(mop.key(), value));
                 }
             }
@@ -97,7 +97,7 @@ final class TxnHistory {
     /** What it answered; what was asked if it did not. */
     List<Mop> mops(int txn) {
         Call<List<Mop>, List<Mop>> call = calls.get(txn);
-        return call.ok() ? Answers.of(call) : call.input();
+        return call.ok() ? Responses.of(call) : call.input();
     }
 
     boolean ok(int txn) {

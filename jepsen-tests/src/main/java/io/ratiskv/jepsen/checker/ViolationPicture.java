@@ -128,7 +128,7 @@ public final class ViolationPicture {
                 width = Math.min(width, x(other.invokedAt()) - x);
             }
         }
-        String words = name + CallWords.of(call);
+        String words = name + CallLabels.of(call);
         int characters = Math.max(3, (int) (width / CHARACTER) - 1);
         out.append("<g><title>").append(escape(call.describe())).append("</title>");
         out.append(format(

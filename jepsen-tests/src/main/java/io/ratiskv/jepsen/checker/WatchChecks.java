@@ -2,8 +2,8 @@ package io.ratiskv.jepsen.checker;
 
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.ReceivedState;
-import io.ratiskv.jepsen.history.WatchAnswer;
 import io.ratiskv.jepsen.history.WatchRequest;
+import io.ratiskv.jepsen.history.WatchResult;
 import io.ratiskv.jepsen.history.WatchSpec;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,13 +27,13 @@ public final class WatchChecks {
     private WatchChecks() {}
 
     /** One verdict for each predicate, in their order. */
-    public static List<Verdict> verdicts(List<Call<WatchRequest, WatchAnswer>> calls) {
+    public static List<Verdict> verdicts(List<Call<WatchRequest, WatchResult>> calls) {
         WatchFindings findings = new WatchFindings();
-        WatchTruth truth = WatchTruth.of(calls, findings);
+        WatchReference truth = WatchReference.of(calls, findings);
         NavigableMap<Integer, Long> acknowledged = acknowledged(calls);
         long end = finalReads(calls, truth, findings);
-        Map<Integer, List<Call<WatchRequest, WatchAnswer>>> watchers = new LinkedHashMap<>();
-        for (Call<WatchRequest, WatchAnswer> call : calls) {
+        Map<Integer, List<Call<WatchRequest, WatchResult>>> watchers = new LinkedHashMap<>();
+        for (Call<WatchRequest, WatchResult> call : calls) {
             if (call.input() instanceof WatchRequest.Open
                     || call.input() instanceof WatchRequest.Take
                     || call.input() instanceof WatchRequest.Close) {
@@ -54,10 +54,10 @@ public final class WatchChecks {
     }
 
     /** Greatest revision acknowledged so far, by the place of the event that contained it. */
-    private static NavigableMap<Integer, Long> acknowledged(List<Call<WatchRequest, WatchAnswer>> calls) {
+    private static NavigableMap<Integer, Long> acknowledged(List<Call<WatchRequest, WatchResult>> calls) {
         TreeMap<Integer, Long> acknowledged = new TreeMap<>();
-        for (Call<WatchRequest, WatchAnswer> call : calls) {
-            if (call.input() instanceof WatchRequest.Write && call.output() instanceof WatchAnswer.Written written) {
+        for (Call<WatchRequest, WatchResult> call : calls) {
+            if (call.input() instanceof WatchRequest.Write && call.output() instanceof WatchResult.Written written) {
                 acknowledged.put(call.endedAt(), written.revision());
             }
         }
@@ -71,11 +71,11 @@ public final class WatchChecks {
 
     /** The state at the end must be what all writes led to; returns its revision. */
     private static long finalReads(
-            List<Call<WatchRequest, WatchAnswer>> calls, WatchTruth truth, WatchFindings findings) {
+            List<Call<WatchRequest, WatchResult>> calls, WatchReference truth, WatchFindings findings) {
         long end = 0;
-        for (Call<WatchRequest, WatchAnswer> call : calls) {
+        for (Call<WatchRequest, WatchResult> call : calls) {
             if (call.input() instanceof WatchRequest.ReadAll range
-                    && call.output() instanceof WatchAnswer.State state) {
+                    && call.output() instanceof WatchResult.State state) {
                 end = Math.max(end, state.revision());
                 Map<String, ReceivedState> should =
                         truth.stateAt(WatchSpec.now(range.from(), range.to()), state.revision());

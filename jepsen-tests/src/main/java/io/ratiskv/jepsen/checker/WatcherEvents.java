@@ -6,13 +6,13 @@ import static io.ratiskv.jepsen.checker.WatchPredicate.ORDERED;
 import static io.ratiskv.jepsen.checker.WatchPredicate.PREVIOUS;
 import static io.ratiskv.jepsen.checker.WatchPredicate.UNIQUE;
 
-import io.ratiskv.jepsen.checker.WatchTruth.Version;
+import io.ratiskv.jepsen.checker.WatchReference.Version;
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.ReceivedEvent;
 import io.ratiskv.jepsen.history.ReceivedItem;
 import io.ratiskv.jepsen.history.ReceivedState;
-import io.ratiskv.jepsen.history.WatchAnswer;
 import io.ratiskv.jepsen.history.WatchRequest;
+import io.ratiskv.jepsen.history.WatchResult;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ final class WatcherEvents {
     /** Something of a key at a revision. */
     private record Spot(long revision, String key) {}
 
-    private final WatchTruth truth;
+    private final WatchReference truth;
     private final WatchFindings findings;
     private final WatcherPosition watcher;
     private final Set<Spot> everDelivered = new HashSet<>();
@@ -33,15 +33,15 @@ final class WatcherEvents {
 
     /** @param calls all of the watcher */
     WatcherEvents(
-            WatchTruth truth,
+            WatchReference truth,
             WatchFindings findings,
             WatcherPosition watcher,
-            List<Call<WatchRequest, WatchAnswer>> calls) {
+            List<Call<WatchRequest, WatchResult>> calls) {
         this.truth = truth;
         this.findings = findings;
         this.watcher = watcher;
-        for (Call<WatchRequest, WatchAnswer> call : calls) {
-            if (call.output() instanceof WatchAnswer.Delivered item) {
+        for (Call<WatchRequest, WatchResult> call : calls) {
+            if (call.output() instanceof WatchResult.Delivered item) {
                 item.item().events().forEach(event -> everDelivered.add(new Spot(event.revision(), event.key())));
             }
         }
@@ -63,7 +63,7 @@ final class WatcherEvents {
     }
 
     /** Checks the events of one item. */
-    void take(Call<WatchRequest, WatchAnswer> call, ReceivedItem item) {
+    void take(Call<WatchRequest, WatchResult> call, ReceivedItem item) {
         Map<String, Version> made = truth.changesAt(item.revision());
         int place = -1;
         for (ReceivedEvent event : item.events()) {
@@ -74,7 +74,7 @@ final class WatcherEvents {
             if (event.revision() != item.revision()) {
                 watcher.report(ORDERED, "an event of another revision than its item's", call);
             }
-            if (!delivered.add(new Spot(event.revision(), event.key())) && !watcher.isGoingOn()) {
+            if (!delivered.add(new Spot(event.revision(), event.key())) && !watcher.isResuming()) {
                 watcher.report(UNIQUE, event + " was delivered before", call);
             }
             if (!watcher.spec.wants(event.key(), event.put())) {
@@ -97,7 +97,7 @@ final class WatcherEvents {
         }
     }
 
-    private void nowhere(Call<WatchRequest, WatchAnswer> call, ReceivedEvent event, @Nullable Version version) {
+    private void nowhere(Call<WatchRequest, WatchResult> call, ReceivedEvent event, @Nullable Version version) {
         if (version != null && version.write().invokedAt() > call.endedAt()) {
             watcher.report(FROM_NOWHERE, event + " was delivered before it was written", call, version.write());
         } else if (version != null && version.put() == event.put()) {
@@ -111,7 +111,7 @@ final class WatcherEvents {
                     version == null ? null : version.write(),
                     call);
         } else {
-            Call<WatchRequest, WatchAnswer> writer =
+            Call<WatchRequest, WatchResult> writer =
                     truth.writerOf(event.state().value());
             if (writer == null) {
                 watcher.report(FROM_NOWHERE, event + ", which was never written", call);
@@ -123,7 +123,7 @@ final class WatcherEvents {
         }
     }
 
-    private void previous(Call<WatchRequest, WatchAnswer> call, ReceivedEvent event) {
+    private void previous(Call<WatchRequest, WatchResult> call, ReceivedEvent event) {
         ReceivedState was = event.previous();
         if (!watcher.spec.previous()) {
             if (was != null) {

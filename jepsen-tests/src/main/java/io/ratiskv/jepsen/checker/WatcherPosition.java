@@ -2,8 +2,8 @@ package io.ratiskv.jepsen.checker;
 
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.Recorded;
-import io.ratiskv.jepsen.history.WatchAnswer;
 import io.ratiskv.jepsen.history.WatchRequest;
+import io.ratiskv.jepsen.history.WatchResult;
 import io.ratiskv.jepsen.history.WatchSpec;
 import java.util.Set;
 import java.util.TreeSet;
@@ -39,11 +39,11 @@ final class WatcherPosition {
     boolean resumed;
 
     @Nullable
-    Call<WatchRequest, WatchAnswer> opened;
+    Call<WatchRequest, WatchResult> opened;
 
     /** What it delivered last, since it was opened or before. */
     @Nullable
-    Call<WatchRequest, WatchAnswer> last;
+    Call<WatchRequest, WatchResult> last;
 
     /** Keys that it has delivered as existing. */
     final Set<String> existing = new TreeSet<>();
@@ -53,7 +53,7 @@ final class WatcherPosition {
         this.process = process;
     }
 
-    void begin(Call<WatchRequest, WatchAnswer> call, WatchRequest.Open request, long acknowledged) {
+    void begin(Call<WatchRequest, WatchResult> call, WatchRequest.Open request, long acknowledged) {
         spec = request.spec();
         floor = acknowledged;
         covered = spec.start() == WatchSpec.Start.REVISION ? spec.startRevision() - 1 : UNKNOWN;
@@ -70,7 +70,7 @@ final class WatcherPosition {
     }
 
     /** Whether what it delivers now is the first after it was resumed. */
-    boolean isGoingOn() {
+    boolean isResuming() {
         return resumed && fresh;
     }
 

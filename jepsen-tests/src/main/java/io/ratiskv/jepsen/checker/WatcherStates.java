@@ -8,8 +8,8 @@ import static io.ratiskv.jepsen.checker.WatchPredicate.RELIABLE;
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.ReceivedItem;
 import io.ratiskv.jepsen.history.ReceivedState;
-import io.ratiskv.jepsen.history.WatchAnswer;
 import io.ratiskv.jepsen.history.WatchRequest;
+import io.ratiskv.jepsen.history.WatchResult;
 import io.ratiskv.jepsen.history.WatchSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,13 +21,13 @@ import java.util.TreeMap;
  * state of the store. Not thread-safe.
  */
 final class WatcherStates {
-    private final WatchTruth truth;
+    private final WatchReference truth;
     private final WatchFindings findings;
     private final WatcherPosition watcher;
     private final TreeMap<String, ReceivedState> parts = new TreeMap<>();
     private long partsRevision = WatcherPosition.UNKNOWN;
 
-    WatcherStates(WatchTruth truth, WatchFindings findings, WatcherPosition watcher) {
+    WatcherStates(WatchReference truth, WatchFindings findings, WatcherPosition watcher) {
         this.truth = truth;
         this.findings = findings;
         this.watcher = watcher;
@@ -40,12 +40,12 @@ final class WatcherStates {
     }
 
     /** A part of a state; with the last one the state is compared. */
-    void take(Call<WatchRequest, WatchAnswer> call, ReceivedItem item) {
+    void take(Call<WatchRequest, WatchResult> call, ReceivedItem item) {
         boolean reset = item.kind() == ReceivedItem.Kind.RESET;
         if (partsRevision == WatcherPosition.UNKNOWN) {
             begin(call, item, reset);
         } else if (partsRevision != item.revision()) {
-            beginAnew(call, item, reset);
+            restart(call, item, reset);
         }
         item.entries().forEach(entry -> add(call, entry));
         if (item.last()) {
@@ -57,7 +57,7 @@ final class WatcherStates {
      * The connection broke between two parts, and the state had changed meanwhile: the parts before it are void,
      * but were delivered.
      */
-    private void beginAnew(Call<WatchRequest, WatchAnswer> call, ReceivedItem item, boolean reset) {
+    private void restart(Call<WatchRequest, WatchResult> call, ReceivedItem item, boolean reset) {
         if (item.revision() < partsRevision) {
             watcher.report(
                     ORDERED,
@@ -70,7 +70,7 @@ final class WatcherStates {
         begin(call, item, reset);
     }
 
-    private void begin(Call<WatchRequest, WatchAnswer> call, ReceivedItem item, boolean reset) {
+    private void begin(Call<WatchRequest, WatchResult> call, ReceivedItem item, boolean reset) {
         partsRevision = item.revision();
         if (reset) {
             if (!watcher.spec.resets()) {
@@ -103,7 +103,7 @@ final class WatcherStates {
         }
     }
 
-    private void add(Call<WatchRequest, WatchAnswer> call, ReceivedState entry) {
+    private void add(Call<WatchRequest, WatchResult> call, ReceivedState entry) {
         findings.checked(FILTERED, 1);
         if (!parts.isEmpty() && parts.lastKey().compareTo(entry.key()) >= 0) {
             watcher.report(ORDERED, "keys of a state are not ascending at " + entry.key(), call);
@@ -114,7 +114,7 @@ final class WatcherStates {
         parts.put(entry.key(), entry);
     }
 
-    private void end(Call<WatchRequest, WatchAnswer> call, ReceivedItem item, boolean reset) {
+    private void end(Call<WatchRequest, WatchResult> call, ReceivedItem item, boolean reset) {
         compare(call, item.revision());
         if (reset) {
             removed(call, item);
@@ -128,7 +128,7 @@ final class WatcherStates {
         forget();
     }
 
-    private void compare(Call<WatchRequest, WatchAnswer> call, long revision) {
+    private void compare(Call<WatchRequest, WatchResult> call, long revision) {
         Map<String, ReceivedState> should = truth.stateAt(watcher.spec, revision);
         findings.checked(RELIABLE, should.size());
         findings.checked(FROM_NOWHERE, parts.size());
@@ -150,7 +150,7 @@ final class WatcherStates {
         });
     }
 
-    private void removed(Call<WatchRequest, WatchAnswer> call, ReceivedItem item) {
+    private void removed(Call<WatchRequest, WatchResult> call, ReceivedItem item) {
         if (!item.removedKnown()) {
             return;
         }

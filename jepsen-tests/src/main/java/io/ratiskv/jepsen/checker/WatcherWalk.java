@@ -10,8 +10,8 @@ import static io.ratiskv.jepsen.checker.WatchPredicate.UNIQUE;
 
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.ReceivedItem;
-import io.ratiskv.jepsen.history.WatchAnswer;
 import io.ratiskv.jepsen.history.WatchRequest;
+import io.ratiskv.jepsen.history.WatchResult;
 import io.ratiskv.jepsen.history.WatchSpec;
 import java.util.List;
 import java.util.function.IntToLongFunction;
@@ -21,14 +21,14 @@ import java.util.function.IntToLongFunction;
  * {@link WatcherEvents} and {@link WatcherStates} check the contents of each item. Not thread-safe.
  */
 final class WatcherWalk {
-    private final WatchTruth truth;
+    private final WatchReference truth;
     private final WatchFindings findings;
     private final WatcherPosition watcher;
     private final WatcherEvents events;
     private final WatcherStates states;
     private long lastChanges;
 
-    private WatcherWalk(WatchTruth truth, WatchFindings findings, List<Call<WatchRequest, WatchAnswer>> calls) {
+    private WatcherWalk(WatchReference truth, WatchFindings findings, List<Call<WatchRequest, WatchResult>> calls) {
         this.truth = truth;
         this.findings = findings;
         this.watcher = new WatcherPosition(findings, calls.get(0).process());
@@ -44,26 +44,26 @@ final class WatcherWalk {
      * @param end up to where every watch that is open at the end must have come; 0: not known
      */
     static void check(
-            WatchTruth truth,
+            WatchReference truth,
             WatchFindings findings,
-            List<Call<WatchRequest, WatchAnswer>> calls,
+            List<Call<WatchRequest, WatchResult>> calls,
             IntToLongFunction floorAt,
             long end) {
         WatcherWalk walk = new WatcherWalk(truth, findings, calls);
         findings.watchers++;
-        for (Call<WatchRequest, WatchAnswer> call : calls) {
+        for (Call<WatchRequest, WatchResult> call : calls) {
             if (call.input() instanceof WatchRequest.Open open) {
                 walk.open(call, open, floorAt.applyAsLong(call.invokedAt()));
             } else if (call.input() instanceof WatchRequest.Close) {
                 walk.watcher.open = false;
-            } else if (call.output() instanceof WatchAnswer.Delivered item) {
+            } else if (call.output() instanceof WatchResult.Delivered item) {
                 walk.take(call, item);
             }
         }
         walk.finish(end);
     }
 
-    private void open(Call<WatchRequest, WatchAnswer> call, WatchRequest.Open request, long acknowledged) {
+    private void open(Call<WatchRequest, WatchResult> call, WatchRequest.Open request, long acknowledged) {
         watcher.begin(call, request, acknowledged);
         states.forget();
         if (watcher.resumed) {
@@ -75,7 +75,7 @@ final class WatcherWalk {
         }
     }
 
-    private void take(Call<WatchRequest, WatchAnswer> call, WatchAnswer.Delivered answer) {
+    private void take(Call<WatchRequest, WatchResult> call, WatchResult.Delivered answer) {
         ReceivedItem item = answer.item();
         findings.items++;
         boolean whole = true;
@@ -116,7 +116,7 @@ final class WatcherWalk {
         watcher.last = call;
     }
 
-    private void changes(Call<WatchRequest, WatchAnswer> call, ReceivedItem item) {
+    private void changes(Call<WatchRequest, WatchResult> call, ReceivedItem item) {
         long revision = item.revision();
         findings.checked(ORDERED, 1);
         findings.checked(ATOMIC, 1);
@@ -143,8 +143,8 @@ final class WatcherWalk {
     }
 
     /** Everything up to this revision was reported to have been delivered before. */
-    private void tooLate(Call<WatchRequest, WatchAnswer> call, ReceivedItem item) {
-        if (watcher.isGoingOn()) {
+    private void tooLate(Call<WatchRequest, WatchResult> call, ReceivedItem item) {
+        if (watcher.isResuming()) {
             watcher.report(
                     RESUMABLE, "revision " + item.revision() + " after resuming from " + (watcher.covered + 1), call);
         } else if (events.repeats(item)) {
@@ -165,7 +165,7 @@ final class WatcherWalk {
     }
 
     /** What should have come with the other events of this revision. */
-    private void wholeRevision(Call<WatchRequest, WatchAnswer> call, ReceivedItem item) {
+    private void wholeRevision(Call<WatchRequest, WatchResult> call, ReceivedItem item) {
         truth.changesAt(item.revision()).forEach((key, version) -> {
             boolean here = item.events().stream().anyMatch(event -> event.key().equals(key));
             if (watcher.spec.wants(key, version.put()) && !here && !skipped(key, item.revision())) {
@@ -179,7 +179,7 @@ final class WatcherWalk {
     }
 
     /** Events of whole revisions in between that were never delivered. */
-    private void missing(long after, long upTo, Call<WatchRequest, WatchAnswer> call) {
+    private void missing(long after, long upTo, Call<WatchRequest, WatchResult> call) {
         truth.between(after, upTo)
                 .forEach((revision, made) -> made.forEach((key, version) -> {
                     findings.checked(RELIABLE, 1);
@@ -188,10 +188,10 @@ final class WatcherWalk {
                             && !events.isEverDelivered(revision, key)
                             && !skipped(key, revision)) {
                         watcher.report(
-                                watcher.isGoingOn() ? RESUMABLE : RELIABLE,
+                                watcher.isResuming() ? RESUMABLE : RELIABLE,
                                 "never sent " + key + " at revision " + revision,
                                 version.write(),
-                                watcher.isGoingOn() ? watcher.opened : watcher.last,
+                                watcher.isResuming() ? watcher.opened : watcher.last,
                                 call);
                     }
                 }));
@@ -201,7 +201,7 @@ final class WatcherWalk {
         return watcher.spec.coalesced() && truth.changedAfter(key, revision);
     }
 
-    private void mark(Call<WatchRequest, WatchAnswer> call, long revision) {
+    private void mark(Call<WatchRequest, WatchResult> call, long revision) {
         findings.checked(ORDERED, 1);
         if (watcher.isPlaced() && revision < watcher.covered) {
             watcher.report(ORDERED, "a progress mark of " + revision + " after " + watcher.covered, watcher.last, call);

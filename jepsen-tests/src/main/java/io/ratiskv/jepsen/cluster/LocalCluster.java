@@ -129,9 +129,9 @@ public final class LocalCluster implements AutoCloseable {
             FrameProxy proxy = spec.proxied ? proxy(address, spec.seed + i) : null;
             Path home = directory.resolve(id);
             Path data = spec.dataDirectories.getOrDefault(id, home.resolve("data"));
-            Place place = hosts == null
-                    ? Place.HERE
-                    : Place.inNamespace(hosts.all().get(i).namespace());
+            ProcessEnvironment place = hosts == null
+                    ? ProcessEnvironment.HERE
+                    : ProcessEnvironment.inNamespace(hosts.all().get(i).namespace());
             ClockFault clock = spec.clockFaults ? new ClockFault(home.resolve("clock-control")) : null;
             DiskFault disk = spec.diskFaults ? new DiskFault(home, data) : null;
             if (clock != null) {

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 public final class RestoreProcess {
     private static final String MAIN = "io.ratiskv.server.restore.RestoreMain";
     private static final long REVISIONS_FORWARD = 1_000_000_000;
-    private static final long PATIENCE_MINUTES = 10;
+    private static final long TIMEOUT_MINUTES = 10;
 
     private RestoreProcess() {}
 
@@ -55,7 +55,7 @@ public final class RestoreProcess {
             List<String> output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .toList();
-            if (!process.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES)) {
+            if (!process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
                 process.destroyForcibly();
                 throw new IllegalStateException("the restore does not end");
             }

@@ -32,7 +32,7 @@ public final class ServerProcess implements AutoCloseable {
 
     private final String name;
     private final Path directory;
-    private final Place place;
+    private final ProcessEnvironment place;
     private @Nullable Process process;
     private boolean paused;
 
@@ -43,10 +43,10 @@ public final class ServerProcess implements AutoCloseable {
      * @param directory holds {@code member.log}, {@code pid} and, by convention, {@code data}; created
      */
     public ServerProcess(String name, Path directory) {
-        this(name, directory, Place.HERE);
+        this(name, directory, ProcessEnvironment.HERE);
     }
 
-    ServerProcess(String name, Path directory, Place place) {
+    ServerProcess(String name, Path directory, ProcessEnvironment place) {
         this.name = name;
         this.directory = directory;
         this.place = place;
@@ -150,7 +150,7 @@ public final class ServerProcess implements AutoCloseable {
                     TELL_TIMEOUT,
                     () -> log().substring(known).contains(THREADS_END) ? Optional.of(true) : Optional.empty());
             return true;
-        } catch (WaitedInVainException inTrouble) {
+        } catch (PollTimeoutException inTrouble) {
             note("the thread dump was incomplete after " + TELL_TIMEOUT);
             return false;
         }
@@ -230,7 +230,7 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    Place place() {
+    ProcessEnvironment place() {
         return place;
     }
 

@@ -1,8 +1,8 @@
 package io.ratiskv.jepsen.history;
 
 import io.ratiskv.jepsen.history.EdnText.Keyword;
-import io.ratiskv.jepsen.history.QueueAnswer.Data;
 import io.ratiskv.jepsen.history.QueueRequest.Commit;
+import io.ratiskv.jepsen.history.QueueResponse.Data;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Converts queue histories to and from EDN. Only this module's checker reads this format. */
-public final class QueueForm implements EdnForm<QueueRequest, QueueAnswer> {
+public final class QueueForm implements EdnForm<QueueRequest, QueueResponse> {
     @Override
     public String function(QueueRequest input) {
         if (input instanceof Commit commit) {
@@ -77,8 +77,8 @@ public final class QueueForm implements EdnForm<QueueRequest, QueueAnswer> {
     }
 
     @Override
-    public @Nullable Object answered(QueueRequest input, QueueAnswer output) {
-        if (output instanceof QueueAnswer.Received message) {
+    public @Nullable Object answered(QueueRequest input, QueueResponse output) {
+        if (output instanceof QueueResponse.Received message) {
             return List.of(
                     message.name(),
                     message.id(),
@@ -87,14 +87,14 @@ public final class QueueForm implements EdnForm<QueueRequest, QueueAnswer> {
                     new Keyword(message.data().name().toLowerCase(Locale.ROOT)),
                     message.reason());
         }
-        if (output instanceof QueueAnswer.State state) {
+        if (output instanceof QueueResponse.State state) {
             return state.keys().stream()
                     .map(key -> List.of(key.name(), key.version(), key.revision(), key.token()))
                     .toList();
         }
-        return output instanceof QueueAnswer.Messages messages
+        return output instanceof QueueResponse.Messages messages
                 ? (Object) messages.count()
-                : output instanceof QueueAnswer.Alive alive ? (Object) alive.all() : asked(input);
+                : output instanceof QueueResponse.Alive alive ? (Object) alive.all() : asked(input);
     }
 
     @Override
@@ -164,10 +164,10 @@ public final class QueueForm implements EdnForm<QueueRequest, QueueAnswer> {
     }
 
     @Override
-    public QueueAnswer output(QueueRequest input, @Nullable Object value) {
+    public QueueResponse output(QueueRequest input, @Nullable Object value) {
         if (input instanceof QueueRequest.Receive) {
             List<?> items = (List<?>) there(value);
-            return new QueueAnswer.Received(
+            return new QueueResponse.Received(
                     (String) items.get(0),
                     (Long) items.get(1),
                     (Long) items.get(2),
@@ -176,18 +176,18 @@ public final class QueueForm implements EdnForm<QueueRequest, QueueAnswer> {
                     items.size() > 5 ? (String) items.get(5) : "");
         }
         if (input instanceof QueueRequest.ReadAll) {
-            return new QueueAnswer.State(((List<?>) there(value))
+            return new QueueResponse.State(((List<?>) there(value))
                     .stream()
                             .map(key -> (List<?>) key)
-                            .map(key -> new QueueAnswer.Key(
+                            .map(key -> new QueueResponse.Key(
                                     (String) key.get(0), (Long) key.get(1), (Long) key.get(2), (Long) key.get(3)))
                             .toList());
         }
         return input instanceof QueueRequest.Length
-                ? new QueueAnswer.Messages((Long) there(value))
+                ? new QueueResponse.Messages((Long) there(value))
                 : input instanceof QueueRequest.CheckLeases
-                        ? new QueueAnswer.Alive((Boolean) there(value))
-                        : new QueueAnswer.Done();
+                        ? new QueueResponse.Alive((Boolean) there(value))
+                        : new QueueResponse.Done();
     }
 
     private static Object there(@Nullable Object value) {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read or write whose {@link RevisionAnswer} contains the store revision at which it took effect. There are no
+ * A read or write whose {@link RevisionResponse} contains the store revision at which it took effect. There are no
  * deletes.
  */
 public sealed interface RevisionRequest {

@@ -2,8 +2,8 @@ package io.ratiskv.jepsen.holder;
 
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.Completion;
-import io.ratiskv.jepsen.history.LockAnswer;
 import io.ratiskv.jepsen.history.LockRequest;
+import io.ratiskv.jepsen.history.LockResponse;
 import io.ratiskv.jepsen.history.Recorded;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,8 +47,8 @@ public final class HolderHistory {
      * @param beganNanos from which times count, by {@link System#nanoTime}
      * @param effects what a watch delivered, with times that count from then, too
      */
-    public static List<Call<LockRequest, LockAnswer>> of(
-            List<HolderProcess> holders, long beganNanos, List<Call<LockRequest, LockAnswer>> effects) {
+    public static List<Call<LockRequest, LockResponse>> of(
+            List<HolderProcess> holders, long beganNanos, List<Call<LockRequest, LockResponse>> effects) {
         List<Event> events = new ArrayList<>();
         List<Open> open = new ArrayList<>();
         for (int number = 0; number < holders.size(); number++) {
@@ -79,10 +79,10 @@ public final class HolderHistory {
         for (int place = 0; place < events.size(); place++) {
             events.get(place).placed().accept(place);
         }
-        List<Call<LockRequest, LockAnswer>> calls = new ArrayList<>();
+        List<Call<LockRequest, LockResponse>> calls = new ArrayList<>();
         open.forEach(each -> calls.add(call(each, beganNanos)));
         for (int i = 0; i < effects.size(); i++) {
-            Call<LockRequest, LockAnswer> effect = effects.get(i);
+            Call<LockRequest, LockResponse> effect = effects.get(i);
             int place = java.util.Objects.requireNonNull(places.get(i));
             calls.add(new Call<>(
                     WATCH,
@@ -100,7 +100,7 @@ public final class HolderHistory {
         return calls;
     }
 
-    private static Call<LockRequest, LockAnswer> call(Open open, long beganNanos) {
+    private static Call<LockRequest, LockResponse> call(Open open, long beganNanos) {
         List<String> words = open.words;
         String function = words.get(1);
         String lock = words.get(2);
@@ -129,12 +129,12 @@ public final class HolderHistory {
                 completion == Completion.OK ? "" : open.end.get(open.end.size() - 1));
     }
 
-    private static @Nullable LockAnswer output(LockRequest input, List<String> end) {
+    private static @Nullable LockResponse output(LockRequest input, List<String> end) {
         if (input instanceof LockRequest.Acquire) {
-            return new LockAnswer.Acquired(Long.parseLong(end.get(1)));
+            return new LockResponse.Acquired(Long.parseLong(end.get(1)));
         }
         return input instanceof LockRequest.Write
-                ? new LockAnswer.At(Long.parseLong(end.get(1)))
-                : new LockAnswer.Done();
+                ? new LockResponse.At(Long.parseLong(end.get(1)))
+                : new LockResponse.Done();
     }
 }

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * milliseconds, seed, event file. On SIGTERM it completes the calls in flight and exits.
  */
 public final class LockHolder implements Runnable {
-    private static final Duration LOCK_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(250);
     private static final Duration CALL_DEADLINE = Duration.ofSeconds(5);
     private static final int WRITES_MAX = 6;
@@ -116,7 +116,7 @@ public final class LockHolder implements Runnable {
         long acquire = events.begin(holder, "acquire", lockName);
         OptionalLong fence;
         try {
-            fence = lock.tryLock(LOCK_PATIENCE);
+            fence = lock.tryLock(LOCK_TIMEOUT);
         } catch (KvException | LockLostException e) {
             events.end(acquire, "info", e.getClass().getSimpleName());
             TimeUnit.MILLISECONDS.sleep(REST_MAX_MILLIS);

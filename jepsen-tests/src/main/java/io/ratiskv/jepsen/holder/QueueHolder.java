@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 public final class QueueHolder {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(250);
     private static final Duration CALL_DEADLINE = Duration.ofSeconds(5);
-    private static final Duration PATIENCE = Duration.ofMillis(200);
+    private static final Duration TIMEOUT = Duration.ofMillis(200);
     private static final int WORK_MAX_MILLIS = 300;
     private static final long STOP_TIMEOUT_SECONDS = 8;
 
@@ -52,7 +52,7 @@ public final class QueueHolder {
                 try (Deliveries deliveries =
                         client.queues().take(Consume.from(args[2]).prefetch(2))) {
                     while (!stopping) {
-                        Optional<Delivery> delivery = deliveries.poll(PATIENCE);
+                        Optional<Delivery> delivery = deliveries.poll(TIMEOUT);
                         if (delivery.isPresent()) {
                             work(delivery.get(), args[2], args[3], random, events);
                         }

@@ -2,9 +2,9 @@ package io.ratiskv.jepsen.holder;
 
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.Completion;
-import io.ratiskv.jepsen.history.QueueAnswer;
-import io.ratiskv.jepsen.history.QueueAnswer.Data;
 import io.ratiskv.jepsen.history.QueueRequest;
+import io.ratiskv.jepsen.history.QueueResponse;
+import io.ratiskv.jepsen.history.QueueResponse.Data;
 import io.ratiskv.jepsen.history.QueueSettlement;
 import io.ratiskv.jepsen.history.Recorded;
 import java.util.ArrayList;
@@ -24,18 +24,18 @@ public final class QueueHolderHistory {
      * @param beganNanos from which times count, of {@link System#nanoTime}
      * @param process its number in the history
      */
-    public static List<Call<QueueRequest, QueueAnswer>> of(HolderProcess holder, long beganNanos, int process) {
+    public static List<Call<QueueRequest, QueueResponse>> of(HolderProcess holder, long beganNanos, int process) {
         return of(holder.events(), beganNanos, process);
     }
 
-    static List<Call<QueueRequest, QueueAnswer>> of(List<EventFile.Line> lines, long beganNanos, int process) {
+    static List<Call<QueueRequest, QueueResponse>> of(List<EventFile.Line> lines, long beganNanos, int process) {
         Map<Long, Integer> ends = new HashMap<>();
         for (int place = 0; place < lines.size(); place++) {
             if (!lines.get(place).begin()) {
                 ends.put(lines.get(place).call(), place);
             }
         }
-        List<Call<QueueRequest, QueueAnswer>> calls = new ArrayList<>();
+        List<Call<QueueRequest, QueueResponse>> calls = new ArrayList<>();
         for (int place = 0; place < lines.size(); place++) {
             EventFile.Line begin = lines.get(place);
             if (begin.begin()) {
@@ -46,7 +46,7 @@ public final class QueueHolderHistory {
         return calls;
     }
 
-    private static Call<QueueRequest, QueueAnswer> call(
+    private static Call<QueueRequest, QueueResponse> call(
             EventFile.Line begin,
             int invokedAt,
             EventFile.@Nullable Line end,
@@ -64,7 +64,7 @@ public final class QueueHolderHistory {
                 process,
                 isReceived ? "receive" : "settle",
                 isReceived ? new QueueRequest.Receive(begin.words().get(1)) : done(begin.words()),
-                completion != Completion.OK ? null : isReceived ? received(words) : new QueueAnswer.Done(),
+                completion != Completion.OK ? null : isReceived ? received(words) : new QueueResponse.Done(),
                 completion,
                 invokedAt,
                 Objects.requireNonNullElse(endedAt, Recorded.NEVER),
@@ -80,8 +80,8 @@ public final class QueueHolderHistory {
                 new QueueSettlement(Long.parseLong(words.get(2)), QueueSettlement.Kind.DONE, 0));
     }
 
-    private static QueueAnswer received(List<String> words) {
-        return new QueueAnswer.Received(
+    private static QueueResponse received(List<String> words) {
+        return new QueueResponse.Received(
                 words.get(1),
                 Long.parseLong(words.get(2)),
                 Long.parseLong(words.get(3)),

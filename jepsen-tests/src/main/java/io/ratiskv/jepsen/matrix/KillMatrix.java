@@ -57,7 +57,7 @@ public final class KillMatrix {
         List<Trial> broken = mutants.stream().map(matrix::kill).toList();
         List<Trial> clean = matrix.clean(mutants, cleanSeeds);
         table.markdown(broken, clean);
-        return broken.stream().allMatch(Trial::asItShouldBe) && clean.stream().allMatch(Trial::asItShouldBe);
+        return broken.stream().allMatch(Trial::isAsExpected) && clean.stream().allMatch(Trial::isAsExpected);
     }
 
     /** Breaks this mechanism, run after run until a checker objects. */
@@ -68,7 +68,7 @@ public final class KillMatrix {
             RunOutcome outcome = run(mutant.plan(firstSeed + i, runs.get(i)));
             seconds += seconds(outcome.took());
             last = trial(mutant, true, outcome, seconds);
-            if (last.asItShouldBe()) {
+            if (last.isAsExpected()) {
                 break;
             }
         }

@@ -18,8 +18,8 @@ final class MatrixTable {
     /** One line, at once. */
     void line(Trial trial) {
         String verdict = trial.sabotaged()
-                ? trial.asItShouldBe() ? "caught by " + String.join(", ", trial.caught()) : "SURVIVED"
-                : trial.asItShouldBe() ? "silent" : "FALSE ALARM of " + String.join(", ", all(trial));
+                ? trial.isAsExpected() ? "caught by " + String.join(", ", trial.caught()) : "SURVIVED"
+                : trial.isAsExpected() ? "silent" : "FALSE ALARM of " + String.join(", ", all(trial));
         out.printf(
                 Locale.ROOT,
                 "%-26s %-8s %5.1f s  seed %-4d %7d calls  %s%n",
@@ -56,7 +56,7 @@ final class MatrixTable {
                     trial.mutant().name(),
                     trial.mutant().breaks(),
                     what(trial.mutant()),
-                    trial.asItShouldBe() ? checkers(trial.caught()) : "**survived**",
+                    trial.isAsExpected() ? checkers(trial.caught()) : "**survived**",
                     trial.seconds(),
                     trial.seed());
         }
@@ -71,7 +71,7 @@ final class MatrixTable {
                     "| %s | %,d | %s | %.0f s | %d |%n",
                     what(trial.mutant()),
                     trial.calls(),
-                    trial.asItShouldBe() ? "nothing" : "**" + String.join(", ", all(trial)) + "**",
+                    trial.isAsExpected() ? "nothing" : "**" + String.join(", ", all(trial)) + "**",
                     trial.seconds(),
                     trial.seed());
         }

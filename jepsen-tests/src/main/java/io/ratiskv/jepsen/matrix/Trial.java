@@ -9,7 +9,7 @@ import java.util.List;
  * @param sabotaged whether the mechanism was disabled
  * @param seed the seed of the last run
  * @param seconds the duration of all runs, each from the first member's start to the last verdict
- * @param atWork the seconds for which workloads and faults were active in the last run
+ * @param active the seconds for which workloads and faults were active in the last run
  * @param caught the expected checkers that reported a violation in the last run
  * @param others the other checkers that reported one
  * @param undecided the expected checkers that reached no verdict in the last run
@@ -23,7 +23,7 @@ record Trial(
         boolean sabotaged,
         long seed,
         double seconds,
-        double atWork,
+        double active,
         List<String> caught,
         List<String> others,
         List<String> undecided,
@@ -40,7 +40,7 @@ record Trial(
     }
 
     /** Sabotaged: an expected checker noticed. Clean: it ran, and no checker objected. */
-    boolean asItShouldBe() {
+    boolean isAsExpected() {
         return sabotaged ? !caught.isEmpty() : calls > 0 && caught.isEmpty() && others.isEmpty();
     }
 }

@@ -4,7 +4,7 @@ import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.MovingHosts;
 import io.ratiskv.jepsen.cluster.Poll;
-import io.ratiskv.jepsen.cluster.WaitedInVainException;
+import io.ratiskv.jepsen.cluster.PollTimeoutException;
 import io.ratiskv.protocol.StatusResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,9 +114,9 @@ final class AddressChange implements Nemesis {
                     RECOVERY_TIMEOUT,
                     () -> Processes.agreed(cluster.members()).filter(agreed -> hasOneCompleteConfiguration()));
             cluster.awaitServing(RECOVERY_TIMEOUT.minusNanos(System.nanoTime() - start));
-        } catch (WaitedInVainException e) {
+        } catch (PollTimeoutException e) {
             Processes.up(cluster).forEach(member -> member.process().dumpThreads());
-            throw new BrokenPromise(
+            throw new GuaranteeViolationException(
                     "the cluster did not recover after " + Processes.names(moved) + " moved: " + e.getMessage());
         }
         return Duration.ofNanos(System.nanoTime() - start);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Evidence: the lagging member, the wiped member, and the write that only the killed leader has.
  */
 final class ForgottenVote implements Nemesis {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** Longer than several elections take, and longer than one takes on a machine that does much else. */
     private static final Duration WATCHED = Duration.ofSeconds(10);
 
@@ -55,8 +55,8 @@ final class ForgottenVote implements Nemesis {
     public String begin(Random random) {
         value = "";
         cluster.members().forEach(Processes::revive);
-        cluster.awaitServing(PATIENCE);
-        Member leads = cluster.awaitLeader(PATIENCE);
+        cluster.awaitServing(TIMEOUT);
+        Member leads = cluster.awaitLeader(TIMEOUT);
         var followers = cluster.members().stream().filter(m -> m != leads).toList();
         int which = random.nextInt(followers.size());
         Member behind = followers.get(which);
@@ -74,18 +74,18 @@ final class ForgottenVote implements Nemesis {
         wiped.start();
         behind.start();
         // A process takes seconds to start: the fault is there only from then on.
-        Poll.until(wiped.id() + " to respond", PATIENCE, wiped::status);
-        Poll.until(behind.id() + " to respond", PATIENCE, behind::status);
-        requireNobodyLeads(leads);
+        Poll.until(wiped.id() + " to respond", TIMEOUT, wiped::status);
+        Poll.until(behind.id() + " to respond", TIMEOUT, behind::status);
+        requireNoLeader(leads);
         return "only " + leads.id() + " has the last write and is dead, " + wiped.id() + " was wiped, " + behind.id()
                 + " is behind";
     }
 
-    private void requireNobodyLeads(Member dead) {
+    private void requireNoLeader(Member dead) {
         long until = System.nanoTime() + WATCHED.toNanos();
         while (System.nanoTime() - until < 0) {
             cluster.leader().ifPresent(other -> {
-                throw new BrokenPromise(other.id() + " leads, and '" + value
+                throw new GuaranteeViolationException(other.id() + " leads, and '" + value
                         + "', which was acknowledged, is on the disk of " + dead.id() + " alone");
             });
             LockSupport.parkNanos(LOOK_NANOS);
@@ -100,11 +100,12 @@ final class ForgottenVote implements Nemesis {
         }
         leader = null;
         cluster.members().forEach(Processes::revive);
-        cluster.awaitServing(PATIENCE);
+        cluster.awaitServing(TIMEOUT);
         try (KvClient client = operator()) {
             String found = client.get(KEY).map(kv -> kv.valueText()).orElse("nothing");
             if (!found.equals(value)) {
-                throw new BrokenPromise("the write '" + value + "' was acknowledged, and " + found + " is there");
+                throw new GuaranteeViolationException(
+                        "the write '" + value + "' was acknowledged, and " + found + " is there");
             }
         }
     }

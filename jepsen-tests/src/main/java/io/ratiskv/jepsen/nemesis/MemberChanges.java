@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Evidence: the member that left and returned, or the new leader.
  */
 final class MemberChanges implements Nemesis {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** Entries that a member may still lack when it begins to count. */
     private static final long GAP = 100;
@@ -83,14 +83,14 @@ final class MemberChanges implements Nemesis {
     @Override
     public String begin(Random random) {
         seen = "";
-        Processes.reviveAll(cluster, PATIENCE);
+        Processes.reviveAll(cluster, TIMEOUT);
         try (KvClient operator = operator()) {
             return change.begin(this, operator, random);
         }
     }
 
     private String move(KvClient operator, Random random) {
-        Member leader = cluster.awaitLeader(PATIENCE);
+        Member leader = cluster.awaitLeader(TIMEOUT);
         List<Member> others =
                 cluster.members().stream().filter(m -> m != leader).toList();
         Member to = others.get(random.nextInt(others.size()));
@@ -100,13 +100,13 @@ final class MemberChanges implements Nemesis {
     }
 
     private String remove(KvClient operator, Random random) {
-        Member leader = cluster.awaitLeader(PATIENCE);
+        Member leader = cluster.awaitLeader(TIMEOUT);
         Member leaving = random.nextBoolean()
                 ? leader
                 : Processes.some(cluster, 1, random).get(0);
         insist(leaving.id() + " to be removed", () -> operator.admin().change(MembershipChange.remove(leaving.id())));
         gone = leaving;
-        leaving.process().awaitExit(PATIENCE);
+        leaving.process().awaitExit(TIMEOUT);
         seen = leaving.id() + " was removed";
         return seen + (leaving == leader ? ", which led" : "");
     }
@@ -125,15 +125,15 @@ final class MemberChanges implements Nemesis {
             requireFilled(back, committed);
         }
         seen += " and added again";
-        cluster.awaitServing(back, PATIENCE);
+        cluster.awaitServing(back, TIMEOUT);
     }
 
     private void addOnceItAnswers(KvClient operator, Member back) {
         MembershipChange add = MembershipChange.add(back.id(), back.raftEndpoint(), back.endpoint());
-        AtomicBoolean stoodStill = new AtomicBoolean();
+        AtomicBoolean wasPaused = new AtomicBoolean();
         insist(back.id() + " to be added", () -> {
             try {
-                operator.admin().change(add, step -> standStillOnce(back, step, stoodStill));
+                operator.admin().change(add, step -> pauseOnce(back, step, wasPaused));
                 requireIn(back);
             } finally {
                 Processes.revive(back);
@@ -143,7 +143,7 @@ final class MemberChanges implements Nemesis {
 
     /** A refusal names what is in the way; here it is always what passes: a process that starts, an election. */
     private static void insist(String what, Runnable change) {
-        Poll.until(what, PATIENCE, () -> {
+        Poll.until(what, TIMEOUT, () -> {
             try {
                 change.run();
                 return Optional.of(true);
@@ -157,13 +157,13 @@ final class MemberChanges implements Nemesis {
      * From the first report that it is being filled until the second, so that there is time to report it too early as
      * done.
      */
-    private static void standStillOnce(Member back, MembershipProgress step, AtomicBoolean stoodStill) {
+    private static void pauseOnce(Member back, MembershipProgress step, AtomicBoolean wasPaused) {
         if (step.done()) {
             return;
         }
         if (back.process().isPaused()) {
             back.process().resume();
-        } else if (stoodStill.compareAndSet(false, true)) {
+        } else if (wasPaused.compareAndSet(false, true)) {
             back.process().pause();
         }
     }
@@ -174,8 +174,8 @@ final class MemberChanges implements Nemesis {
         StatusResponse leads = ofLeader();
         while (leads.getMembersList().stream().noneMatch(m -> m.getId().equals(added.id()))) {
             if (System.nanoTime() - until > 0) {
-                throw new BrokenPromise("member " + added.id() + " was reported as added, and " + leads.getMemberId()
-                        + ", the leader, does not list it");
+                throw new GuaranteeViolationException("member " + added.id() + " was reported as added, and "
+                        + leads.getMemberId() + ", the leader, does not list it");
             }
             LockSupport.parkNanos(LOOK_NANOS);
             leads = ofLeader();
@@ -185,24 +185,24 @@ final class MemberChanges implements Nemesis {
     private StatusResponse ofLeader() {
         return Poll.until(
                 "the leader to report the configuration",
-                PATIENCE,
+                TIMEOUT,
                 () -> cluster.leader().flatMap(Member::status));
     }
 
     /** One counts only when it has what was committed before, or nearly so. */
     private static void requireFilled(Member added, long committed) {
-        long end = Poll.until(added.id() + " to report where its log ends", PATIENCE, () -> {
+        long end = Poll.until(added.id() + " to report where its log ends", TIMEOUT, () -> {
             OptionalLong logEnd = added.logEnd();
             return logEnd.isPresent() ? Optional.of(logEnd.getAsLong()) : Optional.empty();
         });
         if (end + GAP < committed) {
-            throw new BrokenPromise("member " + added.id() + " was reported as added, and had " + end + " of "
-                    + committed + " entries");
+            throw new GuaranteeViolationException("member " + added.id() + " was reported as added, and had " + end
+                    + " of " + committed + " entries");
         }
     }
 
     private long commitIndex() {
-        return cluster.awaitLeader(PATIENCE)
+        return cluster.awaitLeader(TIMEOUT)
                 .status()
                 .map(StatusResponse::getCommitIndex)
                 .orElse(0L);

@@ -64,19 +64,19 @@ public final class Nemeses {
         add(new LossyNetwork(cluster));
         add(SlowNetwork.duplicate(cluster));
         add(SlowNetwork.reorder(cluster));
-        add(FalseClock.step(cluster));
-        add(FalseClock.hour(cluster));
-        add(FalseClock.drift(cluster));
+        add(ClockSkew.step(cluster));
+        add(ClockSkew.hour(cluster));
+        add(ClockSkew.drift(cluster));
         add(FailingDisk.slow(cluster));
         add(FailingDisk.failing(cluster));
         add(FailingDisk.full(cluster));
         add(new PowerCut(cluster));
-        add(Forgetting.tornTail(cluster));
-        add(Forgetting.bitFlip(cluster));
-        add(Forgetting.wipeOne(cluster));
-        add(Forgetting.wipeLeader(cluster));
-        add(Upkeep.snapshot(cluster));
-        add(Upkeep.compact(cluster));
+        add(DataLoss.tornTail(cluster));
+        add(DataLoss.bitFlip(cluster));
+        add(DataLoss.wipeOne(cluster));
+        add(DataLoss.wipeLeader(cluster));
+        add(MaintenanceFault.snapshot(cluster));
+        add(MaintenanceFault.compact(cluster));
         add(new RollingRestart(cluster));
         add(new SnapshotInstall(cluster));
         add(MemberChanges.moveLeader(cluster));
@@ -161,7 +161,7 @@ public final class Nemeses {
 
     /** How fast the clock of a member may run under these faults, at most; 1: as it should. */
     public static double clockRateMax(List<String> faults) {
-        return names(String.join(",", faults)).contains("clock-drift") ? FalseClock.RATE_MAX : 1;
+        return names(String.join(",", faults)).contains("clock-drift") ? ClockSkew.RATE_MAX : 1;
     }
 
     /**

@@ -8,9 +8,9 @@ import java.time.Duration;
  * @param interval the mean time between two starts; each actual interval is 0.5 to 1.5 times this
  * @param lastsMin the shortest duration; it should exceed an election, or a paused leader would not be replaced
  * @param lastsMax the longest duration
- * @param atOnceMax the maximum number of concurrent faults, at least 1
+ * @param concurrentMax the maximum number of concurrent faults, at least 1
  */
-public record Pace(Duration interval, Duration lastsMin, Duration lastsMax, int atOnceMax) {
+public record Pace(Duration interval, Duration lastsMin, Duration lastsMax, int concurrentMax) {
     /** A fault about every 4 s, each for 2 to 5 s, at most two at a time. */
     public static final Pace BRISK = new Pace(Duration.ofSeconds(4), Duration.ofSeconds(2), Duration.ofSeconds(5), 2);
 
@@ -18,8 +18,8 @@ public record Pace(Duration interval, Duration lastsMin, Duration lastsMax, int 
         if (interval.isNegative() || interval.isZero() || lastsMin.isNegative() || lastsMax.compareTo(lastsMin) < 0) {
             throw new IllegalArgumentException("invalid pace: " + interval + ", " + lastsMin + " to " + lastsMax);
         }
-        if (atOnceMax < 1) {
-            throw new IllegalArgumentException("at least one fault at a time, not " + atOnceMax);
+        if (concurrentMax < 1) {
+            throw new IllegalArgumentException("at least one fault at a time, not " + concurrentMax);
         }
     }
 }

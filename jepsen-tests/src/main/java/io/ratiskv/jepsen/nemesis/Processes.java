@@ -50,9 +50,9 @@ final class Processes {
     }
 
     /** Everybody is brought back and serves: before changes that want the whole cluster. */
-    static void reviveAll(LocalCluster cluster, Duration patience) {
+    static void reviveAll(LocalCluster cluster, Duration timeout) {
         cluster.members().forEach(Processes::revive);
-        cluster.awaitServing(patience);
+        cluster.awaitServing(timeout);
     }
 
     /** Why a fault that leaves a majority without one member cannot be; empty: it can. */

@@ -148,7 +148,7 @@ public final class Schedule implements AutoCloseable {
     private boolean mayBegin(Plan.Step step) {
         Nemesis nemesis = kind(step);
         boolean lonely = running.stream().anyMatch(r -> r.nemesis.alone()) || nemesis.alone();
-        return running.size() < (lonely ? 1 : pace.atOnceMax())
+        return running.size() < (lonely ? 1 : pace.concurrentMax())
                 && running.stream().noneMatch(r -> r.nemesis == nemesis);
     }
 
@@ -174,7 +174,7 @@ public final class Schedule implements AutoCloseable {
     private void guarded(String what, Runnable action) {
         try {
             action.run();
-        } catch (BrokenPromise e) {
+        } catch (GuaranteeViolationException e) {
             timeline.broken(String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             timeline.problem(what + " failed: " + e);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Evidence: the bytes that arrived at the killed member's address.
  */
 final class TakenAddress implements Nemesis {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** For the leader to find out that there is somebody at the address again. */
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -62,8 +62,8 @@ final class TakenAddress implements Nemesis {
     public String begin(Random random) {
         bytes = 0;
         cluster.members().forEach(Processes::revive);
-        cluster.awaitServing(PATIENCE);
-        Member leader = cluster.awaitLeader(PATIENCE);
+        cluster.awaitServing(TIMEOUT);
+        Member leader = cluster.awaitLeader(TIMEOUT);
         List<Member> followers = new ArrayList<>(
                 cluster.members().stream().filter(m -> m != leader).toList());
         Collections.shuffle(followers, random);
@@ -79,8 +79,8 @@ final class TakenAddress implements Nemesis {
         try (KvClient client =
                 Clients.patient(cluster.endpoints(), "operator").deadline(WRITE).build()) {
             client.put("nemesis/taken-address", "on two disks");
-            throw new BrokenPromise("a write was acknowledged that only " + leader.id() + " and " + twice.id()
-                    + " of five can have: the latter responded for " + gone.id());
+            throw new GuaranteeViolationException("a write was acknowledged that only " + leader.id() + " and "
+                    + twice.id() + " of five can have: the latter responded for " + gone.id());
         } catch (KvException notAcknowledged) {
             return "at the address of " + gone.id() + " is " + twice.id()
                     + ", and two others are paused; a write was not" + " acknowledged: "
@@ -99,7 +99,7 @@ final class TakenAddress implements Nemesis {
         relay = null;
         taken.close();
         cluster.members().forEach(Processes::revive);
-        cluster.awaitServing(PATIENCE);
+        cluster.awaitServing(TIMEOUT);
     }
 
     @Override

@@ -20,7 +20,7 @@ public final class Timeline {
     private final long beganNanos;
     private final List<Entry> entries = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
-    private final List<String> brokenPromises = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
 
     /** An empty one; times count from this value of {@link System#nanoTime}, as the histories of the run do. */
     public Timeline(long beganNanos) {
@@ -41,12 +41,12 @@ public final class Timeline {
 
     /** A fault saw the cluster break a promise. */
     public synchronized void broken(String what) {
-        brokenPromises.add(what);
+        violations.add(what);
     }
 
     /** What faults saw broken; empty in a good run. */
-    public synchronized List<String> brokenPromises() {
-        return List.copyOf(brokenPromises);
+    public synchronized List<String> violations() {
+        return List.copyOf(violations);
     }
 
     /** Faults by their begin; those that are still at work end now. */
@@ -58,7 +58,7 @@ public final class Timeline {
     }
 
     /** What is at work just now, for people; empty: nothing. */
-    public synchronized String underWay() {
+    public synchronized String activeFaults() {
         return entries.stream()
                 .filter(entry -> entry.ended < 0)
                 .map(entry -> entry.nemesis)

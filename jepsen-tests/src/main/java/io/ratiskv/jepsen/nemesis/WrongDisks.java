@@ -18,7 +18,7 @@ import java.util.Random;
  * <p>Evidence: the members' logs and process IDs.
  */
 final class WrongDisks implements Nemesis {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int REFUSED_DIRECTORY = 4;
 
     private final String name;
@@ -60,7 +60,7 @@ final class WrongDisks implements Nemesis {
     @Override
     public String begin(Random random) {
         seen = "";
-        Processes.reviveAll(cluster, PATIENCE);
+        Processes.reviveAll(cluster, TIMEOUT);
         seen = swapped ? swap(Processes.some(cluster, 2, random)) : comeBackWithOld(Processes.some(cluster, 1, random));
         return seen;
     }
@@ -70,9 +70,10 @@ final class WrongDisks implements Nemesis {
         Directories.exchange(two.get(0).dataDirectory(), two.get(1).dataDirectory());
         two.forEach(Member::start);
         for (Member member : two) {
-            int code = member.process().awaitExit(PATIENCE).orElse(0);
+            int code = member.process().awaitExit(TIMEOUT).orElse(0);
             if (code != REFUSED_DIRECTORY) {
-                throw new BrokenPromise(member.id() + " did not refuse the disk of another member: exit code " + code);
+                throw new GuaranteeViolationException(
+                        member.id() + " did not refuse the disk of another member: exit code " + code);
             }
         }
         Directories.exchange(two.get(0).dataDirectory(), two.get(1).dataDirectory());
@@ -87,7 +88,7 @@ final class WrongDisks implements Nemesis {
         member.kill();
         Directories.move(data, old);
         member.start();
-        cluster.awaitServing(member, PATIENCE);
+        cluster.awaitServing(member, TIMEOUT);
         member.kill();
         Directories.delete(data);
         Directories.move(old, data);
@@ -95,7 +96,7 @@ final class WrongDisks implements Nemesis {
         // What a supervisor does: the old incarnation was removed from the group, and ends.
         Poll.until(
                 member.id() + " to end its old incarnation",
-                PATIENCE,
+                TIMEOUT,
                 () -> member.process().isAlive() ? Optional.empty() : Optional.of(true));
         return member.id() + " came back with the disk of an earlier incarnation, and ended it";
     }
@@ -103,7 +104,7 @@ final class WrongDisks implements Nemesis {
     @Override
     public void end() {
         if (!seen.isEmpty()) {
-            Processes.reviveAll(cluster, PATIENCE);
+            Processes.reviveAll(cluster, TIMEOUT);
         }
     }
 

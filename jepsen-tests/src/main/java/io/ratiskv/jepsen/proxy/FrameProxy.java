@@ -29,7 +29,7 @@ public final class FrameProxy implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final AtomicLong cutConnections = new AtomicLong();
     private final Thread accepting;
-    private final Tally tally = new Tally();
+    private final ProxyCounters tally = new ProxyCounters();
     private final Gate towardsMember = new Gate();
     private final Gate towardsClient = new Gate();
     private volatile ProxyFaults faults = ProxyFaults.NONE;
@@ -152,7 +152,12 @@ public final class FrameProxy implements AutoCloseable {
             Socket member = new Socket(target.getAddress(), target.getPort());
             member.setTcpNoDelay(true);
             link = new ProxyLink(
-                    Identity.from(client), Identity.to(member), new Dice(seed, number), this::faultsNow, tally, timer);
+                    Identity.from(client),
+                    Identity.to(member),
+                    new SeededDecisions(seed, number),
+                    this::faultsNow,
+                    tally,
+                    timer);
             links.add(link);
             ProxyLink opened = link;
             daemon(() -> opened.relayAnswers(towardsClient), "proxy-" + port() + "-" + number + "-answers")

@@ -26,9 +26,9 @@ final class ProxyLink {
 
     private final Socket client;
     private final Socket member;
-    private final Dice dice;
+    private final SeededDecisions dice;
     private final Supplier<ProxyFaults> faults;
-    private final Tally tally;
+    private final ProxyCounters tally;
     private final ScheduledExecutorService timer;
     private final FrameSink toMember;
     private final FrameSink toClient;
@@ -40,16 +40,16 @@ final class ProxyLink {
 
     private volatile boolean closed;
     private byte @Nullable [] hello;
-    private volatile @Nullable SecondCopies secondCopies;
+    private volatile @Nullable DuplicateSender secondCopies;
     private long requestNumber;
     private long answerNumber;
 
     ProxyLink(
             Socket client,
             Socket member,
-            Dice dice,
+            SeededDecisions dice,
             Supplier<ProxyFaults> faults,
-            Tally tally,
+            ProxyCounters tally,
             ScheduledExecutorService timer)
             throws IOException {
         this.client = client;
@@ -99,7 +99,7 @@ final class ProxyLink {
     private void forwardRequest(byte[] message, boolean flush) throws IOException {
         byte[] frame = Frames.frame(message);
         ProxyFaults now = faults.get();
-        long delay = dice.nanosUpTo(Dice.Event.REQUEST_DELAY, requestNumber++, now.delayMax());
+        long delay = dice.nanosUpTo(SeededDecisions.Event.REQUEST_DELAY, requestNumber++, now.delayMax());
         byte[] helloFrame = hello;
         if (helloFrame == null) {
             // The first frame is the hello; it identifies the client and is never doubled.
@@ -110,22 +110,26 @@ final class ProxyLink {
         }
         tally.requests.incrementAndGet();
         long id = requestId(message);
-        boolean twice = !betweenMembers && dice.roll(Dice.Event.DUPLICATE, id, now.duplicateRequests());
+        boolean twice = !betweenMembers && dice.roll(SeededDecisions.Event.DUPLICATE, id, now.duplicateRequests());
         if (twice && now.duplicates() == ProxyFaults.Duplicates.SAME_CONNECTION_ONE_ANSWER) {
             answersOwed.put(id, 2);
         }
         toMember.send(frame, delay, flush);
         if (twice) {
             tally.duplicatedRequests.incrementAndGet();
-            sendAgain(frame, helloFrame, now, dice.nanosUpTo(Dice.Event.DUPLICATE_DELAY, id, now.duplicateDelayMax()));
+            sendAgain(
+                    frame,
+                    helloFrame,
+                    now,
+                    dice.nanosUpTo(SeededDecisions.Event.DUPLICATE_DELAY, id, now.duplicateDelayMax()));
         }
     }
 
     private void sendAgain(byte[] frame, byte[] helloFrame, ProxyFaults now, long delayNanos) throws IOException {
         if (now.duplicates() == ProxyFaults.Duplicates.OWN_CONNECTION) {
-            SecondCopies copies = secondCopies;
+            DuplicateSender copies = secondCopies;
             if (copies == null) {
-                copies = new SecondCopies(member.getInetAddress(), member.getPort(), helloFrame, timer);
+                copies = new DuplicateSender(member.getInetAddress(), member.getPort(), helloFrame, timer);
                 secondCopies = copies;
             }
             copies.send(frame, delayNanos);
@@ -167,7 +171,7 @@ final class ProxyLink {
         if (last) {
             tally.answers.incrementAndGet();
         }
-        long delay = dice.nanosUpTo(Dice.Event.REPLY_DELAY, answerNumber++, now.delayMax());
+        long delay = dice.nanosUpTo(SeededDecisions.Event.REPLY_DELAY, answerNumber++, now.delayMax());
         toClient.send(Frames.frame(message), delay, flush);
     }
 
@@ -177,7 +181,7 @@ final class ProxyLink {
         Boolean decided = streams.get(id);
         boolean lost = decided != null
                 ? decided
-                : !answer.hasWelcome() && dice.roll(Dice.Event.DROP_REPLY, id, now.dropReplies());
+                : !answer.hasWelcome() && dice.roll(SeededDecisions.Event.DROP_REPLY, id, now.dropReplies());
         if (answer.getContinues()) {
             streams.put(id, lost);
         } else {
@@ -217,7 +221,7 @@ final class ProxyLink {
         closed = true;
         closeQuietly(client);
         closeQuietly(member);
-        SecondCopies copies = secondCopies;
+        DuplicateSender copies = secondCopies;
         if (copies != null) {
             copies.close();
         }

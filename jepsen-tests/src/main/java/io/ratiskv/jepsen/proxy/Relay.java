@@ -64,7 +64,7 @@ public final class Relay implements AutoCloseable {
                 open.add(to);
                 threads.execute(() -> pump(from, to, true));
                 threads.execute(() -> pump(to, from, false));
-            } catch (IOException closedOrNobodyThere) {
+            } catch (IOException closedOrUnreachable) {
                 // Whoever connected sees a broken connection, and tries again.
             }
         }

@@ -2,7 +2,7 @@ package io.ratiskv.jepsen.run;
 
 import io.ratiskv.jepsen.checker.Verdict;
 import io.ratiskv.jepsen.checker.Violation;
-import io.ratiskv.jepsen.cluster.WaitedInVainException;
+import io.ratiskv.jepsen.cluster.PollTimeoutException;
 import java.util.List;
 import java.util.concurrent.Callable;
 
@@ -14,7 +14,7 @@ final class Checks {
     static Verdict compare(String name, Callable<String> question) {
         try {
             return Verdict.of(name, 1, question.call(), List.of());
-        } catch (WaitedInVainException e) {
+        } catch (PollTimeoutException e) {
             return Verdict.unknown(name, 0, String.valueOf(e.getMessage()));
         } catch (Exception e) {
             return violated(name, e);

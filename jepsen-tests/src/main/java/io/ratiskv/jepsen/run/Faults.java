@@ -37,7 +37,7 @@ final class Faults implements AutoCloseable {
             List<Nemesis> possible,
             List<String> skipped,
             @Nullable Schedule schedule) {
-        this.leastKinds = Enough.leastKinds(plan.duration(), plan.faultInterval(), possible.size());
+        this.leastKinds = MinimumActivity.leastKinds(plan.duration(), plan.faultInterval(), possible.size());
         this.timeline = timeline;
         this.possible = possible;
         this.skipped = skipped;
@@ -82,8 +82,8 @@ final class Faults implements AutoCloseable {
     }
 
     /** The fault that began last and has not ended, for people; empty: none. */
-    String underWay() {
-        return timeline.underWay();
+    String activeFaults() {
+        return timeline.activeFaults();
     }
 
     /** Whether so many kinds have begun that the run need not go on for more. */
@@ -114,7 +114,7 @@ final class Faults implements AutoCloseable {
     static Verdict verdict(Timeline timeline, List<String> possible, int leastKinds) {
         int begun = timeline.spans().size();
         Set<String> kinds = timeline.counts().keySet();
-        List<Violation> broken = timeline.brokenPromises().stream()
+        List<Violation> broken = timeline.violations().stream()
                 .map(sentence -> new Violation(sentence, List.of()))
                 .toList();
         if (!broken.isEmpty()) {

@@ -77,8 +77,8 @@ final class LogCheck {
             this(Pattern.compile(line), Pattern.compile(next), faults, reason);
         }
 
-        boolean is(String found, String after, Set<String> atWork) {
-            return !Collections.disjoint(faults, atWork)
+        boolean is(String found, String after, Set<String> active) {
+            return !Collections.disjoint(faults, active)
                     && line.matcher(found).find()
                     && next.matcher(after).find();
         }

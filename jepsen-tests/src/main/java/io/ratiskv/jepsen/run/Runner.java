@@ -4,10 +4,10 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.jepsen.checker.Verdict;
+import io.ratiskv.jepsen.cluster.ClusterObserver;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.Hosts;
 import io.ratiskv.jepsen.cluster.LocalCluster;
-import io.ratiskv.jepsen.cluster.Lookout;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.nemesis.FaultSpan;
@@ -152,16 +152,17 @@ public final class Runner {
         }
         openClients(cluster);
         long beganNanos = System.nanoTime();
-        Lookout lookout = Lookout.over(cluster::members);
-        SideBySide workloads = SideBySide.start(plan, clients, pinned, cluster.directory(), beganNanos);
+        ClusterObserver observer = ClusterObserver.over(cluster::members);
+        ConcurrentWorkloads workloads =
+                ConcurrentWorkloads.start(plan, clients, pinned, cluster.directory(), beganNanos);
         Faults faults = Faults.start(plan, cluster, beganNanos);
-        Duration atWork;
+        Duration active;
         try {
-            atWork = watch(workloads, faults, beganNanos);
+            active = watch(workloads, faults, beganNanos);
         } finally {
             faults.close();
             workloads.stop();
-            lookout.close();
+            observer.close();
         }
         spans = faults.spans();
         skippedFaults = faults.skipped();
@@ -176,7 +177,7 @@ public final class Runner {
                 "same-state",
                 () -> "all members agree at index "
                         + cluster.awaitSameState(SAME_STATE_TIMEOUT).getAppliedIndex()));
-        checks.add(lookout.verdict());
+        checks.add(observer.verdict());
         Set<String> kinds = faults.spans().stream().map(FaultSpan::nemesis).collect(Collectors.toSet());
         checks.add(LogCheck.verdict(
                 cluster.members().stream()
@@ -186,7 +187,7 @@ public final class Runner {
         if (!plan.faults().isEmpty()) {
             checks.add(faults.verdict());
         }
-        checks.add(Enough.verdict(results, plan.duration(), atWork));
+        checks.add(MinimumActivity.verdict(results, plan.duration(), active));
     }
 
     private String liveness(LocalCluster cluster, DiskProbe disk) {
@@ -251,16 +252,16 @@ public final class Runner {
     }
 
     /** Until the time is over; returns how long that was. */
-    private Duration watch(SideBySide workloads, Faults faults, long beganNanos) {
+    private Duration watch(ConcurrentWorkloads workloads, Faults faults, long beganNanos) {
         Meter.Counts before = new Meter.Counts(0, 0, 0);
         Duration since = Duration.ZERO;
         Uptime uptime = new Uptime();
-        while (Enough.goesOn(plan, since, least -> workloads.didEnough(least) && faults.didEnough())) {
+        while (MinimumActivity.continues(plan, since, least -> workloads.didEnough(least) && faults.didEnough())) {
             long left = plan.duration().minus(since).toNanos();
             LockSupport.parkNanos(left > 0 ? Math.min(left, REPORT_EVERY.toNanos()) : REPORT_EVERY.toNanos());
             Meter.Counts now = workloads.counts();
             since = Duration.ofNanos(System.nanoTime() - beganNanos);
-            progress.accept(new Progress(since, now, now.minus(before), faults.underWay()));
+            progress.accept(new Progress(since, now, now.minus(before), faults.activeFaults()));
             uptime.add(now.minus(before));
             // What is sabotaged may never serve, and has to show under faults in time.
             faults.hold(plan.sabotage().isEmpty() && uptime.isShort());

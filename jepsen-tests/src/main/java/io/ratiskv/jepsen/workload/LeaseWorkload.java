@@ -10,12 +10,12 @@ import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchStream;
-import io.ratiskv.jepsen.checker.AnsweredTime;
+import io.ratiskv.jepsen.checker.AvailableTime;
 import io.ratiskv.jepsen.checker.LeaseChecks;
 import io.ratiskv.jepsen.checker.Verdict;
 import io.ratiskv.jepsen.history.Call;
-import io.ratiskv.jepsen.history.LeaseAnswer;
 import io.ratiskv.jepsen.history.LeaseRequest;
+import io.ratiskv.jepsen.history.LeaseResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * or revokes them. Meanwhile it attaches keys to them, detaches them and deletes them. A watch reports when each key is
  * deleted.
  */
-final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseAnswer> {
+final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseResponse> {
     /** So late a lease counts as one that stays for ever, by the time in which the cluster answers. */
     static final Duration LATE_MAX = Duration.ofSeconds(20);
 
@@ -42,7 +42,7 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseAnswer> {
     private static final int KEPT_MAX_MILLIS = 6_000;
     private static final int LEASES_PER_THREAD = 8;
     private static final int KEYS_PER_LEASE = 4;
-    private static final Duration PATIENCE = Duration.ofMillis(200);
+    private static final Duration TIMEOUT = Duration.ofMillis(200);
     private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(8);
     private static final long READ_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long WATCH_TIMEOUT_SECONDS = 30;
@@ -115,11 +115,11 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseAnswer> {
 
     private void grant(Session session, List<Held> mine) {
         long ttlMillis = TTL_MIN_MILLIS + (long) session.random().nextInt(TTL_SPAN_MILLIS);
-        Ended<LeaseAnswer> ended = session.call(
+        Ended<LeaseResponse> ended = session.call(
                 "grant",
                 new LeaseRequest.Grant(ttlMillis),
-                () -> new LeaseAnswer.Granted(session.client().leases().grantOnce(Duration.ofMillis(ttlMillis))));
-        if (ended.output() instanceof LeaseAnswer.Granted granted) {
+                () -> new LeaseResponse.Granted(session.client().leases().grantOnce(Duration.ofMillis(ttlMillis))));
+        if (ended.output() instanceof LeaseResponse.Granted granted) {
             Held lease = new Held(granted.id(), ttlMillis, session.random().nextInt(KEPT_MAX_MILLIS));
             renewed(session, lease);
             mine.add(lease);
@@ -161,29 +161,29 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseAnswer> {
                 new LeaseRequest.Revoke(lease.id),
                 () -> found(() -> {
                     session.client().leases().revoke(lease.id);
-                    return new LeaseAnswer.At(0);
+                    return new LeaseResponse.At(0);
                 }));
         return false;
     }
 
     private boolean keepAlive(Session session, Held lease) {
-        Ended<LeaseAnswer> ended = session.call(
+        Ended<LeaseResponse> ended = session.call(
                 "keep-alive",
                 new LeaseRequest.KeepAlive(lease.id),
                 () -> remaining(() -> session.client().leases().keepAlive(lease.id)));
         renewed(session, lease);
-        return !(ended.output() instanceof LeaseAnswer.Remaining remaining) || remaining.millis() > 0;
+        return !(ended.output() instanceof LeaseResponse.Remaining remaining) || remaining.millis() > 0;
     }
 
     private boolean timeToLive(Session session, Held lease) {
-        Ended<LeaseAnswer> ended = session.call(
+        Ended<LeaseResponse> ended = session.call(
                 "ttl",
                 new LeaseRequest.TimeToLive(lease.id),
                 () -> remaining(() -> session.anyPinned()
                         .leases()
                         .timeToLive(lease.id, session.random().nextBoolean())
                         .remaining()));
-        return !(ended.output() instanceof LeaseAnswer.Remaining remaining) || remaining.millis() > 0;
+        return !(ended.output() instanceof LeaseResponse.Remaining remaining) || remaining.millis() > 0;
     }
 
     private boolean attach(Session session, Held lease) {
@@ -211,23 +211,23 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseAnswer> {
             session.call("delete", new LeaseRequest.Delete(key), () -> {
                 var result = session.client().delete(Delete.key(key));
                 // It may have gone with its lease.
-                return result.deleted() == 0 ? null : new LeaseAnswer.At(result.revision());
+                return result.deleted() == 0 ? null : new LeaseResponse.At(result.revision());
             });
         }
         return true;
     }
 
-    private Ended<LeaseAnswer> put(Session session, String key, long lease) {
+    private Ended<LeaseResponse> put(Session session, String key, long lease) {
         return session.call(
                 "put",
                 new LeaseRequest.Put(key, lease),
                 () -> found(() -> {
                     Put put = lease == 0 ? Put.of(key, "") : Put.of(key, "").withLease(lease);
-                    return new LeaseAnswer.At(session.client().put(put).revision());
+                    return new LeaseResponse.At(session.client().put(put).revision());
                 }));
     }
 
-    private static @Nullable LeaseAnswer found(java.util.function.Supplier<LeaseAnswer> call) {
+    private static @Nullable LeaseResponse found(java.util.function.Supplier<LeaseResponse> call) {
         try {
             return call.get();
         } catch (LeaseNotFoundException e) {
@@ -235,17 +235,17 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseAnswer> {
         }
     }
 
-    private static LeaseAnswer remaining(java.util.function.Supplier<Duration> call) {
+    private static LeaseResponse remaining(java.util.function.Supplier<Duration> call) {
         try {
-            return new LeaseAnswer.Remaining(Math.max(1, call.get().toMillis()));
+            return new LeaseResponse.Remaining(Math.max(1, call.get().toMillis()));
         } catch (LeaseNotFoundException e) {
-            return new LeaseAnswer.Remaining(0);
+            return new LeaseResponse.Remaining(0);
         }
     }
 
-    private LeaseAnswer.Keys keys(Session session) {
+    private LeaseResponse.Keys keys(Session session) {
         RangeResult found = session.client().range(Range.prefix(setup.prefix()).withKeysOnly());
-        return new LeaseAnswer.Keys(
+        return new LeaseResponse.Keys(
                 found.revision(),
                 found.entries().stream().map(KeyValue::keyText).toList());
     }
@@ -256,7 +256,7 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseAnswer> {
                 setup.clients().get(0).watch(Watch.prefix(setup.prefix()).onlyDeletes())) {
             stream.requestProgress();
             while (!over) {
-                Optional<WatchItem> item = stream.poll(PATIENCE);
+                Optional<WatchItem> item = stream.poll(TIMEOUT);
                 if (item.isPresent()) {
                     watching.countDown();
                 }
@@ -265,7 +265,7 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseAnswer> {
                     for (Event event : changes.events()) {
                         recorder()
                                 .begin(watcher, "observed", new LeaseRequest.Observed())
-                                .ok(new LeaseAnswer.Gone(event.key().utf8(), event.revision()));
+                                .ok(new LeaseResponse.Gone(event.key().utf8(), event.revision()));
                     }
                 }
             }
@@ -283,12 +283,12 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseAnswer> {
         long last = System.nanoTime();
         while (session.call("read", new LeaseRequest.ReadAll(), () -> keys(session))
                                 .output()
-                        instanceof LeaseAnswer.Keys keys
+                        instanceof LeaseResponse.Keys keys
                 && !loose.containsAll(keys.keys())
                 && answeredNanos < lateNanos) {
             LockSupport.parkNanos(READ_EVERY_NANOS);
             long now = System.nanoTime();
-            answeredNanos += Math.min(now - last, AnsweredTime.STEP_MAX.toNanos());
+            answeredNanos += Math.min(now - last, AvailableTime.STEP_MAX.toNanos());
             last = now;
         }
         over = true;
@@ -304,7 +304,7 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseAnswer> {
     }
 
     @Override
-    List<Verdict> verdicts(List<Call<LeaseRequest, LeaseAnswer>> calls) {
+    List<Verdict> verdicts(List<Call<LeaseRequest, LeaseResponse>> calls) {
         over = true;
         return LeaseChecks.verdicts(calls, LATE_MAX, setup.clockRateMax());
     }

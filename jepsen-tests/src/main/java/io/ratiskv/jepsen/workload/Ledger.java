@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * against the outcome that the client reported.
  */
 final class Ledger extends RecordedWorkload<String, Long> {
-    private final Promises promises;
+    private final WriteOutcomes promises;
     private final AtomicLong nextKey = new AtomicLong();
     private @Nullable List<String> problems;
 
     Ledger(String name, WorkloadSetup setup) {
         super(name, setup);
-        promises = new Promises(setup.prefix());
+        promises = new WriteOutcomes(setup.prefix());
     }
 
     @Override
@@ -27,7 +27,7 @@ final class Ledger extends RecordedWorkload<String, Long> {
         String key = String.format("%s%08d", setup.prefix(), nextKey.incrementAndGet());
         KvClient client = session.client();
         Ended<Long> ended = session.call(
-                "put", key, () -> client.put(key, Promises.valueOf(key)).revision());
+                "put", key, () -> client.put(key, WriteOutcomes.valueOf(key)).revision());
         if (ended.output() != null) {
             promises.acknowledged(key, ended.output());
         } else if (ended.failure() != null) {

@@ -21,7 +21,7 @@ public final class LedgerWorkload {
     private final List<KvClient> clients;
     private final Runnable onAcknowledged;
     private final Duration rest;
-    private final Promises promises;
+    private final WriteOutcomes promises;
     private final AtomicLong nextKey = new AtomicLong();
     private final Workers workers;
 
@@ -30,7 +30,7 @@ public final class LedgerWorkload {
         this.clients = clients;
         this.onAcknowledged = onAcknowledged;
         this.rest = rest;
-        this.promises = new Promises(prefix);
+        this.promises = new WriteOutcomes(prefix);
         this.workers = Workers.start(threads, "ledger", this::step);
     }
 
@@ -68,7 +68,8 @@ public final class LedgerWorkload {
         KvClient client = clients.get(thread % clients.size());
         String key = String.format("%s%08d", prefix, nextKey.incrementAndGet());
         try {
-            promises.acknowledged(key, client.put(key, Promises.valueOf(key)).revision());
+            promises.acknowledged(
+                    key, client.put(key, WriteOutcomes.valueOf(key)).revision());
             onAcknowledged.run();
         } catch (KvException e) {
             Workers.endIfClosed(e);

@@ -10,8 +10,8 @@ import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchStream;
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.CallRecorder;
-import io.ratiskv.jepsen.history.LockAnswer;
 import io.ratiskv.jepsen.history.LockRequest;
+import io.ratiskv.jepsen.history.LockResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,9 +23,9 @@ import java.util.concurrent.TimeUnit;
  * <p>Runs on its own thread.
  */
 public final class LockEffects implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMillis(200);
+    private static final Duration TIMEOUT = Duration.ofMillis(200);
 
-    private final CallRecorder<LockRequest, LockAnswer> recorder;
+    private final CallRecorder<LockRequest, LockResponse> recorder;
     private final int process;
     private final String locks;
     private final String protects;
@@ -57,7 +57,7 @@ public final class LockEffects implements AutoCloseable {
     private void run() {
         try {
             while (stream.revision() < target) {
-                Optional<WatchItem> item = stream.poll(PATIENCE);
+                Optional<WatchItem> item = stream.poll(TIMEOUT);
                 if (item.isPresent()) {
                     take(item.get());
                 } else if (target < Long.MAX_VALUE) {
@@ -86,9 +86,9 @@ public final class LockEffects implements AutoCloseable {
         seen.run();
     }
 
-    private static LockAnswer.Effect answer(KeyValue entry) {
+    private static LockResponse.Effect answer(KeyValue entry) {
         String value = entry.valueText();
-        return new LockAnswer.Effect(
+        return new LockResponse.Effect(
                 Long.parseLong(value.substring(0, value.indexOf(':'))), value, entry.modRevision());
     }
 
@@ -102,20 +102,20 @@ public final class LockEffects implements AutoCloseable {
         long revision = 0;
         for (int i = 0; i < count; i++) {
             // Under the name of events from the watch: there are too few to be a function of their own.
-            CallRecorder<LockRequest, LockAnswer>.OpenCall call =
+            CallRecorder<LockRequest, LockResponse>.OpenCall call =
                     recorder.begin(reader, "observed", new LockRequest.Read(locks + i));
             RangeResult found = client.range(Range.key(protects + i));
             revision = found.revision();
             call.ok(found.entries().stream()
                     .findFirst()
-                    .<LockAnswer>map(LockEffects::answer)
-                    .orElseGet(LockAnswer.Done::new));
+                    .<LockResponse>map(LockEffects::answer)
+                    .orElseGet(LockResponse.Done::new));
         }
         return revision;
     }
 
     /** Ends once everything up to this revision was delivered, or after half a minute; returns what was delivered. */
-    public List<Call<LockRequest, LockAnswer>> finish(long revision) {
+    public List<Call<LockRequest, LockResponse>> finish(long revision) {
         target = revision;
         try {
             thread.join(TimeUnit.SECONDS.toMillis(30));

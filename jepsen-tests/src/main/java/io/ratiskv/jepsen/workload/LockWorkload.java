@@ -7,8 +7,8 @@ import io.ratiskv.client.Member;
 import io.ratiskv.jepsen.checker.LockChecks;
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.Completion;
-import io.ratiskv.jepsen.history.LockAnswer;
 import io.ratiskv.jepsen.history.LockRequest;
+import io.ratiskv.jepsen.history.LockResponse;
 import io.ratiskv.jepsen.holder.HolderHistory;
 import io.ratiskv.jepsen.holder.HolderProcess;
 import java.io.IOException;
@@ -144,7 +144,7 @@ final class LockWorkload implements Workload {
         if (watched == null || !problem.isEmpty()) {
             throw new IllegalStateException("no lock was taken: " + problem);
         }
-        List<Call<LockRequest, LockAnswer>> calls;
+        List<Call<LockRequest, LockResponse>> calls;
         try (watched) {
             long end = watched.readFinally(client(), LOCKS);
             calls = HolderHistory.of(holders, setup.beganNanos(), watched.finish(end));
@@ -153,7 +153,7 @@ final class LockWorkload implements Workload {
         return new WorkloadResult(name, List.copyOf(calls), LockChecks.verdicts(calls));
     }
 
-    private void write(List<Call<LockRequest, LockAnswer>> calls) {
+    private void write(List<Call<LockRequest, LockResponse>> calls) {
         try {
             Files.write(
                     setup.directory().resolve("history.txt"),

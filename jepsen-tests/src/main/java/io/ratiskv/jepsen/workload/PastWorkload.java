@@ -7,8 +7,8 @@ import io.ratiskv.client.RangeResult;
 import io.ratiskv.jepsen.checker.PastReads;
 import io.ratiskv.jepsen.checker.Verdict;
 import io.ratiskv.jepsen.history.Call;
-import io.ratiskv.jepsen.history.RevisionAnswer;
 import io.ratiskv.jepsen.history.RevisionRequest;
+import io.ratiskv.jepsen.history.RevisionResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Overwrites a few keys repeatedly, compacts occasionally, and reads at past revisions that should still be readable,
  * especially at the compaction revision.
  */
-final class PastWorkload extends RecordedWorkload<RevisionRequest, RevisionAnswer> {
+final class PastWorkload extends RecordedWorkload<RevisionRequest, RevisionResponse> {
     private static final int KEYS = 4;
 
     /** Revisions that a compaction leaves, about. */
@@ -53,7 +53,7 @@ final class PastWorkload extends RecordedWorkload<RevisionRequest, RevisionAnswe
         session.call("write", new RevisionRequest.Write(key), () -> {
             long revision = session.client().put(key, "").revision();
             newest.accumulateAndGet(revision, Math::max);
-            return RevisionAnswer.written(revision);
+            return RevisionResponse.written(revision);
         });
     }
 
@@ -66,7 +66,7 @@ final class PastWorkload extends RecordedWorkload<RevisionRequest, RevisionAnswe
                         .mapToLong(KeyValue::modRevision)
                         .findFirst()
                         .orElse(0);
-                return new RevisionAnswer(found.revision(), written);
+                return new RevisionResponse(found.revision(), written);
             } catch (CompactedException e) {
                 // Somebody was faster: what is compacted is refused, not guessed.
                 return null;
@@ -84,7 +84,7 @@ final class PastWorkload extends RecordedWorkload<RevisionRequest, RevisionAnswe
     }
 
     @Override
-    List<Verdict> verdicts(List<Call<RevisionRequest, RevisionAnswer>> calls) {
+    List<Verdict> verdicts(List<Call<RevisionRequest, RevisionResponse>> calls) {
         return List.of(PastReads.verdict(calls));
     }
 }

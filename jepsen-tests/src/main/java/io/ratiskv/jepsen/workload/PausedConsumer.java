@@ -4,8 +4,8 @@ import io.ratiskv.client.KvException;
 import io.ratiskv.client.Member;
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.Completion;
-import io.ratiskv.jepsen.history.QueueAnswer;
 import io.ratiskv.jepsen.history.QueueRequest;
+import io.ratiskv.jepsen.history.QueueResponse;
 import io.ratiskv.jepsen.holder.HolderProcess;
 import io.ratiskv.jepsen.holder.QueueHolderHistory;
 import java.util.ArrayList;
@@ -89,17 +89,17 @@ final class PausedConsumer {
     }
 
     /** What it did, once it has ended. Begins by saying that its lease is lost now and then. */
-    List<Call<QueueRequest, QueueAnswer>> calls() {
+    List<Call<QueueRequest, QueueResponse>> calls() {
         HolderProcess ended = process;
         if (ended == null) {
             return List.of();
         }
-        List<Call<QueueRequest, QueueAnswer>> calls = new ArrayList<>();
+        List<Call<QueueRequest, QueueResponse>> calls = new ArrayList<>();
         calls.add(new Call<>(
                 number,
                 "leases",
                 new QueueRequest.CheckLeases(),
-                new QueueAnswer.Alive(false),
+                new QueueResponse.Alive(false),
                 Completion.OK,
                 -2, // before the first line of its file
                 -1,

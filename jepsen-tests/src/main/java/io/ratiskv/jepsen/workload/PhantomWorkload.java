@@ -6,8 +6,8 @@ import io.ratiskv.client.Range;
 import io.ratiskv.jepsen.checker.PhantomCheck;
 import io.ratiskv.jepsen.checker.Verdict;
 import io.ratiskv.jepsen.history.Call;
-import io.ratiskv.jepsen.history.PlaceAnswer;
-import io.ratiskv.jepsen.history.PlaceRequest;
+import io.ratiskv.jepsen.history.PhantomRequest;
+import io.ratiskv.jepsen.history.PhantomResponse;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Runs transactions that count the keys in a range and insert one if there is room. A concurrent insert must not go
  * unnoticed.
  */
-final class PhantomWorkload extends RecordedWorkload<PlaceRequest, PlaceAnswer> {
+final class PhantomWorkload extends RecordedWorkload<PhantomRequest, PhantomResponse> {
     private static final int PLACES = 8;
 
     private final AtomicInteger current = new AtomicInteger();
@@ -32,18 +32,18 @@ final class PhantomWorkload extends RecordedWorkload<PlaceRequest, PlaceAnswer> 
         // Now and then the one before, which is full: it must stay so.
         int number = now > 0 && session.random().nextInt(8) == 0 ? now - 1 : now;
         String range = setup.prefix() + number + "/";
-        Ended<PlaceAnswer> ended = session.random().nextInt(4) == 0 ? count(session, range) : claim(session, range);
-        PlaceAnswer answer = ended.output();
+        Ended<PhantomResponse> ended = session.random().nextInt(4) == 0 ? count(session, range) : claim(session, range);
+        PhantomResponse answer = ended.output();
         if (answer != null && answer.found().size() >= PLACES) {
             current.compareAndSet(number, number + 1);
         }
     }
 
-    private Ended<PlaceAnswer> claim(Session session, String range) {
+    private Ended<PhantomResponse> claim(Session session, String range) {
         String key = String.format("%s%08d", range, nextKey.incrementAndGet());
         return session.call(
                 "claim",
-                new PlaceRequest.Claim(range, key),
+                new PhantomRequest.Claim(range, key),
                 () -> session.client().transact(tx -> {
                     List<String> found =
                             keys(tx.range(Range.prefix(range).withKeysOnly()).entries());
@@ -51,16 +51,16 @@ final class PhantomWorkload extends RecordedWorkload<PlaceRequest, PlaceAnswer> 
                     if (hasSpace) {
                         tx.put(key, "");
                     }
-                    return new PlaceAnswer(found, hasSpace);
+                    return new PhantomResponse(found, hasSpace);
                 }));
     }
 
-    private Ended<PlaceAnswer> count(Session session, String range) {
+    private Ended<PhantomResponse> count(Session session, String range) {
         KvClient client = session.random().nextBoolean() ? session.anyPinned() : session.client();
         return session.call(
                 "count",
-                new PlaceRequest.Count(range),
-                () -> new PlaceAnswer(
+                new PhantomRequest.Count(range),
+                () -> new PhantomResponse(
                         keys(client.range(Range.prefix(range).withKeysOnly()).entries()), false));
     }
 
@@ -76,7 +76,7 @@ final class PhantomWorkload extends RecordedWorkload<PlaceRequest, PlaceAnswer> 
     }
 
     @Override
-    List<Verdict> verdicts(List<Call<PlaceRequest, PlaceAnswer>> calls) {
+    List<Verdict> verdicts(List<Call<PhantomRequest, PhantomResponse>> calls) {
         return List.of(PhantomCheck.verdict(calls, PLACES));
     }
 }

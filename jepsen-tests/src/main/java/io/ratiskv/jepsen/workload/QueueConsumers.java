@@ -7,8 +7,8 @@ import io.ratiskv.client.Delivery;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.jepsen.history.Call;
-import io.ratiskv.jepsen.history.QueueAnswer;
 import io.ratiskv.jepsen.history.QueueRequest;
+import io.ratiskv.jepsen.history.QueueResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ final class QueueConsumers {
 
     private static final int TURN_MIN_MILLIS = 500;
     private static final int TURN_SPAN_MILLIS = 3_500;
-    private static final Duration PATIENCE = Duration.ofMillis(200);
+    private static final Duration TIMEOUT = Duration.ofMillis(200);
     private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long STOP_TIMEOUT_MILLIS = TimeUnit.SECONDS.toMillis(30);
 
@@ -57,7 +57,7 @@ final class QueueConsumers {
 
     /** What a thread does until its turn is over. */
     private interface Turn {
-        void take(RecordedWorkload<QueueRequest, QueueAnswer>.Session session, String queue, long endNanos)
+        void take(RecordedWorkload<QueueRequest, QueueResponse>.Session session, String queue, long endNanos)
                 throws InterruptedException;
     }
 
@@ -90,7 +90,7 @@ final class QueueConsumers {
 
     /** A service defines its queue when it starts. */
     private void turns(Optional<QueueSpec> defines, String queue, Turn turn) {
-        RecordedWorkload<QueueRequest, QueueAnswer>.Session session = workload.newSession();
+        RecordedWorkload<QueueRequest, QueueResponse>.Session session = workload.newSession();
         while (!over) {
             try {
                 if (defines.isPresent() && !define(session, defines.get())) {
@@ -107,11 +107,11 @@ final class QueueConsumers {
         }
     }
 
-    private boolean define(RecordedWorkload<QueueRequest, QueueAnswer>.Session session, QueueSpec queue) {
+    private boolean define(RecordedWorkload<QueueRequest, QueueResponse>.Session session, QueueSpec queue) {
         QueueRequest.Define request = new QueueRequest.Define(queue.name(), queue.messagesMax(), queue.failuresMax());
         boolean isThere = session.call("define", request, () -> {
                     session.client().queues().define(queue);
-                    return new QueueAnswer.Done();
+                    return new QueueResponse.Done();
                 })
                 .ok();
         if (isThere) {
@@ -120,11 +120,11 @@ final class QueueConsumers {
         return isThere;
     }
 
-    private boolean goesOn(long endNanos) {
+    private boolean continues(long endNanos) {
         return !over && (calm || System.nanoTime() - endNanos < 0);
     }
 
-    private void handle(RecordedWorkload<QueueRequest, QueueAnswer>.Session session, String queue, long endNanos) {
+    private void handle(RecordedWorkload<QueueRequest, QueueResponse>.Session session, String queue, long endNanos) {
         int workers = 1 + session.random().nextInt(3);
         QueueHandler handler = new QueueHandler(workload, queue, () -> calm);
         Consume consume = Consume.from(queue)
@@ -132,7 +132,7 @@ final class QueueConsumers {
                 .prefetch(workers + session.random().nextInt(3));
         ConsumeHandle consumer = session.client().queues().consume(consume, handler);
         try {
-            while (goesOn(endNanos)) {
+            while (continues(endNanos)) {
                 LockSupport.parkNanos(REST_NANOS);
             }
             handler.closes();
@@ -141,13 +141,13 @@ final class QueueConsumers {
         }
     }
 
-    private void take(RecordedWorkload<QueueRequest, QueueAnswer>.Session session, String queue, long endNanos)
+    private void take(RecordedWorkload<QueueRequest, QueueResponse>.Session session, String queue, long endNanos)
             throws InterruptedException {
         Consume consume = Consume.from(queue).prefetch(1 + session.random().nextInt(3));
         QueueWork work = new QueueWork(workload, session, queue);
         try (Deliveries deliveries = session.client().queues().take(consume)) {
-            while (goesOn(endNanos)) {
-                Optional<Delivery> delivery = deliveries.poll(PATIENCE);
+            while (continues(endNanos)) {
+                Optional<Delivery> delivery = deliveries.poll(TIMEOUT);
                 if (delivery.isPresent()) {
                     work.on(delivery.get(), calm);
                 }
@@ -182,7 +182,7 @@ final class QueueConsumers {
         }
     }
 
-    List<Call<QueueRequest, QueueAnswer>> callsOfProcess() {
+    List<Call<QueueRequest, QueueResponse>> callsOfProcess() {
         return paused.calls();
     }
 

@@ -3,8 +3,8 @@ package io.ratiskv.jepsen.workload;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Lease;
-import io.ratiskv.jepsen.history.QueueAnswer;
 import io.ratiskv.jepsen.history.QueueRequest;
+import io.ratiskv.jepsen.history.QueueResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,9 +68,9 @@ final class QueueLeases {
     void watch() {
         List<Kept> all = new ArrayList<>();
         workload.setup.clients().forEach(client -> all.add(new Kept(client)));
-        RecordedWorkload<QueueRequest, QueueAnswer>.Session session = workload.newSession();
+        RecordedWorkload<QueueRequest, QueueResponse>.Session session = workload.newSession();
         while (!workload.isOver()) {
-            session.call("leases", new QueueRequest.CheckLeases(), () -> new QueueAnswer.Alive(haveLived(all)));
+            session.call("leases", new QueueRequest.CheckLeases(), () -> new QueueResponse.Alive(haveLived(all)));
             all.forEach(Kept::renew);
             LockSupport.parkNanos(ASK_NANOS);
         }

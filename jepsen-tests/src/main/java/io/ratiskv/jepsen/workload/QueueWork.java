@@ -4,11 +4,11 @@ import io.ratiskv.client.Delivery;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.ReceivedMessage;
-import io.ratiskv.jepsen.history.QueueAnswer;
-import io.ratiskv.jepsen.history.QueueAnswer.Data;
 import io.ratiskv.jepsen.history.QueueMessage;
 import io.ratiskv.jepsen.history.QueueRequest;
 import io.ratiskv.jepsen.history.QueueRequest.Commit;
+import io.ratiskv.jepsen.history.QueueResponse;
+import io.ratiskv.jepsen.history.QueueResponse.Data;
 import io.ratiskv.jepsen.history.QueueSettlement;
 import io.ratiskv.jepsen.history.QueueSettlement.Kind;
 import java.time.Duration;
@@ -28,10 +28,10 @@ final class QueueWork {
     private static final int RETRY_MAX_MILLIS = 2_000;
 
     private final QueueWorkload workload;
-    private final RecordedWorkload<QueueRequest, QueueAnswer>.Session session;
+    private final RecordedWorkload<QueueRequest, QueueResponse>.Session session;
     private final String queue;
 
-    QueueWork(QueueWorkload workload, RecordedWorkload<QueueRequest, QueueAnswer>.Session session, String queue) {
+    QueueWork(QueueWorkload workload, RecordedWorkload<QueueRequest, QueueResponse>.Session session, String queue) {
         this.workload = workload;
         this.session = session;
         this.queue = queue;
@@ -82,7 +82,7 @@ final class QueueWork {
         session.call(
                 "receive",
                 new QueueRequest.Receive(queue),
-                () -> new QueueAnswer.Received(
+                () -> new QueueResponse.Received(
                         message.bodyText(),
                         message.id(),
                         message.token(),
@@ -165,14 +165,14 @@ final class QueueWork {
         Commit commit = done(delivery.message());
         session.call("settle", commit, () -> {
             delivery.commit(tx -> QueueCommit.write(commit, tx));
-            return new QueueAnswer.Done();
+            return new QueueResponse.Done();
         });
     }
 
     private void settle(ReceivedMessage message, Kind kind, long delayMillis, Runnable call) {
         session.call("settle", alone(message.token(), kind, delayMillis), () -> {
             call.run();
-            return new QueueAnswer.Done();
+            return new QueueResponse.Done();
         });
     }
 

@@ -10,11 +10,11 @@ import io.ratiskv.jepsen.checker.Verdict;
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.EdnForm;
 import io.ratiskv.jepsen.history.MergedHistory;
-import io.ratiskv.jepsen.history.QueueAnswer;
 import io.ratiskv.jepsen.history.QueueForm;
 import io.ratiskv.jepsen.history.QueueMessage;
 import io.ratiskv.jepsen.history.QueueRequest;
 import io.ratiskv.jepsen.history.QueueRequest.Commit;
+import io.ratiskv.jepsen.history.QueueResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * previously used ID. {@link QueueConsumers} process them. At the end all queues are drained, and every message must be
  * accounted for.
  */
-final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueAnswer> {
+final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueResponse> {
     /** A message of this name fails whoever works on it. */
     static final String POISON = "!";
 
@@ -38,7 +38,7 @@ final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueAnswer> {
     private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Once the cluster is whole, queues become emptier within this time: no message waits for so long. */
-    private static final Duration STANDSTILL_MAX = Duration.ofSeconds(40);
+    private static final Duration STALL_MAX = Duration.ofSeconds(40);
 
     /** Senders wait for consumers while a queue has more. */
     private static final int WAITING_MAX = 100;
@@ -105,7 +105,7 @@ final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueAnswer> {
                     return true;
                 });
             }
-            return new QueueAnswer.Done();
+            return new QueueResponse.Done();
         });
     }
 
@@ -140,16 +140,16 @@ final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueAnswer> {
 
     /** Empty: not known. */
     private OptionalLong length(Session session, String queue) {
-        Ended<QueueAnswer> ended = session.call(
+        Ended<QueueResponse> ended = session.call(
                 "look",
                 new QueueRequest.Length(queue),
                 () -> session.client()
                         .queues()
                         .find(queue)
                         .map(QueueInfo::messages)
-                        .map(QueueAnswer.Messages::new)
+                        .map(QueueResponse.Messages::new)
                         .orElse(null));
-        return ended.output() instanceof QueueAnswer.Messages messages
+        return ended.output() instanceof QueueResponse.Messages messages
                 ? OptionalLong.of(messages.count())
                 : OptionalLong.empty();
     }
@@ -160,7 +160,7 @@ final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueAnswer> {
         livenessVerdicts.add(liveness.finish());
         long fewest = Long.MAX_VALUE;
         long progressNanos = System.nanoTime();
-        while (fewest > 0 && System.nanoTime() - progressNanos < STANDSTILL_MAX.toNanos()) {
+        while (fewest > 0 && System.nanoTime() - progressNanos < STALL_MAX.toNanos()) {
             long left = left(session);
             if (left < fewest) {
                 fewest = left;
@@ -172,13 +172,13 @@ final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueAnswer> {
         left(session);
         session.call("look", new QueueRequest.ReadAll(), () -> {
             try (var found = session.client().scan(Range.prefix(setup.prefix()))) {
-                return new QueueAnswer.State(found.map(QueueWorkload::key).toList());
+                return new QueueResponse.State(found.map(QueueWorkload::key).toList());
             }
         });
     }
 
-    private static QueueAnswer.Key key(KeyValue entry) {
-        return new QueueAnswer.Key(
+    private static QueueResponse.Key key(KeyValue entry) {
+        return new QueueResponse.Key(
                 entry.keyText(), entry.version(), entry.modRevision(), Long.parseLong(entry.valueText()));
     }
 
@@ -191,7 +191,7 @@ final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueAnswer> {
     }
 
     @Override
-    List<Call<QueueRequest, QueueAnswer>> calls() {
+    List<Call<QueueRequest, QueueResponse>> calls() {
         consumers.stop();
         return MergedHistory.of(List.of(super.calls(), consumers.callsOfProcess()));
     }
@@ -205,12 +205,12 @@ final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueAnswer> {
     }
 
     @Override
-    EdnForm<QueueRequest, QueueAnswer> form() {
+    EdnForm<QueueRequest, QueueResponse> form() {
         return new QueueForm();
     }
 
     @Override
-    List<Verdict> verdicts(List<Call<QueueRequest, QueueAnswer>> calls) {
+    List<Verdict> verdicts(List<Call<QueueRequest, QueueResponse>> calls) {
         return Stream.concat(QueueChecks.verdicts(calls, setup.clockRateMax()).stream(), livenessVerdicts.stream())
                 .toList();
     }

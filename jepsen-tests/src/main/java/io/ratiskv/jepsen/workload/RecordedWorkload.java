@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param <O> the response type
  */
 abstract class RecordedWorkload<I, O> implements Workload {
-    private static final long STANDSTILL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     final WorkloadSetup setup;
     private final String name;
@@ -92,7 +92,7 @@ abstract class RecordedWorkload<I, O> implements Workload {
             if (setup.meter().mayBegin()) {
                 step(sessions.get(thread));
             } else if (setup.meter().stopped()) {
-                LockSupport.parkNanos(STANDSTILL_NANOS);
+                LockSupport.parkNanos(PAUSE_NANOS);
             }
         });
     }

@@ -9,8 +9,8 @@ import io.ratiskv.jepsen.checker.BoundedStaleness;
 import io.ratiskv.jepsen.checker.MonotonicSession;
 import io.ratiskv.jepsen.checker.Verdict;
 import io.ratiskv.jepsen.history.Call;
-import io.ratiskv.jepsen.history.RevisionAnswer;
 import io.ratiskv.jepsen.history.RevisionRequest;
+import io.ratiskv.jepsen.history.RevisionResponse;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -25,19 +25,19 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code staleness}: reads with a bounded age.
  * </ul>
  */
-final class RevisionWorkload extends RecordedWorkload<RevisionRequest, RevisionAnswer> {
+final class RevisionWorkload extends RecordedWorkload<RevisionRequest, RevisionResponse> {
     private static final int KEYS = 4;
     private static final long[] MAX_AGE_MILLIS = {20, 100, 500, 2_000};
 
     private final boolean bounded;
-    private final Function<List<Call<RevisionRequest, RevisionAnswer>>, Verdict> checker;
+    private final Function<List<Call<RevisionRequest, RevisionResponse>>, Verdict> checker;
     private final long[] newestSeen;
 
     private RevisionWorkload(
             String name,
             WorkloadSetup setup,
             boolean bounded,
-            Function<List<Call<RevisionRequest, RevisionAnswer>>, Verdict> checker) {
+            Function<List<Call<RevisionRequest, RevisionResponse>>, Verdict> checker) {
         super(name, setup);
         this.bounded = bounded;
         this.checker = checker;
@@ -78,7 +78,7 @@ final class RevisionWorkload extends RecordedWorkload<RevisionRequest, RevisionA
                 session.call(
                         "write",
                         new RevisionRequest.Write(key),
-                        () -> RevisionAnswer.written(
+                        () -> RevisionResponse.written(
                                 session.client().put(key, "").revision())));
     }
 
@@ -96,12 +96,12 @@ final class RevisionWorkload extends RecordedWorkload<RevisionRequest, RevisionA
                     .mapToLong(KeyValue::modRevision)
                     .findFirst()
                     .orElse(0);
-            return new RevisionAnswer(found.revision(), written);
+            return new RevisionResponse(found.revision(), written);
         }));
     }
 
-    private void seen(Session session, Ended<RevisionAnswer> ended) {
-        RevisionAnswer answer = ended.output();
+    private void seen(Session session, Ended<RevisionResponse> ended) {
+        RevisionResponse answer = ended.output();
         if (answer != null) {
             newestSeen[session.number()] = Math.max(newestSeen[session.number()], answer.revision());
         }
@@ -116,7 +116,7 @@ final class RevisionWorkload extends RecordedWorkload<RevisionRequest, RevisionA
     }
 
     @Override
-    List<Verdict> verdicts(List<Call<RevisionRequest, RevisionAnswer>> calls) {
+    List<Verdict> verdicts(List<Call<RevisionRequest, RevisionResponse>> calls) {
         return List.of(checker.apply(calls));
     }
 }

@@ -21,9 +21,9 @@ import io.ratiskv.client.WriteResult;
 import io.ratiskv.jepsen.checker.Verdict;
 import io.ratiskv.jepsen.checker.WatchChecks;
 import io.ratiskv.jepsen.history.Call;
-import io.ratiskv.jepsen.history.WatchAnswer;
 import io.ratiskv.jepsen.history.WatchRequest;
 import io.ratiskv.jepsen.history.WatchRequest.Change;
+import io.ratiskv.jepsen.history.WatchResult;
 import io.ratiskv.jepsen.history.WatchSpec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ import java.util.concurrent.locks.LockSupport;
  * way: from now, from a revision, after a snapshot, filtered, with previous values, slowly, coalescing, resumed through
  * other clients, pinned to each member, and from the compaction revision.
  */
-final class WatchWorkload extends RecordedWorkload<WatchRequest, WatchAnswer> {
+final class WatchWorkload extends RecordedWorkload<WatchRequest, WatchResult> {
     private static final List<String> GROUPS = List.of("a/", "b/");
     private static final int KEYS_PER_GROUP = 8;
 
@@ -67,7 +67,7 @@ final class WatchWorkload extends RecordedWorkload<WatchRequest, WatchAnswer> {
     private final AtomicLong newest = new AtomicLong();
     private final Compactions compactions = new Compactions(COMPACT_EVERY, KEPT_MAX);
     private final Queue<Unknown> unknown = new ConcurrentLinkedQueue<>();
-    private final List<WatchTaker> watchers = new ArrayList<>();
+    private final List<WatchReceiver> watchers = new ArrayList<>();
     private final int reader = recorder().newProcess();
     private final Random choices;
 
@@ -100,32 +100,33 @@ final class WatchWorkload extends RecordedWorkload<WatchRequest, WatchAnswer> {
         List<KvClient> clients = setup.clients();
         List<KvClient> everybody = new ArrayList<>(clients);
         everybody.addAll(setup.pinned());
-        List<WatchTaker.Plan> plans = new ArrayList<>(List.of(
-                new WatchTaker.Plan("now", all.withPrevious(), clients, 0),
-                new WatchTaker.Plan("resumed", all.withPrevious(), everybody, 20),
-                new WatchTaker.Plan("often-resumed", all, everybody, 3),
-                new WatchTaker.Plan("snapshot", all.snapshot(), everybody, 100, 0, 0, this::anywhere),
-                new WatchTaker.Plan("puts", a.onlyPuts(), clients, 60),
-                new WatchTaker.Plan("deletes", b.onlyDeletes().withPrevious(), clients, 30),
-                new WatchTaker.Plan(
+        List<WatchReceiver.Plan> plans = new ArrayList<>(List.of(
+                new WatchReceiver.Plan("now", all.withPrevious(), clients, 0),
+                new WatchReceiver.Plan("resumed", all.withPrevious(), everybody, 20),
+                new WatchReceiver.Plan("often-resumed", all, everybody, 3),
+                new WatchReceiver.Plan("snapshot", all.snapshot(), everybody, 100, 0, 0, this::anywhere),
+                new WatchReceiver.Plan("puts", a.onlyPuts(), clients, 60),
+                new WatchReceiver.Plan("deletes", b.onlyDeletes().withPrevious(), clients, 30),
+                new WatchReceiver.Plan(
                         "one-key",
                         WatchSpec.now(prefix + "a/3", prefix + "a/3\0").withPrevious(),
                         clients,
                         10),
-                new WatchTaker.Plan("coalescing", all.coalescing(), clients, 200, 30, 4_096, null),
-                new WatchTaker.Plan("slow", all.withPrevious(), everybody, 150, 12, 2_048, null),
-                new WatchTaker.Plan("edge", all.withPrevious(), everybody, 6, 0, 0, known -> compactions.oldest() + 1),
-                new WatchTaker.Plan("behind", all, everybody, 6, 0, 0, known -> Math.max(1, compactions.oldest())),
-                new WatchTaker.Plan(
+                new WatchReceiver.Plan("coalescing", all.coalescing(), clients, 200, 30, 4_096, null),
+                new WatchReceiver.Plan("slow", all.withPrevious(), everybody, 150, 12, 2_048, null),
+                new WatchReceiver.Plan(
+                        "edge", all.withPrevious(), everybody, 6, 0, 0, known -> compactions.oldest() + 1),
+                new WatchReceiver.Plan("behind", all, everybody, 6, 0, 0, known -> Math.max(1, compactions.oldest())),
+                new WatchReceiver.Plan(
                         "no-resets", all.withoutResets(), clients, 25, 0, 0, known -> compactions.oldest() + 1)));
         for (int i = 0; i < setup.pinned().size(); i++) {
-            plans.add(new WatchTaker.Plan(
+            plans.add(new WatchReceiver.Plan(
                     "pinned-" + (i + 1),
                     all.withPrevious(),
                     List.of(setup.pinned().get(i)),
                     0));
         }
-        for (WatchTaker.Plan plan : plans) {
+        for (WatchReceiver.Plan plan : plans) {
             watchers.add(watcher(plan));
         }
     }
@@ -136,8 +137,8 @@ final class WatchWorkload extends RecordedWorkload<WatchRequest, WatchAnswer> {
         return oldest + (long) (choices.nextDouble() * Math.max(0, newest.get() - oldest));
     }
 
-    private WatchTaker watcher(WatchTaker.Plan plan) {
-        return new WatchTaker(
+    private WatchReceiver watcher(WatchReceiver.Plan plan) {
+        return new WatchReceiver(
                         plan, recorder(), values, setup.seed() + plan.name().hashCode())
                 .start();
     }
@@ -146,9 +147,9 @@ final class WatchWorkload extends RecordedWorkload<WatchRequest, WatchAnswer> {
         long number = nextWrite.incrementAndGet();
         List<Change> changes = changes(number, session.random());
         KvClient client = session.client();
-        Ended<WatchAnswer> ended =
+        Ended<WatchResult> ended =
                 session.call("write", new WatchRequest.Write(number, changes), () -> answer(make(client, changes)));
-        if (ended.output() instanceof WatchAnswer.Written written) {
+        if (ended.output() instanceof WatchResult.Written written) {
             newest.accumulateAndGet(written.revision(), Math::max);
         } else if (ended.unknown() && ended.failure() != null) {
             ended.failure().requestId().ifPresent(id -> unknown.add(new Unknown(number, client, id)));
@@ -210,7 +211,7 @@ final class WatchWorkload extends RecordedWorkload<WatchRequest, WatchAnswer> {
                 .returningPrevious();
     }
 
-    private static WatchAnswer answer(WriteResult result) {
+    private static WatchResult answer(WriteResult result) {
         List<String> deleted = new ArrayList<>();
         if (result instanceof DeleteResult delete) {
             collect(delete, deleted);
@@ -221,7 +222,7 @@ final class WatchWorkload extends RecordedWorkload<WatchRequest, WatchAnswer> {
                 }
             }
         }
-        return new WatchAnswer.Written(result.revision(), deleted);
+        return new WatchResult.Written(result.revision(), deleted);
     }
 
     private static void collect(DeleteResult result, List<String> deleted) {
@@ -236,37 +237,37 @@ final class WatchWorkload extends RecordedWorkload<WatchRequest, WatchAnswer> {
         return new WatchRequest.ReadAll(setup.prefix(), KeyRanges.end(setup.prefix()));
     }
 
-    private WatchAnswer.State state(KvClient client, long compactRevision) {
+    private WatchResult.State state(KvClient client, long compactRevision) {
         RangeResult found = client.range(Range.prefix(setup.prefix()));
-        return new WatchAnswer.State(found.revision(), values.states(found.entries()), compactRevision);
+        return new WatchResult.State(found.revision(), values.states(found.entries()), compactRevision);
     }
 
     @Override
     void readFinally(Session session) {
         resolveUnknown();
         long compactRevision = compactRevision(session.client());
-        Ended<WatchAnswer> ended = session.call("read", all(), () -> state(session.client(), compactRevision));
-        long end = ended.output() instanceof WatchAnswer.State state ? state.revision() : newest.get();
+        Ended<WatchResult> ended = session.call("read", all(), () -> state(session.client(), compactRevision));
+        long end = ended.output() instanceof WatchResult.State state ? state.revision() : newest.get();
         String prefix = setup.prefix();
         WatchSpec all = WatchSpec.now(prefix, KeyRanges.end(prefix));
         // Two more watchers, which ask for all history that there still is.
         watchers.add(watcher(
-                new WatchTaker.Plan("history", all.at(compactRevision + 1).withPrevious(), setup.clients(), 0)));
-        watchers.add(watcher(new WatchTaker.Plan("state", all.snapshot(), setup.clients(), 0)));
+                new WatchReceiver.Plan("history", all.at(compactRevision + 1).withPrevious(), setup.clients(), 0)));
+        watchers.add(watcher(new WatchReceiver.Plan("state", all.snapshot(), setup.clients(), 0)));
         watchers.forEach(watcher -> watcher.finish(end));
         long deadline = System.nanoTime() + LAST_WORD.toNanos();
         while (watchers.stream().anyMatch(watcher -> watcher.covered() < end) && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(REST_NANOS);
         }
-        watchers.forEach(WatchTaker::stop);
+        watchers.forEach(WatchReceiver::stop);
     }
 
     private void resolveUnknown() {
         for (Unknown each : unknown) {
             try {
                 Resolution resolution = each.client().resolve(each.id());
-                WatchAnswer answer = resolution.outcome() == Outcome.NOT_APPLIED
-                        ? new WatchAnswer.NotWritten()
+                WatchResult answer = resolution.outcome() == Outcome.NOT_APPLIED
+                        ? new WatchResult.NotWritten()
                         : resolution.answer().map(WatchWorkload::answer).orElse(null);
                 if (answer != null) {
                     recorder()
@@ -290,8 +291,8 @@ final class WatchWorkload extends RecordedWorkload<WatchRequest, WatchAnswer> {
     }
 
     @Override
-    List<Verdict> verdicts(List<Call<WatchRequest, WatchAnswer>> calls) {
-        watchers.forEach(WatchTaker::stop);
+    List<Verdict> verdicts(List<Call<WatchRequest, WatchResult>> calls) {
+        watchers.forEach(WatchReceiver::stop);
         return WatchChecks.verdicts(calls);
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ratiskv.jepsen.checker.Verdict.Result;
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.Completion;
-import io.ratiskv.jepsen.history.LeaseAnswer;
 import io.ratiskv.jepsen.history.LeaseRequest;
+import io.ratiskv.jepsen.history.LeaseResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class LeaseChecksTest {
     private static final Duration LATE_MAX = Duration.ofSeconds(10);
 
-    private final List<Call<LeaseRequest, LeaseAnswer>> calls = new ArrayList<>();
+    private final List<Call<LeaseRequest, LeaseResponse>> calls = new ArrayList<>();
     private int event;
 
     @Test
@@ -81,7 +81,7 @@ class LeaseChecksTest {
     void early_a_key_gone_before_the_time_that_was_answered_to_remain() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
-        call(500, "ttl", new LeaseRequest.TimeToLive(7), new LeaseAnswer.Remaining(900));
+        call(500, "ttl", new LeaseRequest.TimeToLive(7), new LeaseResponse.Remaining(900));
         gone(1_300, "a", 3);
         assertThat(reasons(0)).singleElement().asString().startsWith("early: key a");
     }
@@ -91,9 +91,9 @@ class LeaseChecksTest {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         put(11, "b", 7, 3);
-        call(20, "delete", new LeaseRequest.Delete("b"), new LeaseAnswer.At(4));
+        call(20, "delete", new LeaseRequest.Delete("b"), new LeaseResponse.At(4));
         gone(25, "b", 4);
-        call(30, "revoke", new LeaseRequest.Revoke(7), new LeaseAnswer.At(5));
+        call(30, "revoke", new LeaseRequest.Revoke(7), new LeaseResponse.At(5));
         gone(35, "a", 5);
         assertThat(verdicts()).allMatch(Verdict::valid);
     }
@@ -201,27 +201,27 @@ class LeaseChecksTest {
     }
 
     private void grant(long at, long id, long ttlMillis) {
-        call(at, "grant", new LeaseRequest.Grant(ttlMillis), new LeaseAnswer.Granted(id));
+        call(at, "grant", new LeaseRequest.Grant(ttlMillis), new LeaseResponse.Granted(id));
     }
 
     private void keepAlive(long at, long id, long remainingMillis) {
-        call(at, "keep-alive", new LeaseRequest.KeepAlive(id), new LeaseAnswer.Remaining(remainingMillis));
+        call(at, "keep-alive", new LeaseRequest.KeepAlive(id), new LeaseResponse.Remaining(remainingMillis));
     }
 
     private void put(long at, String key, long lease, long revision) {
-        call(at, "put", new LeaseRequest.Put(key, lease), new LeaseAnswer.At(revision));
+        call(at, "put", new LeaseRequest.Put(key, lease), new LeaseResponse.At(revision));
     }
 
     private void gone(long at, String key, long revision) {
-        call(at, "observed", new LeaseRequest.Observed(), new LeaseAnswer.Gone(key, revision));
+        call(at, "observed", new LeaseRequest.Observed(), new LeaseResponse.Gone(key, revision));
     }
 
     private void read(long at, long revision, String... keys) {
-        call(at, "read", new LeaseRequest.ReadAll(), new LeaseAnswer.Keys(revision, List.of(keys)));
+        call(at, "read", new LeaseRequest.ReadAll(), new LeaseResponse.Keys(revision, List.of(keys)));
     }
 
     /** Takes no time. */
-    private void call(long atMillis, String function, LeaseRequest input, @Nullable LeaseAnswer output) {
+    private void call(long atMillis, String function, LeaseRequest input, @Nullable LeaseResponse output) {
         calls.add(new Call<>(
                 0,
                 function,

@@ -8,8 +8,8 @@ import io.ratiskv.jepsen.history.CallRecorder;
 import io.ratiskv.jepsen.history.CounterRequest;
 import io.ratiskv.jepsen.history.History;
 import io.ratiskv.jepsen.history.HistoryRecorder;
-import io.ratiskv.jepsen.history.RegisterAnswer;
 import io.ratiskv.jepsen.history.RegisterRequest;
+import io.ratiskv.jepsen.history.RegisterResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class LinearizabilityTest {
     private static final Limits LIMITS = new Limits(Duration.ofSeconds(120), 64L << 20, Duration.ofSeconds(10));
 
-    private final CallRecorder<RegisterRequest, RegisterAnswer> recorder = new CallRecorder<>();
+    private final CallRecorder<RegisterRequest, RegisterResponse> recorder = new CallRecorder<>();
 
     @Property(tries = 1_500, edgeCases = EdgeCasesMode.NONE)
     void registers_are_checked_as_by_trying_every_order(
@@ -38,7 +38,7 @@ class LinearizabilityTest {
             @ForAll @DoubleRange(max = 0.4) double stale,
             @ForAll @DoubleRange(max = 0.4) double unknown) {
         RegisterModel model = versioned ? RegisterModel.versioned() : RegisterModel.plain();
-        List<Call<RegisterRequest, RegisterAnswer>> history = new ModelHistories<>(
+        List<Call<RegisterRequest, RegisterResponse>> history = new ModelHistories<>(
                         seed, model, registers(), stale, unknown)
                 .run(calls, clients, random -> request(random, values, 1));
         agrees(model, history);
@@ -80,14 +80,14 @@ class LinearizabilityTest {
     @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
     void what_is_shown_of_a_violation_is_a_violation_itself(
             @ForAll long seed, @ForAll @IntRange(min = 10, max = 60) int calls) {
-        List<Call<RegisterRequest, RegisterAnswer>> history = new ModelHistories<>(
+        List<Call<RegisterRequest, RegisterResponse>> history = new ModelHistories<>(
                         seed, RegisterModel.plain(), registers(), 0.1, 0.1)
                 .run(calls, 4, random -> request(random, 1_000_000, 1));
         Verdict verdict = Linearizability.check("test", RegisterModel.plain(), history, LIMITS);
         for (Violation violation : verdict.violations()) {
             @SuppressWarnings("unchecked") // It was given these calls.
-            List<Call<RegisterRequest, RegisterAnswer>> shown =
-                    (List<Call<RegisterRequest, RegisterAnswer>>) (List<?>) violation.operations();
+            List<Call<RegisterRequest, RegisterResponse>> shown =
+                    (List<Call<RegisterRequest, RegisterResponse>>) (List<?>) violation.operations();
             assertThat(shown.size()).isLessThanOrEqualTo(12);
             assertThat(Linearizability.check("test", RegisterModel.plain(), shown, LIMITS)
                             .result())
@@ -113,17 +113,17 @@ class LinearizabilityTest {
         }
     }
 
-    private static ModelHistories.Answer<RegisterModel.Held, RegisterRequest, RegisterAnswer> registers() {
+    private static ModelHistories.Answer<RegisterModel.Held, RegisterRequest, RegisterResponse> registers() {
         return (state, input) -> {
             if (input instanceof RegisterRequest.Read) {
-                return new RegisterAnswer(state.value(), state.revision());
+                return new RegisterResponse(state.value(), state.revision());
             }
             if (input instanceof RegisterRequest.Cas cas) {
                 return Objects.equals(cas.expected(), state.value())
-                        ? new RegisterAnswer(cas.value(), state.revision() + 1)
+                        ? new RegisterResponse(cas.value(), state.revision() + 1)
                         : null;
             }
-            return new RegisterAnswer(((RegisterRequest.Write) input).value(), state.revision() + 1);
+            return new RegisterResponse(((RegisterRequest.Write) input).value(), state.revision() + 1);
         };
     }
 
@@ -234,12 +234,12 @@ class LinearizabilityTest {
 
     private void write(int process, String value) {
         recorder.begin(process, "write", new RegisterRequest.Write("k", value))
-                .ok(new RegisterAnswer(value, RegisterAnswer.UNKNOWN));
+                .ok(new RegisterResponse(value, RegisterResponse.UNKNOWN));
     }
 
     private void read(int process, String value) {
         recorder.begin(process, "read", new RegisterRequest.Read("k"))
-                .ok(new RegisterAnswer(value, RegisterAnswer.UNKNOWN));
+                .ok(new RegisterResponse(value, RegisterResponse.UNKNOWN));
     }
 
     private Verdict check(RegisterModel model) {

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.jepsen.checker.Verdict.Result;
 import io.ratiskv.jepsen.history.CallRecorder;
-import io.ratiskv.jepsen.history.LockAnswer;
 import io.ratiskv.jepsen.history.LockRequest;
+import io.ratiskv.jepsen.history.LockResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LockChecksTest {
-    private final CallRecorder<LockRequest, LockAnswer> recorder = new CallRecorder<>();
+    private final CallRecorder<LockRequest, LockResponse> recorder = new CallRecorder<>();
 
     @Test
     void holders_one_after_the_other_and_a_late_writer_that_is_refused_are_right() {
@@ -52,10 +52,10 @@ class LockChecksTest {
         acquire(1, 4);
         write(1, 4, "4a", 10);
         write(1, 4, "4b", 12);
-        recorder.begin(9, "observed", new LockRequest.Read("l")).ok(new LockAnswer.Effect(4, "4b", 12));
+        recorder.begin(9, "observed", new LockRequest.Read("l")).ok(new LockResponse.Effect(4, "4b", 12));
         assertThat(reasons(0)).isEmpty();
-        recorder.begin(9, "observed", new LockRequest.Read("l")).ok(new LockAnswer.Effect(4, "4a", 10));
-        recorder.begin(9, "observed", new LockRequest.Read("l")).ok(new LockAnswer.Done());
+        recorder.begin(9, "observed", new LockRequest.Read("l")).ok(new LockResponse.Effect(4, "4a", 10));
+        recorder.begin(9, "observed", new LockRequest.Read("l")).ok(new LockResponse.Done());
         assertThat(reasons(0)).hasSize(2).allMatch(reason -> reason.startsWith("lost: the effect at 1"));
     }
 
@@ -102,21 +102,22 @@ class LockChecksTest {
     }
 
     private void acquire(int process, long fence) {
-        recorder.begin(process, "acquire", new LockRequest.Acquire("l")).ok(new LockAnswer.Acquired(fence));
+        recorder.begin(process, "acquire", new LockRequest.Acquire("l")).ok(new LockResponse.Acquired(fence));
     }
 
     private void write(int process, long fence, String value, long revision) {
         recorder.begin(process, "write", new LockRequest.Write("l", fence, value))
-                .ok(new LockAnswer.At(revision));
+                .ok(new LockResponse.At(revision));
     }
 
     private void release(int process, long fence, boolean held) {
         recorder.begin(process, "release", new LockRequest.Release("l", fence, held))
-                .ok(new LockAnswer.Done());
+                .ok(new LockResponse.Done());
     }
 
     private void observed(long fence, String value, long revision) {
-        recorder.begin(9, "observed", new LockRequest.Observed("l")).ok(new LockAnswer.Effect(fence, value, revision));
+        recorder.begin(9, "observed", new LockRequest.Observed("l"))
+                .ok(new LockResponse.Effect(fence, value, revision));
     }
 
     private List<String> reasons(int verdict) {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.jepsen.checker.Verdict.Result;
 import io.ratiskv.jepsen.history.CallRecorder;
-import io.ratiskv.jepsen.history.PlaceAnswer;
-import io.ratiskv.jepsen.history.PlaceRequest;
-import io.ratiskv.jepsen.history.RevisionAnswer;
+import io.ratiskv.jepsen.history.PhantomRequest;
+import io.ratiskv.jepsen.history.PhantomResponse;
 import io.ratiskv.jepsen.history.RevisionRequest;
+import io.ratiskv.jepsen.history.RevisionResponse;
 import io.ratiskv.jepsen.history.SetRequest;
 import java.time.Duration;
 import java.util.List;
@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 
 class PredicateChecksTest {
     private final CallRecorder<SetRequest, List<Long>> set = new CallRecorder<>();
-    private final CallRecorder<RevisionRequest, RevisionAnswer> revisions = new CallRecorder<>();
-    private final CallRecorder<PlaceRequest, PlaceAnswer> places = new CallRecorder<>();
+    private final CallRecorder<RevisionRequest, RevisionResponse> revisions = new CallRecorder<>();
+    private final CallRecorder<PhantomRequest, PhantomResponse> places = new CallRecorder<>();
 
     @Test
     void a_set_element_that_a_read_found_must_be_in_every_later_read() {
@@ -131,24 +131,24 @@ class PredicateChecksTest {
     void a_range_with_more_than_its_limit_is_reported() {
         claim("a", List.of(), true);
         claim("b", List.of("a"), true);
-        places.begin(0, "count", new PlaceRequest.Count("r")).ok(new PlaceAnswer(List.of("a", "b", "x"), false));
+        places.begin(0, "count", new PhantomRequest.Count("r")).ok(new PhantomResponse(List.of("a", "b", "x"), false));
         assertThat(PhantomCheck.check(places.calls(), 2))
                 .anyMatch(v -> v.reason().equals("more than 2 keys"))
                 .anyMatch(v -> v.reason().contains("nobody put in"));
     }
 
     private void claim(String key, List<String> found, boolean placed) {
-        places.begin(0, "claim", new PlaceRequest.Claim("r", key)).ok(new PlaceAnswer(found, placed));
+        places.begin(0, "claim", new PhantomRequest.Claim("r", key)).ok(new PhantomResponse(found, placed));
     }
 
     private void write(int process, String key, long revision) {
-        revisions.begin(process, "write", new RevisionRequest.Write(key)).ok(RevisionAnswer.written(revision));
+        revisions.begin(process, "write", new RevisionRequest.Write(key)).ok(RevisionResponse.written(revision));
     }
 
     private void read(
             int process, String key, long least, @org.jspecify.annotations.Nullable Duration age, long at, long mod) {
         revisions
                 .begin(process, "read", new RevisionRequest.Read(key, least, age))
-                .ok(new RevisionAnswer(at, mod));
+                .ok(new RevisionResponse(at, mod));
     }
 }

@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.checker;
 
+import static io.ratiskv.jepsen.checker.QueueHistoryBuilder.message;
 import static io.ratiskv.jepsen.checker.QueuePredicate.BOUNDED;
 import static io.ratiskv.jepsen.checker.QueuePredicate.DEAD_EXACT;
 import static io.ratiskv.jepsen.checker.QueuePredicate.FROM_NOWHERE;
@@ -8,14 +9,13 @@ import static io.ratiskv.jepsen.checker.QueuePredicate.KEPT;
 import static io.ratiskv.jepsen.checker.QueuePredicate.ONCE;
 import static io.ratiskv.jepsen.checker.QueuePredicate.TIMELY;
 import static io.ratiskv.jepsen.checker.QueuePredicate.TOGETHER;
-import static io.ratiskv.jepsen.checker.QueueStory.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.jepsen.checker.Verdict.Result;
 import io.ratiskv.jepsen.history.Call;
-import io.ratiskv.jepsen.history.QueueAnswer;
-import io.ratiskv.jepsen.history.QueueAnswer.Data;
 import io.ratiskv.jepsen.history.QueueRequest;
+import io.ratiskv.jepsen.history.QueueResponse;
+import io.ratiskv.jepsen.history.QueueResponse.Data;
 import io.ratiskv.jepsen.history.QueueSettlement;
 import io.ratiskv.jepsen.history.QueueSettlement.Kind;
 import java.util.Arrays;
@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class QueueChecksTest {
-    private final QueueStory story = new QueueStory();
+    private final QueueHistoryBuilder story = new QueueHistoryBuilder();
 
     /** Everything that may happen: a retry, a death, a duplicate, unknown ends, messages that lead to others. */
     @Test
@@ -91,7 +91,7 @@ class QueueChecksTest {
 
     @Test
     void together_data_that_is_not_there_yet_when_the_message_comes() {
-        story.send(message("1")).receive("q", new QueueAnswer.Received("1", 1, 1, 0, Data.MISSING));
+        story.send(message("1")).receive("q", new QueueResponse.Received("1", 1, 1, 0, Data.MISSING));
         assertOnly(TOGETHER, "message 1 was delivered", story.done("1", 1).end());
     }
 
@@ -206,7 +206,7 @@ class QueueChecksTest {
         story.send(message("1")).receive("1", 1, 1, 0).settle(1, Kind.RETRY);
         story.after(1_000).receive("1", 1, 2, 1).settle(2, Kind.DEAD);
         String first = QueueSettlement.REASON + 1;
-        story.receive("q.dead", new QueueAnswer.Received("1", 1, 3, 1, Data.UNREAD, first));
+        story.receive("q.dead", new QueueResponse.Received("1", 1, 3, 1, Data.UNREAD, first));
         assertOnly(
                 DEAD_EXACT,
                 "message 1 is a dead letter for another reason",
@@ -216,7 +216,7 @@ class QueueChecksTest {
     @Test
     void a_letter_that_fails_among_the_letters_has_that_reason() {
         story.send(message("1")).receive("1", 1, 1, 0).settle(1, Kind.DEAD);
-        story.receive("q.dead", new QueueAnswer.Received("1", 1, 3, 1, Data.UNREAD, "its consumer died"));
+        story.receive("q.dead", new QueueResponse.Received("1", 1, 3, 1, Data.UNREAD, "its consumer died"));
         assertThat(reasons(DEAD_EXACT, story.done("1", 3).end())).isEmpty();
     }
 
@@ -255,7 +255,7 @@ class QueueChecksTest {
     }
 
     /** This promise is broken, in this way, and no other. */
-    private static void assertOnly(QueuePredicate broken, String how, List<Call<QueueRequest, QueueAnswer>> calls) {
+    private static void assertOnly(QueuePredicate broken, String how, List<Call<QueueRequest, QueueResponse>> calls) {
         assertThat(reasons(broken, calls)).singleElement().asString().startsWith(broken.checker() + ": " + how);
         assertThat(verdicts(calls))
                 .filteredOn(verdict -> verdict.result() == Result.INVALID)
@@ -263,11 +263,11 @@ class QueueChecksTest {
                 .containsExactly(broken.checker());
     }
 
-    private static List<Verdict> verdicts(List<Call<QueueRequest, QueueAnswer>> calls) {
+    private static List<Verdict> verdicts(List<Call<QueueRequest, QueueResponse>> calls) {
         return QueueChecks.verdicts(calls, 1);
     }
 
-    private static List<String> reasons(QueuePredicate predicate, List<Call<QueueRequest, QueueAnswer>> calls) {
+    private static List<String> reasons(QueuePredicate predicate, List<Call<QueueRequest, QueueResponse>> calls) {
         return verdicts(calls).get(Arrays.asList(QueuePredicate.values()).indexOf(predicate)).violations().stream()
                 .map(Violation::reason)
                 .toList();

@@ -45,7 +45,7 @@ final class TryEverySerialOrder {
     }
 
     private static boolean happens(Call<List<Mop>, List<Mop>> call, Map<String, List<Long>> state) {
-        for (Mop mop : call.ok() ? Answers.of(call) : call.input()) {
+        for (Mop mop : call.ok() ? Responses.of(call) : call.input()) {
             List<Long> values = state.getOrDefault(mop.key(), List.of());
             if (mop instanceof Mop.ReadList read) {
                 if (call.ok() && !values.equals(read.values())) {

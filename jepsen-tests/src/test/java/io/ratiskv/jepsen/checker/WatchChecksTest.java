@@ -1,5 +1,8 @@
 package io.ratiskv.jepsen.checker;
 
+import static io.ratiskv.jepsen.checker.WatchHistoryBuilder.ALL;
+import static io.ratiskv.jepsen.checker.WatchHistoryBuilder.delete;
+import static io.ratiskv.jepsen.checker.WatchHistoryBuilder.put;
 import static io.ratiskv.jepsen.checker.WatchPredicate.ATOMIC;
 import static io.ratiskv.jepsen.checker.WatchPredicate.BOOKMARKABLE;
 import static io.ratiskv.jepsen.checker.WatchPredicate.FILTERED;
@@ -9,9 +12,6 @@ import static io.ratiskv.jepsen.checker.WatchPredicate.PREVIOUS;
 import static io.ratiskv.jepsen.checker.WatchPredicate.RELIABLE;
 import static io.ratiskv.jepsen.checker.WatchPredicate.RESUMABLE;
 import static io.ratiskv.jepsen.checker.WatchPredicate.UNIQUE;
-import static io.ratiskv.jepsen.checker.WatchStory.ALL;
-import static io.ratiskv.jepsen.checker.WatchStory.delete;
-import static io.ratiskv.jepsen.checker.WatchStory.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.jepsen.checker.Verdict.Result;
@@ -19,8 +19,8 @@ import io.ratiskv.jepsen.history.CallRecorder;
 import io.ratiskv.jepsen.history.ReceivedEvent;
 import io.ratiskv.jepsen.history.ReceivedItem;
 import io.ratiskv.jepsen.history.ReceivedState;
-import io.ratiskv.jepsen.history.WatchAnswer;
 import io.ratiskv.jepsen.history.WatchRequest;
+import io.ratiskv.jepsen.history.WatchResult;
 import io.ratiskv.jepsen.history.WatchSpec;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -33,7 +33,7 @@ class WatchChecksTest {
     /** In the order of the verdicts. */
     private static final List<WatchPredicate> PREDICATES = List.of(WatchPredicate.values());
 
-    private final WatchStory story = new WatchStory();
+    private final WatchHistoryBuilder story = new WatchHistoryBuilder();
     private long first;
     private long second;
     private long third;
@@ -67,7 +67,7 @@ class WatchChecksTest {
         story.watcher(new WatchSpec("k/b", "k/c", WatchSpec.Start.REVISION, 1, false, true, true, false, true))
                 .right(first, third)
                 .delivers(ReceivedItem.progress(fourth));
-        WatchStory.Watcher behind = story.watcher(ALL.at(first).coalescing());
+        WatchHistoryBuilder.Watcher behind = story.watcher(ALL.at(first).coalescing());
         // Of a there is a newer state, and of c.
         behind.delivers(ReceivedItem.changes(first, List.of()), first).right(second);
         behind.delivers(ReceivedItem.changes(third, List.of(ReceivedEvent.deletion("k/b", third, null))), third);
@@ -141,7 +141,7 @@ class WatchChecksTest {
 
     @Test
     void ordered_events_of_one_revision_in_another_order_than_they_were_made() {
-        WatchStory.Watcher watcher = story.watcher(ALL.at(fourth).withPrevious());
+        WatchHistoryBuilder.Watcher watcher = story.watcher(ALL.at(fourth).withPrevious());
         List<ReceivedEvent> events = watcher.events(fourth);
         watcher.delivers(ReceivedItem.changes(fourth, List.of(events.get(1), events.get(0))));
         assertThat(broken()).containsExactly(ORDERED);
@@ -163,14 +163,16 @@ class WatchChecksTest {
 
     @Test
     void atomic_half_of_a_revision() {
-        WatchStory.Watcher watcher = story.watcher(ALL.at(third).withPrevious()).right(third);
+        WatchHistoryBuilder.Watcher watcher =
+                story.watcher(ALL.at(third).withPrevious()).right(third);
         watcher.delivers(ReceivedItem.changes(fourth, watcher.events(fourth).subList(0, 1)));
         assertThat(broken()).containsExactly(ATOMIC);
     }
 
     @Test
     void atomic_a_revision_in_two_halves() {
-        WatchStory.Watcher watcher = story.watcher(ALL.at(third).withPrevious()).right(third);
+        WatchHistoryBuilder.Watcher watcher =
+                story.watcher(ALL.at(third).withPrevious()).right(third);
         watcher.delivers(ReceivedItem.changes(fourth, watcher.events(fourth).subList(0, 1)));
         watcher.delivers(ReceivedItem.changes(fourth, watcher.events(fourth).subList(1, 2)));
         assertThat(broken()).containsExactly(ATOMIC);
@@ -198,7 +200,8 @@ class WatchChecksTest {
 
     @Test
     void reliable_the_newest_state_of_a_key_left_out_as_if_there_were_a_newer_one() {
-        WatchStory.Watcher watcher = story.watcher(ALL.at(first).coalescing()).right(first, second, third);
+        WatchHistoryBuilder.Watcher watcher =
+                story.watcher(ALL.at(first).coalescing()).right(first, second, third);
         watcher.delivers(ReceivedItem.progress(fourth));
         assertThat(broken()).containsExactly(RELIABLE);
     }
@@ -236,7 +239,7 @@ class WatchChecksTest {
 
     @Test
     void resumable_a_repetition_where_a_watcher_went_on() {
-        WatchStory.Watcher watcher =
+        WatchHistoryBuilder.Watcher watcher =
                 story.watcher(ALL.at(first)).right(first, second).resume(third);
         watcher.delivers(
                 ReceivedItem.changes(second, List.of(new ReceivedEvent(true, state("a", second), null))), second);
@@ -318,7 +321,7 @@ class WatchChecksTest {
     @Test
     void from_nowhere_what_nobody_wrote_what_was_refused_and_what_was_not_yet_written() {
         story.failed(put("f", "refused"));
-        WatchStory.Watcher watcher = story.watcher(ALL.at(fourth + 1));
+        WatchHistoryBuilder.Watcher watcher = story.watcher(ALL.at(fourth + 1));
         long fifth = fourth + 1;
         watcher.delivers(
                 ReceivedItem.changes(fifth, List.of(new ReceivedEvent(true, delivers("f", "refused", fifth), null))));
@@ -327,8 +330,8 @@ class WatchChecksTest {
         watcher.delivers(ReceivedItem.changes(fifth + 2, List.of(ReceivedEvent.deletion("k/a", fifth + 2, null))));
         watcher.delivers(ReceivedItem.changes(
                 fifth + 3, List.of(new ReceivedEvent(true, delivers("h", "soon", fifth + 3), null))));
-        CallRecorder<WatchRequest, WatchAnswer>.OpenCall soon = story.ask(put("h", "soon"));
-        soon.ok(new WatchAnswer.Written(fifth + 3, List.of()));
+        CallRecorder<WatchRequest, WatchResult>.OpenCall soon = story.ask(put("h", "soon"));
+        soon.ok(new WatchResult.Written(fifth + 3, List.of()));
         assertThat(broken()).containsExactly(FROM_NOWHERE);
         assertThat(reasons(FROM_NOWHERE)).hasSize(4);
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ServerProcessTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
@@ -25,7 +25,7 @@ class ServerProcessTest {
             assertThat(process.residentBytes().orElseThrow()).isGreaterThan(1_000_000);
             process.kill();
             assertThat(process.isAlive()).isFalse();
-            assertThat(process.awaitExit(PATIENCE)).hasValue(128 + 9);
+            assertThat(process.awaitExit(TIMEOUT)).hasValue(128 + 9);
 
             process.start(sleeper("-Dgreeting=again"));
             awaitLine(process, "up, greeting=again");
@@ -41,11 +41,11 @@ class ServerProcessTest {
             awaitLine(process, "up");
             process.pause();
             assertThat(process.isPaused()).isTrue();
-            await().atMost(PATIENCE).until(() -> state(process).equals("T"));
+            await().atMost(TIMEOUT).until(() -> state(process).equals("T"));
             process.terminate();
             assertThat(process.awaitExit(Duration.ofMillis(300))).isEmpty();
             process.resume();
-            assertThat(process.awaitExit(PATIENCE)).hasValue(3);
+            assertThat(process.awaitExit(TIMEOUT)).hasValue(3);
             assertThat(process.log()).contains("asked to end");
         }
     }
@@ -66,7 +66,7 @@ class ServerProcessTest {
         try (ServerProcess process = new ServerProcess("n1", directory)) {
             process.start(
                     new ServerCommand(Sleeper.class.getName(), List.of(), List.of("17"), ServerCommand.ownClassPath()));
-            assertThat(process.awaitExit(PATIENCE)).hasValue(17);
+            assertThat(process.awaitExit(TIMEOUT)).hasValue(17);
         }
     }
 
@@ -98,7 +98,7 @@ class ServerProcessTest {
     }
 
     private static void awaitLine(ServerProcess process, String line) {
-        await().atMost(PATIENCE).until(() -> process.log().contains(line));
+        await().atMost(TIMEOUT).until(() -> process.log().contains(line));
     }
 
     private static String state(ServerProcess process) throws java.io.IOException {

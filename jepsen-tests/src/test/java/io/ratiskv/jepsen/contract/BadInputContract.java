@@ -41,7 +41,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Invalid requests are rejected promptly, with a specific error, and do not affect other clients. */
-interface BadInputContract extends Surroundings {
+interface BadInputContract extends ContractFixture {
     @Test
     default void keys_are_neither_empty_nor_too_long() {
         assertThat(refused(InvalidArgumentException.class, () -> db().put("", "1"))
@@ -166,10 +166,10 @@ interface BadInputContract extends Surroundings {
 
     @Test
     default void hosts_that_do_not_exist_or_do_not_answer_are_reported_each_with_its_reason() throws IOException {
-        Duration patience = Duration.ofSeconds(1);
+        Duration timeout = Duration.ofSeconds(1);
         String closed = "127.0.0.1:" + Ports.free(1).get(0);
         try (KvClient lost = client().endpoints("no-such-host.invalid:7101", closed)
-                .deadline(patience)
+                .deadline(timeout)
                 .build()) {
             for (UnavailableException refused : List.of(
                     refused(UnavailableException.class, () -> lost.get(key("a"))),
@@ -182,7 +182,7 @@ interface BadInputContract extends Surroundings {
         }
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 KvClient lost = client().endpoints("127.0.0.1:" + silent.getLocalPort())
-                        .deadline(patience)
+                        .deadline(timeout)
                         .build()) {
             refused(UnavailableException.class, () -> lost.get(key("a")));
             refused(UnavailableException.class, () -> lost.put(key("a"), "1"));

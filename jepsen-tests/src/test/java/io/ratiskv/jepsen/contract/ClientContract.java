@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the asynchronous API, custom types, and the client's behaviour within its host process. */
-interface ClientContract extends Surroundings {
+interface ClientContract extends ContractFixture {
     @Test
     default void everything_can_be_done_without_waiting() {
         AsyncKvClient async = db().async();

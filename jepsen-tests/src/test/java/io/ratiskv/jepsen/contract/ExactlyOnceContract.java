@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests clients with a stable identity that are closed and recreated. */
-interface ExactlyOnceContract extends Surroundings {
+interface ExactlyOnceContract extends ContractFixture {
     private KvClient named() {
         return client().identity(identity()).build();
     }

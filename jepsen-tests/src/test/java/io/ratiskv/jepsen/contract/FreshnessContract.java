@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Tests the limits on the staleness of reads. */
-interface FreshnessContract extends Surroundings {
+interface FreshnessContract extends ContractFixture {
     @Test
     default void what_one_client_was_answered_every_other_one_sees_through_any_member() {
         for (Member member : cluster().members()) {
@@ -61,10 +61,10 @@ interface FreshnessContract extends Surroundings {
     @Test
     default void a_read_that_names_a_revision_that_does_not_come_ends_in_time() {
         long now = db().put(key("a"), "1").revision();
-        Duration patience = Duration.ofMillis(500);
+        Duration timeout = Duration.ofMillis(500);
         UnavailableException waited = refused(
                 UnavailableException.class,
-                () -> db().withDeadline(patience)
+                () -> db().withDeadline(timeout)
                         .withConsistency(Consistency.LOCAL)
                         .withMinRevision(now + 1_000_000)
                         .get(key("a")));

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests reads at old revisions and the effects of compaction. */
-interface HistoryContract extends Surroundings {
+interface HistoryContract extends ContractFixture {
     @Test
     default void a_revision_answers_the_same_for_ever() {
         db().put(key("a"), "1");

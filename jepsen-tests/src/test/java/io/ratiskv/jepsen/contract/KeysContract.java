@@ -17,7 +17,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 /** Single keys: put, get, delete, compare-and-set. */
-interface KeysContract extends Surroundings {
+interface KeysContract extends ContractFixture {
     @Test
     default void a_key_remembers_when_it_was_created_and_how_often_it_was_written() {
         long created = db().put(key("a"), "1").revision();

@@ -31,7 +31,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /** Tests sending, receiving and settling messages, and administering queues. */
-interface QueuesContract extends Surroundings {
+interface QueuesContract extends ContractFixture {
     private Queues queues() {
         return db().queues();
     }

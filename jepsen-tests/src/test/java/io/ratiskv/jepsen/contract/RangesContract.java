@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests range reads: bounds, order, limits and pagination. */
-interface RangesContract extends Surroundings {
+interface RangesContract extends ContractFixture {
     @Test
     default void a_range_takes_its_start_and_leaves_its_end() {
         fill(5, 1);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class ThreeMemberContractIT extends KvContract {
     /** Far beyond the two calls that are to end, and what they would take if they had no deadline of their own. */
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     ThreeMemberContractIT() {
         super(3);
@@ -30,7 +30,7 @@ class ThreeMemberContractIT extends KvContract {
         Member leader = cluster().awaitLeader(DEADLINE);
         List<Member> followers =
                 cluster().members().stream().filter(member -> member != leader).toList();
-        try (KvClient client = client().deadline(PATIENCE).build()) {
+        try (KvClient client = client().deadline(TIMEOUT).build()) {
             Kv hurried = client.withDeadline(Duration.ofSeconds(2));
             client.put(key("a"), "2");
             KvException written;
@@ -41,7 +41,7 @@ class ThreeMemberContractIT extends KvContract {
                 assertThat(written).isInstanceOfAny(OutcomeUnknownException.class, UnavailableException.class);
                 assertThat(catchThrowableOfType(UnavailableException.class, () -> hurried.get(key("a"))))
                         .isNotNull();
-                assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(PATIENCE);
+                assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(TIMEOUT);
                 assertThat(client.withConsistency(Consistency.LOCAL)
                                 .get(key("a"))
                                 .orElseThrow()
@@ -50,8 +50,8 @@ class ThreeMemberContractIT extends KvContract {
             } finally {
                 followers.forEach(member -> member.process().resume());
             }
-            cluster().awaitLeader(PATIENCE);
-            cluster().awaitServing(PATIENCE);
+            cluster().awaitLeader(TIMEOUT);
+            cluster().awaitServing(TIMEOUT);
             boolean applied = false;
             if (written instanceof OutcomeUnknownException unknown) {
                 Resolution resolved = client.resolve(unknown.id());

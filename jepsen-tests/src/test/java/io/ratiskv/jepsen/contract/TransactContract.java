@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests that optimistic transactions are serializable. */
-interface TransactContract extends Surroundings {
+interface TransactContract extends ContractFixture {
     @Test
     default void no_increment_is_lost_among_many_threads() throws InterruptedException {
         int threads = 6;

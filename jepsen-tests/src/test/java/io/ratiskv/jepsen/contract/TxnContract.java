@@ -17,7 +17,7 @@ import io.ratiskv.client.TxnResult;
 import org.junit.jupiter.api.Test;
 
 /** Tests conditional transactions: compare, then, else. */
-interface TxnContract extends Surroundings {
+interface TxnContract extends ContractFixture {
     @Test
     default void one_branch_runs_and_answers_in_order() {
         db().put(key("stock"), "3");

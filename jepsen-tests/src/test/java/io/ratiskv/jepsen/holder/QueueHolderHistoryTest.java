@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.Completion;
 import io.ratiskv.jepsen.history.MergedHistory;
-import io.ratiskv.jepsen.history.QueueAnswer;
 import io.ratiskv.jepsen.history.QueueRequest;
+import io.ratiskv.jepsen.history.QueueResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,9 +18,10 @@ class QueueHolderHistoryTest {
 
     @Test
     void a_commit_that_was_under_way_when_the_process_died_is_unknown() {
-        List<Call<QueueRequest, QueueAnswer>> calls = QueueHolderHistory.of(LINES, 1_000, 3);
+        List<Call<QueueRequest, QueueResponse>> calls = QueueHolderHistory.of(LINES, 1_000, 3);
         assertThat(calls).extracting(Call::completion).containsExactly(Completion.OK, Completion.INFO);
-        assertThat(calls.get(0).output()).isEqualTo(new QueueAnswer.Received("m", 7, 8, 1, QueueAnswer.Data.UNREAD));
+        assertThat(calls.get(0).output())
+                .isEqualTo(new QueueResponse.Received("m", 7, 8, 1, QueueResponse.Data.UNREAD));
         assertThat(calls.get(1).input())
                 .isInstanceOfSatisfying(
                         QueueRequest.Commit.class,
@@ -29,9 +30,9 @@ class QueueHolderHistoryTest {
 
     @Test
     void calls_of_two_processes_stand_in_the_order_of_their_clock() {
-        List<Call<QueueRequest, QueueAnswer>> one = QueueHolderHistory.of(LINES, 1_000, 1);
-        List<Call<QueueRequest, QueueAnswer>> later = QueueHolderHistory.of(LINES, 985, 2);
-        List<Call<QueueRequest, QueueAnswer>> merged = MergedHistory.of(List.of(one, later));
+        List<Call<QueueRequest, QueueResponse>> one = QueueHolderHistory.of(LINES, 1_000, 1);
+        List<Call<QueueRequest, QueueResponse>> later = QueueHolderHistory.of(LINES, 985, 2);
+        List<Call<QueueRequest, QueueResponse>> merged = MergedHistory.of(List.of(one, later));
         assertThat(merged).extracting(Call::process).containsExactly(1, 2, 1, 2);
         assertThat(merged).extracting(Call::invokedAt).containsExactly(0, 2, 3, 5);
         assertThat(merged).extracting(Call::endedAt).containsExactly(1, 4, Call.NEVER, Call.NEVER);

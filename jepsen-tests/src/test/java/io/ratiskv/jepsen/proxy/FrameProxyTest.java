@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class FrameProxyTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration SHORT = Duration.ofSeconds(1);
     private static final long SEED = 42;
 
@@ -46,7 +46,7 @@ class FrameProxyTest {
 
     @Test
     void a_proxy_without_faults_passes_everything_in_order() throws IOException {
-        try (WireConnection connection = WireConnection.open(proxy.port(), PATIENCE)) {
+        try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             for (int i = 1; i <= 100; i++) {
                 assertThat(connection.put("k", "v").getPut().getRevision()).isEqualTo(i);
             }
@@ -68,7 +68,7 @@ class FrameProxyTest {
     /** Losing frames in the middle of a stream is what no connection does, and no client could notice. */
     @Test
     void a_stream_that_has_begun_loses_nothing() throws IOException {
-        try (WireConnection connection = WireConnection.open(proxy.port(), PATIENCE)) {
+        try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             connection.sendRaw(Frames.frame(Request.newBuilder()
                     .setRequestId(7)
                     .setWatch(WatchRequest.getDefaultInstance())
@@ -97,7 +97,7 @@ class FrameProxyTest {
     @Test
     void the_welcome_is_never_dropped() throws IOException {
         proxy.setFaults(ProxyFaults.lossy(1, 1));
-        try (WireConnection connection = WireConnection.open(proxy.port(), PATIENCE)) {
+        try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             assertThat(connection.welcome().getMemberId()).isEqualTo("echo");
         }
         assertThat(member.requests()).isZero();
@@ -118,12 +118,12 @@ class FrameProxyTest {
     private static List<Integer> answered(FrameProxy proxy) throws IOException {
         proxy.setFaults(ProxyFaults.lossy(0.3, 0));
         int count = 1_000;
-        try (WireConnection connection = WireConnection.open(proxy.port(), PATIENCE)) {
+        try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             for (int id = 1; id <= count; id++) {
                 connection.sendRaw(Frames.frame(putRequest(id)));
             }
             List<Integer> ids = new ArrayList<>();
-            await().atMost(PATIENCE).until(() -> {
+            await().atMost(TIMEOUT).until(() -> {
                 ProxyCounts counts = proxy.counts();
                 return counts.answers() + counts.droppedAnswers() == count + 1;
             });
@@ -139,7 +139,7 @@ class FrameProxyTest {
     void members_among_themselves_lose_and_double_nothing() throws IOException {
         proxy.setFaults(ProxyFaults.lossy(1, 1));
         try (WireConnection connection =
-                WireConnection.open(proxy.port(), PATIENCE, WireConnection.hello("member/n2"))) {
+                WireConnection.open(proxy.port(), TIMEOUT, WireConnection.hello("member/n2"))) {
             assertThat(connection.put("k", "v").hasPut()).isTrue();
         }
         assertThat(member.requests()).isEqualTo(1);
@@ -148,11 +148,11 @@ class FrameProxyTest {
     @Test
     void a_second_copy_on_its_own_connection_reaches_the_member_and_its_answer_nobody() throws IOException {
         proxy.setFaults(ProxyFaults.lossy(0, 1));
-        try (WireConnection connection = WireConnection.open(proxy.port(), PATIENCE)) {
+        try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             connection.put("k", "v");
-            await().atMost(PATIENCE).until(() -> member.requests() == 2);
+            await().atMost(TIMEOUT).until(() -> member.requests() == 2);
             assertThat(connection.put("k", "v").hasPut()).isTrue();
-            await().atMost(PATIENCE).until(() -> member.requests() == 4);
+            await().atMost(TIMEOUT).until(() -> member.requests() == 4);
         }
         assertThat(proxy.counts().answers()).isEqualTo(3);
         assertThat(proxy.counts().duplicatedRequests()).isEqualTo(2);
@@ -160,11 +160,11 @@ class FrameProxyTest {
 
     @Test
     void a_second_copy_on_the_same_connection_is_answered_once_or_twice_as_asked() throws IOException {
-        try (WireConnection connection = WireConnection.open(proxy.port(), PATIENCE)) {
+        try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             proxy.setFaults(ProxyFaults.lossy(0, 1).with(Duplicates.SAME_CONNECTION_ONE_ANSWER, Duration.ZERO));
             connection.sendRaw(Frames.frame(putRequest(7)));
             assertThat(connection.receive().getPut().getRevision()).isEqualTo(1);
-            await().atMost(PATIENCE).until(() -> proxy.counts().droppedAnswers() == 1);
+            await().atMost(TIMEOUT).until(() -> proxy.counts().droppedAnswers() == 1);
 
             proxy.setFaults(ProxyFaults.lossy(0, 1).with(Duplicates.SAME_CONNECTION_BOTH_ANSWERS, Duration.ZERO));
             connection.sendRaw(Frames.frame(putRequest(8)));
@@ -176,9 +176,9 @@ class FrameProxyTest {
     @Test
     void a_late_second_copy_comes_after_the_first_was_answered() throws IOException {
         proxy.setFaults(ProxyFaults.lossy(0, 1).with(Duplicates.SAME_CONNECTION_ONE_ANSWER, Duration.ofMillis(300)));
-        try (WireConnection connection = WireConnection.open(proxy.port(), PATIENCE)) {
+        try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             connection.put("k", "v");
-            await().atMost(PATIENCE).until(() -> proxy.counts().droppedAnswers() == 1);
+            await().atMost(TIMEOUT).until(() -> proxy.counts().droppedAnswers() == 1);
         }
         assertThat(member.requests()).isEqualTo(2);
     }
@@ -186,7 +186,7 @@ class FrameProxyTest {
     @Test
     void late_frames_keep_their_order() throws IOException {
         proxy.setFaults(ProxyFaults.NONE.delayedUpTo(Duration.ofMillis(20)));
-        try (WireConnection connection = WireConnection.open(proxy.port(), PATIENCE)) {
+        try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             for (int id = 1; id <= 50; id++) {
                 connection.sendRaw(Frames.frame(putRequest(id)));
             }
@@ -198,11 +198,11 @@ class FrameProxyTest {
 
     @Test
     void a_cut_ends_connections_and_lets_new_ones_in() throws IOException {
-        try (WireConnection connection = WireConnection.open(proxy.port(), PATIENCE)) {
+        try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             proxy.cutAll();
             assertThatThrownBy(connection::receive).isInstanceOfAny(EOFException.class, IOException.class);
         }
-        try (WireConnection connection = WireConnection.open(proxy.port(), PATIENCE)) {
+        try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             assertThat(connection.put("k", "v").hasPut()).isTrue();
         }
         assertThat(proxy.counts().cutConnections()).isEqualTo(1);
@@ -210,19 +210,19 @@ class FrameProxyTest {
 
     @Test
     void one_way_silence_holds_frames_back_until_it_is_healed() throws IOException {
-        try (WireConnection connection = WireConnection.open(proxy.port(), PATIENCE)) {
+        try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             proxy.silenceTowardsClient();
             CompletableFuture<Long> revision = CompletableFuture.supplyAsync(() -> put(connection));
-            await().atMost(PATIENCE).until(() -> member.requests() == 1);
+            await().atMost(TIMEOUT).until(() -> member.requests() == 1);
             assertThat(revision).isNotDone();
             proxy.heal();
-            assertThat(revision).succeedsWithin(PATIENCE).isEqualTo(1L);
+            assertThat(revision).succeedsWithin(TIMEOUT).isEqualTo(1L);
 
             proxy.silenceTowardsMember();
             CompletableFuture<Long> next = CompletableFuture.supplyAsync(() -> put(connection));
             assertThat(member.requests()).isEqualTo(1);
             proxy.heal();
-            assertThat(next).succeedsWithin(PATIENCE).isEqualTo(2L);
+            assertThat(next).succeedsWithin(TIMEOUT).isEqualTo(2L);
         }
     }
 
@@ -230,7 +230,7 @@ class FrameProxyTest {
     void a_member_that_is_down_looks_down() throws IOException {
         member.close();
         // Its port is anybody's from now on, also of the very connection that is tried: then once more.
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThatThrownBy(() -> {
                             try (WireConnection open = WireConnection.open(proxy.port(), SHORT)) {
                                 open.put("k", "v");

@@ -41,35 +41,37 @@ class ChecksTest {
     @Test
     void a_run_in_which_a_function_hardly_ever_succeeded_is_unknown() {
         Duration twoMinutes = Duration.ofMinutes(2);
-        assertThat(Enough.verdict(List.of(result(50, 50)), twoMinutes, twoMinutes)
+        assertThat(MinimumActivity.verdict(List.of(result(50, 50)), twoMinutes, twoMinutes)
                         .valid())
                 .isTrue();
-        Verdict few = Enough.verdict(List.of(result(50, 49)), twoMinutes, twoMinutes);
+        Verdict few = MinimumActivity.verdict(List.of(result(50, 49)), twoMinutes, twoMinutes);
         assertThat(few.result()).isEqualTo(Verdict.Result.UNKNOWN);
         assertThat(few.summary()).contains("w/write 49");
     }
 
     @Test
     void short_runs_need_less() {
-        assertThat(Enough.least(Duration.ofSeconds(1))).isEqualTo(3);
-        assertThat(Enough.least(Duration.ofSeconds(60))).isEqualTo(25);
-        assertThat(Enough.least(Duration.ofHours(1))).isEqualTo(Enough.OK_MIN);
+        assertThat(MinimumActivity.least(Duration.ofSeconds(1))).isEqualTo(3);
+        assertThat(MinimumActivity.least(Duration.ofSeconds(60))).isEqualTo(25);
+        assertThat(MinimumActivity.least(Duration.ofHours(1))).isEqualTo(MinimumActivity.OK_MIN);
     }
 
     @Test
     void a_run_that_has_too_little_to_show_gets_as_much_time_again_and_no_more() {
         RunPlan plan = RunPlan.of("x", 1, List.of("set")).lasting(Duration.ofMinutes(2));
         Duration over = Duration.ofMinutes(2);
-        assertThat(Enough.goesOn(plan, Duration.ofSeconds(119), least -> true)).isTrue();
-        assertThat(Enough.goesOn(plan, over, least -> least <= 50)).isFalse();
-        assertThat(Enough.goesOn(plan, over, least -> least < 50)).isTrue();
-        assertThat(Enough.goesOn(plan, Duration.ofMinutes(4), least -> false)).isFalse();
+        assertThat(MinimumActivity.continues(plan, Duration.ofSeconds(119), least -> true))
+                .isTrue();
+        assertThat(MinimumActivity.continues(plan, over, least -> least <= 50)).isFalse();
+        assertThat(MinimumActivity.continues(plan, over, least -> least < 50)).isTrue();
+        assertThat(MinimumActivity.continues(plan, Duration.ofMinutes(4), least -> false))
+                .isFalse();
     }
 
     @Test
     void what_is_sabotaged_has_to_show_in_the_time_that_was_planned() {
         RunPlan plan = RunPlan.of("x", 1, List.of("set")).lasting(Duration.ofMinutes(2));
-        assertThat(Enough.goesOn(plan.sabotage("no-sessions"), Duration.ofMinutes(2), least -> false))
+        assertThat(MinimumActivity.continues(plan.sabotage("no-sessions"), Duration.ofMinutes(2), least -> false))
                 .isFalse();
     }
 
@@ -77,7 +79,7 @@ class ChecksTest {
     void two_faults_are_not_enough_when_many_kinds_were_asked_for_and_there_was_time_for_them() {
         List<String> kinds = IntStream.range(0, 38).mapToObj(i -> "kind-" + i).toList();
         Timeline timeline = new Timeline(0);
-        int least = Enough.leastKinds(Duration.ofMinutes(3), Duration.ofSeconds(5), kinds.size());
+        int least = MinimumActivity.leastKinds(Duration.ofMinutes(3), Duration.ofSeconds(5), kinds.size());
         assertThat(least).isEqualTo(12);
         for (String kind : kinds.subList(0, least)) {
             assertThat(Faults.verdict(timeline, kinds, least).result()).isEqualTo(Verdict.Result.UNKNOWN);
@@ -90,16 +92,16 @@ class ChecksTest {
 
     @Test
     void a_long_run_must_reach_every_kind_of_fault_and_a_short_one_at_least_one() {
-        assertThat(Enough.leastKinds(Duration.ofMinutes(30), Duration.ofSeconds(5), 38))
+        assertThat(MinimumActivity.leastKinds(Duration.ofMinutes(30), Duration.ofSeconds(5), 38))
                 .isEqualTo(38);
-        assertThat(Enough.leastKinds(Duration.ofSeconds(10), Duration.ofSeconds(5), 38))
+        assertThat(MinimumActivity.leastKinds(Duration.ofSeconds(10), Duration.ofSeconds(5), 38))
                 .isEqualTo(1);
     }
 
     @Test
     void a_workload_without_calls_is_unknown() {
         WorkloadResult nothing = new WorkloadResult("idle", List.of(), List.of(Verdict.of("fake", 0, "", List.of())));
-        assertThat(Enough.verdict(List.of(nothing), Duration.ofSeconds(1), Duration.ofSeconds(2))
+        assertThat(MinimumActivity.verdict(List.of(nothing), Duration.ofSeconds(1), Duration.ofSeconds(2))
                         .summary())
                 .contains("idle did nothing");
     }

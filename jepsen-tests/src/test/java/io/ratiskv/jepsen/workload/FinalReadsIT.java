@@ -11,7 +11,7 @@ import io.ratiskv.jepsen.history.Call;
 import io.ratiskv.jepsen.history.CounterRequest;
 import io.ratiskv.jepsen.history.Mop;
 import io.ratiskv.jepsen.history.Operation;
-import io.ratiskv.jepsen.history.PlaceRequest;
+import io.ratiskv.jepsen.history.PhantomRequest;
 import io.ratiskv.jepsen.history.Recorded;
 import io.ratiskv.jepsen.history.RevisionRequest;
 import io.ratiskv.jepsen.history.SetRequest;
@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("soak") // Checks the workloads, not the store; SmokeIT runs them all.
 class FinalReadsIT {
     private static final long CALLS = 250;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static LocalCluster cluster;
     private static KvClient client;
@@ -69,7 +69,7 @@ class FinalReadsIT {
                         System.nanoTime(),
                         Files.createDirectories(cluster.directory().resolve(name))));
         workload.start();
-        await().atMost(PATIENCE).until(meter::stopped);
+        await().atMost(TIMEOUT).until(meter::stopped);
         WorkloadResult result = workload.finish();
 
         Map<String, Integer> written = new HashMap<>();
@@ -108,8 +108,8 @@ class FinalReadsIT {
         if (input instanceof RevisionRequest revision) {
             return List.of(new Touched(revision.key(), revision instanceof RevisionRequest.Read));
         }
-        if (input instanceof PlaceRequest place) {
-            return List.of(new Touched(place.range(), place instanceof PlaceRequest.Count));
+        if (input instanceof PhantomRequest place) {
+            return List.of(new Touched(place.range(), place instanceof PhantomRequest.Count));
         }
         return List.of(new Touched("all", input instanceof SetRequest.ReadAll || input instanceof BankRequest.ReadAll));
     }
