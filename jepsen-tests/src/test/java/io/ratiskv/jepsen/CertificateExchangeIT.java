@@ -165,7 +165,7 @@ class CertificateExchangeIT {
         await("the next certificates")
                 .atMost(SOON)
                 .until(() -> showing(nextMembers, next) == members().size());
-        // The client looks as often as members do, and has connected anew by then.
+        // The client checks its certificates as often as members do, and has reconnected by then.
         await("the client")
                 .pollDelay(LiveCertificates.LOOK_EVERY.multipliedBy(3))
                 .atMost(SOON)

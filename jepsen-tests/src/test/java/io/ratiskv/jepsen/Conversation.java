@@ -90,7 +90,7 @@ final class Conversation {
         return lines;
     }
 
-    /** Without what is another each time, and without words for people. */
+    /** Removes the fields that vary between runs, and the human-readable messages. */
     static Response plain(Response answer) {
         Response.Builder plain = answer.toBuilder().clearRequestId();
         if (plain.hasError()) {

@@ -154,7 +154,7 @@ class DamagedFilesIT {
         try {
             damageAndStart(member, damage);
         } finally {
-            // Whole again for the next test, where the flipped bit may still be although nobody has read it.
+            // Rebuild the member for the next test, because the flipped bit may still be there unread.
             member.killAndWipe();
             member.start();
             cluster.awaitServing(member, TIMEOUT);
@@ -209,7 +209,7 @@ class DamagedFilesIT {
         }
     }
 
-    /** Whether the member answers this key; fails if it answers with something that was never written. */
+    /** Returns whether the member serves this key. Fails if it returns a value that was never written. */
     private static boolean answersTruth(WireConnection connection, int i) throws IOException {
         Response local = connection.call(Request.newBuilder()
                 .setRange(RangeRequest.newBuilder()

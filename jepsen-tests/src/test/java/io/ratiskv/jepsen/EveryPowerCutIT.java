@@ -107,7 +107,7 @@ class EveryPowerCutIT {
         }
     }
 
-    /** Of what decides how far a member is; its live store is made anew from that. */
+    /** Digests the files that determine a member's progress. Its live store is rebuilt from them. */
     private static int digest(Path disk) throws IOException {
         try (Stream<Path> tree = Files.walk(disk)) {
             int hash = 0;

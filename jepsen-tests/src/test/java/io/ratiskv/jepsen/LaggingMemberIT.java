@@ -77,7 +77,7 @@ class LaggingMemberIT {
             fillLog(cluster, clients.get(0));
             HashResponse state = cluster.awaitSameState(TIMEOUT);
 
-            // Wiped while nobody writes.
+            // Wiped while no client writes.
             Member wiped = cluster.follower();
             wiped.killAndWipe();
             wiped.start();
@@ -96,7 +96,7 @@ class LaggingMemberIT {
             assertComesBackUnderLoad(
                     cluster, lagging, clients, () -> lagging.process().resume());
 
-            // Whoever leads now, sessions came with the snapshot: the same clients go on.
+            // The snapshot included the sessions, so the same clients continue under any leader.
             Member leader = cluster.awaitLeader(TIMEOUT);
             leader.kill();
             cluster.awaitLeaderOtherThan(leader, TIMEOUT);
@@ -105,7 +105,7 @@ class LaggingMemberIT {
         }
     }
 
-    /** Ratis begins to send while the member is down, and waits for 24 s for an answer before it tries again. */
+    /** Ratis starts sending while the member is down, and waits 24 s for a response before it retries. */
     @Test
     @Tag("soak")
     void a_killed_member_whose_log_the_others_no_longer_have_gets_a_snapshot_under_load() throws IOException {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class LeaderDeathIT {
     private static final Duration ELECTION_TIMEOUT_MIN = Duration.ofSeconds(12);
 
-    /** The leader sends two heartbeats within it: no election can begin by silence before this. */
+    /** The leader sends two heartbeats per timeout, so no election timeout can expire before this. */
     private static final Duration SILENCE_MIN = ELECTION_TIMEOUT_MIN.dividedBy(2);
 
     @Test
@@ -21,7 +21,7 @@ class LeaderDeathIT {
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec("leader-death")
                         .setting("raft.election-timeout-min", ELECTION_TIMEOUT_MIN.toSeconds() + "s")
                         .setting("raft.election-timeout-max", ELECTION_TIMEOUT_MIN.toSeconds() * 2 + "s")
-                        // Stands for election at once, so that the others have a leader to lose.
+                        // n1 becomes a candidate first, so that the others have a leader to lose.
                         .setting("n1", "raft.election-timeout-min", "700ms")
                         .setting("n1", "raft.election-timeout-max", "1400ms"));
                 Scenario scenario = new Scenario()) {

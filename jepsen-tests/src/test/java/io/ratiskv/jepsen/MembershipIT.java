@@ -58,7 +58,9 @@ class MembershipIT {
             assertThat(leader.process().awaitExit(TIMEOUT)).isEqualTo(OptionalInt.of(0));
 
             int before = ledger.acknowledged();
-            await("the three that are left to go on").atMost(TIMEOUT).until(() -> ledger.acknowledged() > before + 50);
+            await("the remaining three to accept writes")
+                    .atMost(TIMEOUT)
+                    .until(() -> ledger.acknowledged() > before + 50);
             ledger.stop();
             assertThat(ledger.verify(admin)).as(ledger.summary()).isEmpty();
         }
@@ -83,8 +85,8 @@ class MembershipIT {
             behind.process().resume();
             wiped.start();
 
-            // The only one that knows the write is away: nobody may lead until it is back.
-            await("nobody to lead without the write")
+            // The only member that has the write is down, so no leader may be elected until it returns.
+            await("no leader without the write")
                     .during(Duration.ofSeconds(10))
                     .atMost(LONG)
                     .until(() -> !leads(behind) && !leads(wiped));
@@ -133,19 +135,16 @@ class MembershipIT {
                     .filter(m -> m != elsewhere && m != cluster.awaitLeader(TIMEOUT))
                     .findFirst()
                     .orElseThrow();
-            // The process at n4's place is started anew under the other's name.
+            // The process at n4's address is restarted with the other member's ID.
             moving.kill();
             elsewhere.killAndWipe();
             elsewhere.set("member.id", moving.id()).start();
             MembershipChange move =
                     MembershipChange.replace(moving.id(), elsewhere.raftEndpoint(), elsewhere.endpoint());
-            await("the process elsewhere to answer")
-                    .atMost(LONG)
-                    .ignoreExceptions()
-                    .until(() -> {
-                        client.admin().change(move);
-                        return true;
-                    });
+            await("the replacement to respond").atMost(LONG).ignoreExceptions().until(() -> {
+                client.admin().change(move);
+                return true;
+            });
             assertThat(client.admin().change(move)).isFalse();
             cluster.awaitServing(elsewhere, LONG);
 
@@ -154,7 +153,7 @@ class MembershipIT {
             assertThat(elsewhere.process().awaitExit(TIMEOUT)).isEqualTo(OptionalInt.of(0));
             elsewhere.start();
             MembershipChange again = MembershipChange.add(moving.id(), elsewhere.raftEndpoint(), elsewhere.endpoint());
-            await("the removed one to answer")
+            await("the removed member to respond")
                     .atMost(LONG)
                     .ignoreExceptions()
                     .until(() -> client.admin().change(again));
@@ -236,7 +235,7 @@ class MembershipIT {
         }
     }
 
-    /** n1 to n3 form the cluster and serve; whoever else there is has started, and waits to be added. */
+    /** Starts a cluster that n1 to n3 form. Any further members are running and wait to be added. */
     private static LocalCluster cluster(String name, int members) {
         LocalCluster cluster = prepared(name, members);
         try {
@@ -244,9 +243,9 @@ class MembershipIT {
             for (Member member : cluster.members().subList(0, 3)) {
                 cluster.awaitServing(member, LONG);
             }
-            // Who has only just started may take longer to answer than who adds it waits.
+            // A member that has just started may respond too slowly for a membership change.
             for (Member member : cluster.members()) {
-                Poll.until(member.id() + " to answer", LONG, member::status);
+                Poll.until(member.id() + " to respond", LONG, member::status);
             }
             return cluster;
         } catch (RuntimeException e) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class PausedLeaderIT {
     private static final int ROUNDS = 3;
 
-    /** The sabotaged leader answers falsely in about every second round. */
+    /** The sabotaged leader returns a stale value in about every second round. */
     private static final int SABOTAGED_ROUNDS_MAX = 18;
 
     private static final int READS_WAITING = 50;
@@ -47,7 +47,7 @@ class PausedLeaderIT {
                 assertThat(reads.stale).as("stale reads in round %d", round).isZero();
                 answered += reads.fresh;
             }
-            assertThat(answered).as("reads that were answered at all").isPositive();
+            assertThat(answered).as("reads that received a response").isPositive();
         }
     }
 
@@ -94,7 +94,7 @@ class PausedLeaderIT {
         Member old = cluster.awaitLeader(TIMEOUT);
         Reads reads = new Reads(0, 0, 0);
         try (WireConnection connection = old.connect(ANSWER_TIMEOUT)) {
-            // One read that the leader has confirmed: what Ratis' own read then takes for a promise for ever.
+            // One read that the leader has confirmed. Ratis' own read then relies on that confirmation indefinitely.
             assertThat(connection.get("x", Consistency.LINEARIZABLE).hasRange()).isTrue();
             old.process().pause();
             Member next = cluster.awaitLeaderOtherThan(old, TIMEOUT);

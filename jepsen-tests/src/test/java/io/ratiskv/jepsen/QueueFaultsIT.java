@@ -91,7 +91,7 @@ class QueueFaultsIT {
         } else if (message % CONNECTIONS_BREAK_EVERY == 0) {
             cutAll(cluster);
         } else if (message % CONNECTIONS_BREAK_EVERY == 1) {
-            // About when the commit is answered.
+            // At about the time of the commit's response.
             AROUND_THE_COMMIT.execute(() -> cutAll(cluster));
         }
     }

@@ -124,7 +124,7 @@ class RaisedFormatIT {
                 .valueText();
     }
 
-    /** As this version, all at once: what members of both versions do together is seen where one goes back. */
+    /** Restarts all members together as this version. Mixed versions are tested where one member is rolled back. */
     private static void restartAll(LocalCluster cluster) {
         cluster.members().parallelStream().forEach(RaisedFormatIT::stop);
         cluster.members().forEach(member -> startAs(member, ServerCommand.SERVER_MAIN));

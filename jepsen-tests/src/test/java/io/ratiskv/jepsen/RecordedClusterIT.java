@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RecordedClusterIT {
     private static final Path RELEASES = Path.of("src", "test", "resources", "compat");
     private static final String NAME = "recorded";
-    // Disks remember where their members are. Nobody else uses this address; builds side by side take turns.
+    // The disks record their members' addresses. Only this test uses this address, and concurrent builds take turns.
     private static final String HOST = "127.83.17.5";
     private static final int FIRST_PORT = 17_100;
     private static final int PORTS = 6;
@@ -100,9 +100,9 @@ class RecordedClusterIT {
         }
     }
 
-    /** From whoever leads; asked again if nobody does just now. */
+    /** Sends the request to the leader, and retries while there is none. */
     private static Response answer(LocalCluster cluster, Request request) {
-        return Poll.until("an answer of a leader", TURN, () -> {
+        return Poll.until("a response from a leader", TURN, () -> {
             try (WireConnection connection = cluster.awaitLeader(TURN).connect(TIMEOUT)) {
                 return Optional.of(connection.call(request.toBuilder()))
                         .filter(answer -> answer.getError().getCodeValue() >= REJECTED

@@ -145,7 +145,7 @@ class RestoreIT {
                     .until(() -> cache.get("kept").entry().isPresent()
                             && cache.statistics().entries() > 0);
 
-            // The write is sent, and its answer never comes.
+            // The write is sent, and its response is lost.
             old.setFaults(ProxyFaults.lossy(1, 0));
             CompletableFuture<Throwable> lost = CompletableFuture.supplyAsync(() -> {
                 try {
@@ -176,7 +176,7 @@ class RestoreIT {
                         .atMost(LONG)
                         .until(() -> cache.get("kept").entry().map(KeyValue::valueText), Optional.of("1")::equals);
                 // One that is sent over the last dead connection first may be unknown, too.
-                await("the old client to go on")
+                await("the old client to write again")
                         .atMost(LONG)
                         .ignoreExceptions()
                         .until(() -> client.put("counted", "anew").revision() > 1_000_000_000);

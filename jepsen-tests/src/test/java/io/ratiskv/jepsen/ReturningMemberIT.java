@@ -95,7 +95,7 @@ class ReturningMemberIT {
         assertThat(client.admin().change(MembershipChange.remove(away.id()))).isTrue();
         away.start();
 
-        await("the removed one to answer")
+        await("the removed member to respond")
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> client.admin().change(MembershipIT.adding(away)));

@@ -155,8 +155,7 @@ class RevocationRaceIT {
                 if (watch.poll(Duration.ofMillis(50)).orElse(null) instanceof WatchItem.Changes changes) {
                     changes.events().forEach(event -> {
                         events.incrementAndGet();
-                        // Whoever may read again may read what has been: a watch whose member was away goes on where it
-                        // was.
+                        // A user who regains access may read past values, because a watch resumes where it stopped.
                         if (mayRead && event.keyValue().valueText().equals(SECRET)) {
                             past.incrementAndGet();
                         } else {

@@ -67,8 +67,8 @@ public final class RunsInMemory implements LauncherSessionListener {
     }
 
     /**
-     * This directory, or one beside it if another JVM that runs tests of this checkout has it: they would delete each other's
-     * data. The lock ends with this JVM.
+     * Locks this directory, or a sibling if another test JVM of this checkout holds it, so that they do not delete each
+     * other's data. The lock ends with this JVM.
      */
     private Path lockFree(Path wanted) {
         for (int i = 1; ; i++) {

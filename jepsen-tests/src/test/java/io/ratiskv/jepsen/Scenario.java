@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 
 /** Shared test support: small members, clients that close with the test, restarts and checks of histories. */
 final class Scenario implements AutoCloseable {
-    /** Virtual disks were seen to hold every sync for a minute; nobody waits longer than it takes. */
+    /** A virtual disk can block every sync for a minute. Waits end as soon as their condition holds. */
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** The limit that docs/operations.md states. */
@@ -49,7 +49,7 @@ final class Scenario implements AutoCloseable {
                 .setting("storage.min-free-bytes", "0");
     }
 
-    /** So many patient clients of the cluster. */
+    /** Opens this many clients that close with the test. */
     List<KvClient> clients(LocalCluster cluster, int count) {
         List<KvClient> opened = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -63,7 +63,7 @@ final class Scenario implements AutoCloseable {
         return clients(cluster, 1).get(0);
     }
 
-    /** Both checkers must find nothing, and there must be calls to check. The history is kept beside the logs. */
+    /** Requires enough calls and no violation from either checker. Writes the history next to the logs. */
     static void assertLinearizable(History history, LocalCluster cluster) {
         EdnWriter.write(history, cluster.directory().resolve("history.edn"));
         assertThat(RevisionOrder.check(history)).as(history.summary()).isEmpty();

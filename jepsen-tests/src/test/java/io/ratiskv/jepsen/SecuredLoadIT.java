@@ -46,7 +46,10 @@ import org.junit.jupiter.api.Test;
 class SecuredLoadIT {
     private static final int UNAUTHENTICATED = Integer.getInteger("strangers", 20_000);
     private static final int RETURNING = Integer.getInteger("clients", 10_000);
-    /** Strangers come at an even pace within this time. It is what a member gives each, so all would be there at once. */
+    /**
+     * The unauthenticated connections arrive evenly within this time. It equals a member's login timeout, so all would
+     * be open at the same time.
+     */
     private static final Duration COMING = Duration.ofSeconds(Integer.getInteger("strangers.seconds", 10));
 
     /** Java compiles during the first ones. */
@@ -61,7 +64,7 @@ class SecuredLoadIT {
     private static final byte TLS_HANDSHAKE = 0x16;
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    /** Less than members wait for somebody silent: it needs no place that became free by itself. */
+    /** Less than the members' timeout for a silent connection, so the new client cannot depend on one expiring. */
     private static final double NEWCOMER_SECONDS_MAX = 8;
 
     /** Kubernetes waits so long, as {@code deploy/kustomize} has it. */
@@ -126,7 +129,7 @@ class SecuredLoadIT {
             }
             newcomer = Math.max(newcomer, secondsSince(began));
             began = System.nanoTime();
-            // Fails unless the answer is positive.
+            // Fails unless the probe succeeds.
             URI.create("http://127.0.0.1:" + probes + "/livez").toURL().getContent();
             probe = Math.max(probe, secondsSince(began));
             TimeUnit.SECONDS.sleep(1); // Their pace.
@@ -134,7 +137,7 @@ class SecuredLoadIT {
         return new Waits(newcomer, probe);
     }
 
-    /** Each has to connect, show its certificate and be known anew. */
+    /** Each client has to reconnect and authenticate with its certificate again. */
     @Test
     void all_clients_of_a_leader_that_dies_are_served_by_the_other_members() throws Exception {
         Request read = Request.newBuilder()

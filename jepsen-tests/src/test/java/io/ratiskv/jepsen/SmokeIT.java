@@ -30,8 +30,8 @@ class SmokeIT {
         System.out.println(plan.command());
         RunOutcome outcome = new Runner(plan, progress -> {}).run();
         System.out.println("page: " + Reports.write(outcome));
-        // On a machine so slow, or so poor in faults, that a fault met nobody the outcome is UNKNOWN: bin/jepsen
-        // calls that red, a build must not. A promise that was broken is red everywhere.
+        // If the machine is too slow or supports too few faults for each to take effect, the outcome is UNKNOWN. That
+        // fails bin/jepsen, but must not fail a build. A violation fails both.
         assertThat(outcome.violated()).as(Reports.summary(outcome)).isEmpty();
     }
 }

@@ -2,29 +2,29 @@ package io.ratiskv.jepsen.checker;
 
 /** The transaction anomalies that are detected, in the terms of Adya, "Weak consistency" (1999), and of Elle (2020). */
 public enum Anomaly {
-    /** A transaction does not see its own writes, or two answers to the same question. */
+    /** A transaction does not see its own writes, or gets different results for the same read. */
     INTERNAL("internal"),
-    /** A read found what a transaction wrote that claimed not to have happened. */
+    /** A read found a write of a transaction that was reported as aborted. */
     G1A("G1a"),
-    /** A read found what its writer itself wrote over. */
+    /** A read found an intermediate value that its writer later overwrote. */
     G1B("G1b"),
-    /** A read found what nobody wrote. */
+    /** A read found a value that was never written. */
     PHANTOM("phantom"),
     /** A list holds an element twice. */
     DUPLICATE_ELEMENTS("duplicate-elements"),
-    /** Two reads of a list of which neither begins with the other. */
+    /** Two reads of a list, neither of which is a prefix of the other. */
     INCOMPATIBLE_ORDER("incompatible-order"),
-    /** Two transactions wrote over the same version that both had read. */
+    /** Two transactions read the same version, and both overwrote it. */
     LOST_UPDATE("lost-update"),
-    /** What a failed transaction wrote was written over by one that went through. */
+    /** A committed transaction overwrote a write of an aborted one. */
     DIRTY_UPDATE("dirty-update"),
-    /** A cycle of writes over writes. */
+    /** A cycle of write-write dependencies. */
     G0("G0"),
-    /** A cycle of writes over writes and reads of writes. */
+    /** A cycle of write-write and write-read dependencies. */
     G1C("G1c"),
-    /** A cycle with one read of what was then written over. */
+    /** A cycle with one anti-dependency (read-write). */
     G_SINGLE("G-single"),
-    /** A cycle with several. */
+    /** A cycle with several anti-dependencies. */
     G2_ITEM("G2-item");
 
     private final String label;
@@ -34,8 +34,8 @@ public enum Anomaly {
     }
 
     /**
-     * The field's term. A cycle that needs the order of a process or of real time ends with {@code -process},
-     * {@code -realtime}.
+     * Returns the standard name. For a cycle that depends on process or real-time order, reports append
+     * {@code -process} or {@code -realtime}.
      */
     public String label() {
         return label;

@@ -10,17 +10,17 @@ import java.util.stream.LongStream;
  * {@link #STEP_MAX}.
  */
 public final class AvailableTime {
-    /** A leader does not count a longer gap of its own clock at all. */
+    /** A leader ignores longer gaps in its own clock. */
     public static final Duration STEP_MAX = Duration.ofMillis(200);
 
     private final long[] answers;
 
-    /** @param answers when each came, in any order */
+    /** @param answers the time of each response, in any order */
     AvailableTime(LongStream answers) {
         this.answers = answers.sorted().toArray();
     }
 
-    /** What counts between two moments, in nanoseconds. */
+    /** Returns the available time between two moments, in nanoseconds. */
     long between(long from, long to) {
         int at = Arrays.binarySearch(answers, from);
         long counted = 0;

@@ -11,12 +11,12 @@ import java.util.Map;
  * snapshots, and transfers that are torn, partly lost or overwrite each other. A read that is only stale passes.
  */
 public final class BankCheck {
-    /** Most reads in a report. */
+    /** The maximum number of reads in a report. */
     static final int MOST_REPORTED = 50;
 
     private BankCheck() {}
 
-    /** The same with counts; {@code UNKNOWN} if nothing was read. */
+    /** Returns the verdict, which is {@code UNKNOWN} if nothing was read. */
     public static Verdict verdict(List<Call<BankRequest, Map<String, Long>>> calls, long total) {
         List<Violation> violations = check(calls, total);
         long reads = calls.stream().filter(BankCheck::isRead).count();
@@ -27,7 +27,7 @@ public final class BankCheck {
                 : Verdict.of("bank", calls.size(), summary, violations);
     }
 
-    /** Every read that cannot be, at most {@value #MOST_REPORTED}; empty: the money is all there at any time. */
+    /** Returns the invalid reads, at most {@value #MOST_REPORTED}. */
     public static List<Violation> check(List<Call<BankRequest, Map<String, Long>>> calls, long total) {
         List<Violation> violations = new ArrayList<>();
         for (Call<BankRequest, Map<String, Long>> call : calls) {

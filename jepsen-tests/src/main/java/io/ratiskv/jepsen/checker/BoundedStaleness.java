@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class BoundedStaleness {
     private BoundedStaleness() {}
 
-    /** The same with counts; {@code UNKNOWN} if no read was bounded. */
+    /** Returns the verdict, which is {@code UNKNOWN} if no read was bounded. */
     public static Verdict verdict(List<Call<RevisionRequest, RevisionResponse>> calls, Duration slack) {
         long bounded = calls.stream().filter(c -> maxAge(c) != null).count();
         String summary = bounded + " bounded reads";
@@ -27,16 +27,16 @@ public final class BoundedStaleness {
     }
 
     /**
-     * Everything that is wrong.
+     * Returns all violations.
      *
-     * @param slack added to each bound, for clocks that do not run alike; zero if they do
+     * @param slack added to each bound to allow for clock drift; zero without drift
      */
     public static List<Violation> check(List<Call<RevisionRequest, RevisionResponse>> calls, Duration slack) {
         List<Violation> violations = new ArrayList<>();
         List<Call<RevisionRequest, RevisionResponse>> answered =
                 new ArrayList<>(calls.stream().filter(Call::ok).toList());
         answered.sort(Comparator.comparingInt(Call::endedAt));
-        // The newest of all that had ended by then.
+        // For each position, the call with the highest revision that had completed by then.
         List<Call<RevisionRequest, RevisionResponse>> newest = new ArrayList<>();
         for (Call<RevisionRequest, RevisionResponse> call : answered) {
             Call<RevisionRequest, RevisionResponse> best = newest.isEmpty() ? call : newest.get(newest.size() - 1);
@@ -64,7 +64,7 @@ public final class BoundedStaleness {
         return call.ok() && call.input() instanceof RevisionRequest.Read read ? read.maxAge() : null;
     }
 
-    /** How many calls had ended so long before this one began. */
+    /** Returns the number of calls that completed at least this long before this one started. */
     private static int answeredBefore(
             List<Call<RevisionRequest, RevisionResponse>> answered,
             Call<RevisionRequest, RevisionResponse> read,

@@ -35,7 +35,7 @@ final class CallSet {
         }
     }
 
-    /** The same for equal sets only. */
+    /** Returns an encoding that is equal only for equal sets. */
     long[] words() {
         int length = Math.max(0, last - firstOpen + 1);
         long[] key = new long[length + 1];

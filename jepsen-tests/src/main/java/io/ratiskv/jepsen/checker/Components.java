@@ -38,7 +38,7 @@ final class Components {
         }
     }
 
-    /** By edges of these kinds alone. */
+    /** Uses only edges of these kinds. */
     static Components of(TxnGraph graph, int kinds) {
         return new Components(graph, kinds);
     }

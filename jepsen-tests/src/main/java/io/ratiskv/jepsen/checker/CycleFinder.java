@@ -16,11 +16,11 @@ import java.util.Set;
 final class CycleFinder {
     /** Edges tried in each component; the shortest cycle of these is reported. */
     static final int TRIES_PER_COMPONENT = 64;
-    /** Nodes looked at by all tries together. */
+    /** The maximum number of nodes that all tries together visit. */
     static final long VISITS_MAX = 30_000_000;
 
     private final TxnGraph graph;
-    // By node and, for ways that need one more edge of a kind, whether it was already passed.
+    // Indexed by node and, for paths that need one more edge of a kind, by whether that edge was passed.
     private final int[] reachedBy;
     private final int[] stamp;
     private int nowStamp;
@@ -33,11 +33,11 @@ final class CycleFinder {
     }
 
     /**
-     * Cycles, each as its edges in order.
+     * Returns cycles, each as its edges in order.
      *
-     * @param first kind of the edge to begin with
-     * @param way kinds of the way back
-     * @param needed kinds of which the way must have one more, in addition to {@code way}; 0 = none
+     * @param first the kind of the first edge
+     * @param way the kinds allowed on the path back
+     * @param needed further kinds, of which the path must contain one edge; 0 for none
      */
     List<int[]> shortest(int first, int way, int needed) {
         Components components = Components.of(graph, first | way | needed);
@@ -91,7 +91,7 @@ final class CycleFinder {
         return new int[0];
     }
 
-    /** From the end to the beginning; a way that meets itself is two cycles, and each of them is found alone. */
+    /** Follows the path backwards. A path that crosses itself consists of two cycles, which are found separately. */
     private int[] edges(int first, int goal, int needed) {
         List<Integer> edges = new ArrayList<>();
         Set<Integer> nodes = new HashSet<>();

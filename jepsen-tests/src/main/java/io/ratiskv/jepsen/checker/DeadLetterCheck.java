@@ -74,7 +74,7 @@ final class DeadLetterCheck {
                         delivery.call()));
     }
 
-    /** It is dead since its last delivery, so that one's reason holds. */
+    /** The last delivery made it a dead letter, so it must have that delivery's reason. */
     private void reason(Story story, List<Delivery> home, Delivery letter) {
         String reason = letter.received().reason();
         if (home.isEmpty() || reason.isEmpty()) {
@@ -84,7 +84,7 @@ final class DeadLetterCheck {
         List<Call<QueueRequest, QueueResponse>> settled = truth.settled(last);
         boolean isDeclared = settled.stream().map(QueueHistoryIndex::commit).anyMatch(commit -> commit.is(Kind.DEAD));
         if (letter.received().failures() > last.received().failures() + (isDeclared ? 0 : 1)) {
-            // It has failed again, among the dead letters too, and has that reason.
+            // It failed again in the dead-letter queue, and has the reason of that failure.
             return;
         }
         boolean explained = settled.stream()

@@ -54,7 +54,7 @@ final class EventList {
         previous[b] = a;
     }
 
-    /** Place of the first end of a call that has not happened. */
+    /** Returns the position of the first completion of a call that is not linearized yet. */
     int firstEnd() {
         int event = next[head];
         while (event != tail && (event & 1) == 0) {
@@ -63,7 +63,10 @@ final class EventList {
         return event == tail ? Integer.MAX_VALUE : steps.get(event >>> 1).until;
     }
 
-    /** Calls that may happen next: those that must by how soon they must, then those that need not by invocation. */
+    /**
+     * Returns the calls that may be linearized next: the required ones by deadline, then the optional ones by
+     * invocation.
+     */
     int[] candidates() {
         int count = 0;
         int event = next[head];
@@ -102,7 +105,7 @@ final class EventList {
         }
     }
 
-    /** It has happened. */
+    /** Removes a call that was linearized. */
     void lift(int step) {
         drop(2 * step);
         if (steps.get(step).required()) {
@@ -110,7 +113,7 @@ final class EventList {
         }
     }
 
-    /** It has not; the last that was lifted. */
+    /** Restores the call that was removed last. */
     void unlift(int step) {
         if (steps.get(step).required()) {
             restore(2 * step + 1);

@@ -10,7 +10,7 @@ import java.util.Map;
  * thousands.
  */
 final class Findings {
-    /** Of each anomaly. */
+    /** The limit for each anomaly. */
     static final int MOST_REPORTED = 8;
 
     private final TxnHistory history;

@@ -4,10 +4,10 @@ package io.ratiskv.jepsen.checker;
  * The isolation levels against which transactions are checked. Each level includes the guarantees of the previous one.
  */
 public enum Isolation {
-    /** As if one after the other, in some order. */
+    /** The transactions appear to run serially in some order. */
     SERIALIZABLE,
-    /** And in an order in which each process' own transactions follow each other. */
+    /** That order also preserves the order of each process's own transactions. */
     SESSION_SERIALIZABLE,
-    /** And in an order in which a transaction that ended before another began comes first. */
+    /** That order also puts a transaction first if it completed before another started. */
     STRICT_SERIALIZABLE
 }

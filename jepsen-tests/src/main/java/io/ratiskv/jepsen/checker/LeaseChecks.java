@@ -52,7 +52,7 @@ public final class LeaseChecks {
         private long ttlNanos;
         private long revokedNanos = Long.MAX_VALUE;
         private boolean renewalUnknown;
-        // The last time that anything may have prolonged it.
+        // The latest time at which any call may have renewed it.
         private long lastRenewalNanos;
     }
 
@@ -60,7 +60,7 @@ public final class LeaseChecks {
         this.clockRateMax = clockRateMax;
         this.calls = calls;
         this.lateMax = lateMax;
-        // The watch that reports deleted keys, and times to live, are answered by followers, too.
+        // Followers also serve the watch of deleted keys and the TTL queries.
         this.answered = new AvailableTime(calls.stream()
                 .filter(call -> call.ok()
                         && !(call.input() instanceof LeaseRequest.Observed)
@@ -69,10 +69,11 @@ public final class LeaseChecks {
     }
 
     /**
-     * Both verdicts.
+     * Returns both verdicts.
      *
-     * @param lateMax a lease that is still there so long after its end stays for ever; only {@link AvailableTime} counts
-     * @param clockRateMax how fast the clock of a leader may have run: it is what leases end by
+     * @param lateMax a lease that still exists this long after its expiry counts as never expiring; only
+     *     {@link AvailableTime} counts
+     * @param clockRateMax the maximum speed of a leader's clock, which determines when leases expire
      */
     public static List<Verdict> verdicts(
             List<Call<LeaseRequest, LeaseResponse>> calls, Duration lateMax, double clockRateMax) {
@@ -92,8 +93,8 @@ public final class LeaseChecks {
     }
 
     /**
-     * How long after its time to live each lease was found ended: from the begin of the last keep-alive that was answered, so
-     * that the time of that call counts too. Ascending, in nanoseconds.
+     * Returns how long after its TTL each lease was found expired, in nanoseconds and ascending. The TTL counts from
+     * the start of the last acknowledged keep-alive, so the duration of that call is included.
      */
     public static long[] lateness(List<Call<LeaseRequest, LeaseResponse>> calls) {
         LeaseChecks checks = new LeaseChecks(calls, Duration.ZERO, 1);
@@ -204,7 +205,7 @@ public final class LeaseChecks {
         return found == null ? null : found.getValue();
     }
 
-    /** Nobody may find it ended before the time to live of any answered renewal is over. */
+    /** No call may find the lease expired before the TTL of every acknowledged renewal has passed. */
     private void ended(Known known, Call<LeaseRequest, LeaseResponse> seen, String what) {
         if (seen.endedNanos() >= known.revokedNanos) {
             return;
@@ -259,7 +260,7 @@ public final class LeaseChecks {
         });
     }
 
-    /** All keys of a lease go in one revision, and none is put with it afterwards. */
+    /** All keys of a lease must be deleted in one revision, and none may be attached afterwards. */
     private void together() {
         leases.forEach((id, known) -> {
             if (known.goneAt.size() > 1) {

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * of a value that was read would.
  */
 final class LinearExplanation<S, I, O> {
-    /** Of one try; a try that takes longer counts as one that can be put in order. */
+    /** The limit for one attempt. An attempt that exceeds it counts as linearizable. */
     private static final long TRY_NANOS = 500_000_000L;
-    /** Calls shown if time ran out before there were few. */
+    /** The number of calls shown if minimization runs out of time. */
     static final int MOST_SHOWN = 40;
 
     private final Model<S, I, O> model;
@@ -36,7 +36,7 @@ final class LinearExplanation<S, I, O> {
         this.memoBytes = limits.memoBytes();
     }
 
-    /** Of calls that are known not to be linearizable. */
+    /** Explains calls that are known not to be linearizable. */
     static <S, I, O> Violation of(Model<S, I, O> model, List<Call<I, O>> calls, int furthestEnd, Limits limits) {
         return new LinearExplanation<>(model, calls, limits).explain(furthestEnd);
     }
@@ -57,7 +57,7 @@ final class LinearExplanation<S, I, O> {
         return new Violation(reason, shown.subList(skipped, shown.size()));
     }
 
-    /** The place of the first end with which the calls cannot be put in order any more. */
+    /** Returns the position of the first completion that makes the calls non-linearizable. */
     private int firstIllegal(List<Call<I, O>> ended, int hint) {
         int high = ended.size() - 1;
         int low = -1;
@@ -85,7 +85,7 @@ final class LinearExplanation<S, I, O> {
     private List<Call<I, O>> smallest(List<Call<I, O>> ended, int end) {
         List<Call<I, O>> kept = new ArrayList<>(ended);
         for (int last = 2; last < ended.size() && !late(); last *= 4) {
-            // With those who wrote what is found there: otherwise an old value may as well have been written late.
+            // Include the writers of the values read; otherwise an old value could have been written late.
             List<Call<I, O>> window = withWriters(ended.subList(ended.size() - last, ended.size()));
             if (illegal(identity(window), end)) {
                 kept = new ArrayList<>(window);
@@ -111,7 +111,7 @@ final class LinearExplanation<S, I, O> {
         return kept;
     }
 
-    /** And the calls that wrote what they found. */
+    /** Adds the calls that wrote the values that these calls read. */
     private List<Call<I, O>> withWriters(List<Call<I, O>> needed) {
         Set<Object> found = new HashSet<>();
         needed.forEach(c -> found.addAll(model.recognises(c.input(), c.output())));

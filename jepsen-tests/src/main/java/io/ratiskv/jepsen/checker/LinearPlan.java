@@ -33,13 +33,13 @@ final class LinearPlan<I, O> {
         this.model = model;
     }
 
-    /** One call of the search; {@code until} is the place before which it must have happened, if it must at all. */
+    /** One call of the search. If it must take effect, it must do so before the position {@code until}. */
     static final class Step<I, O> {
         final Call<I, O> call;
         final @Nullable O output;
         final boolean readOnly;
         int until;
-        /** What it leaves, if that is unique. */
+        /** The value that it writes, if that is unique. */
         @Nullable
         Object leaves;
 
@@ -58,7 +58,7 @@ final class LinearPlan<I, O> {
     /**
      * Plans a search.
      *
-     * @param believed calls whose answer and end count; others are taken as unknown
+     * @param believed the calls whose response and completion count; the others are treated as unknown
      */
     static <I, O> LinearPlan<I, O> of(Model<?, I, O> model, List<Call<I, O>> calls, Predicate<Call<I, O>> believed) {
         LinearPlan<I, O> plan = new LinearPlan<>(model);
@@ -72,7 +72,7 @@ final class LinearPlan<I, O> {
         return steps;
     }
 
-    /** A call that recognised what no call can have left. */
+    /** Returns a call that observed a value which no call can have written. */
     @Nullable
     Call<I, O> foundFromNowhere() {
         for (Step<I, O> step : steps) {

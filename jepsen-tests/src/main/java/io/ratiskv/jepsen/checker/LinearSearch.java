@@ -39,7 +39,7 @@ final class LinearSearch<S, I, O> {
     private final int[] equalBefore;
     private final Set<Node> seen = new HashSet<>();
     private long seenBytes;
-    // How many required calls have yet to recognise what a step leaves, and which steps those are for each call.
+    // For each step, how many required calls have yet to observe its value; and for each call, those steps.
     private final int[] toRecognise;
     private final List<int[]> recognises = new ArrayList<>();
 
@@ -54,7 +54,7 @@ final class LinearSearch<S, I, O> {
     private int furthest = NONE;
     private @Nullable S furthestState;
 
-    /** How it went. */
+    /** The result of a search. */
     enum Outcome {
         FOUND,
         NONE_EXISTS,
@@ -104,7 +104,7 @@ final class LinearSearch<S, I, O> {
         }
     }
 
-    /** The place of the end that no order reached; {@link Recorded#NEVER} if there is none. */
+    /** Returns the position of the completion that no order reached, or {@link Recorded#NEVER}. */
     int furthestEnd() {
         return furthest == NONE ? Recorded.NEVER : furthest;
     }
@@ -150,7 +150,7 @@ final class LinearSearch<S, I, O> {
         return Outcome.FOUND;
     }
 
-    /** Takes the next call that can happen now, in the order of tries after the given one; null: there is none. */
+    /** Linearizes the next possible call after the given one, in the order of tries. Returns null if there is none. */
     private @Nullable S advance(S state, int after) {
         int[] candidates = events.candidates();
         if (after == NONE) {
@@ -232,7 +232,7 @@ final class LinearSearch<S, I, O> {
         return isNew;
     }
 
-    /** What happened, and where it led to. */
+    /** A set of linearized calls and the resulting state. */
     private static final class Node {
         private final long[] words;
         private final Object state;

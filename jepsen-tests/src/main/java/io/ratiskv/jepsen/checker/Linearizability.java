@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * {@code UNKNOWN}.
  */
 public final class Linearizability {
-    /** Partitions whose violation is made small; the others are only counted. */
+    /** The number of partitions whose violation is minimized; the others are only counted. */
     static final int MOST_EXPLAINED = 3;
 
     private Linearizability() {}
@@ -70,7 +70,7 @@ public final class Linearizability {
         for (Call<I, O> call : calls) {
             Object left = model.leaves(call.input());
             if (left != null && found.contains(left)) {
-                // All its writers claimed to have failed, or it would not have come from nowhere.
+                // All its writers were reported as failed; otherwise the value would have a source.
                 return new Violation(
                         "not linearizable: a call found " + left + ", whose write was reported as not applied",
                         List.of(call, finder));

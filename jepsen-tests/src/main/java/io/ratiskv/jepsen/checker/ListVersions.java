@@ -21,7 +21,7 @@ final class ListVersions {
     private final Findings findings;
     private final Map<String, List<Read>> reads = new LinkedHashMap<>();
 
-    /** What a transaction found of a list before it appended to it itself. */
+    /** The list as a transaction read it before its own appends. */
     private record Read(int txn, List<Long> values, boolean appends) {}
 
     private ListVersions(TxnHistory history, TxnGraph graph, Findings findings) {
@@ -69,7 +69,7 @@ final class ListVersions {
         }
         first.forEach((key, read) -> reads.computeIfAbsent(key, k -> new ArrayList<>())
                 .add(new Read(txn, read.values(), own.containsKey(key))));
-        // What came before own appends is a version too, with them behind it.
+        // The prefix before its own appends is also a version, and they follow it.
         own.forEach((key, mine) -> {
             Read read = first.get(key);
             if (read != null && readsBack(txn, key)) {
@@ -201,7 +201,7 @@ final class ListVersions {
         }
     }
 
-    /** Whoever appended for certain what no read found. */
+    /** Collects the transactions with acknowledged appends that no read found. */
     private NextWriters addUnread(String key, int number, List<Long> order) {
         Set<Long> read = new HashSet<>(order);
         int last = -1;

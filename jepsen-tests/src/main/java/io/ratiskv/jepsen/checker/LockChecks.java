@@ -31,7 +31,7 @@ public final class LockChecks {
     /** A write that took effect. */
     private record Effect(long fence, String value, long revision, Call<LockRequest, LockResponse> call) {}
 
-    /** Somebody had the lock. */
+    /** One acquisition of the lock. */
     private record Hold(
             long fence,
             Call<LockRequest, LockResponse> acquired,
@@ -74,7 +74,7 @@ public final class LockChecks {
                         checks.exclusion));
     }
 
-    /** Effects of an older fence after one of a newer. */
+    /** Counts the writes with an older fencing token that took effect after one with a newer token. */
     public static long overlapping(List<Call<LockRequest, LockResponse>> calls) {
         return checked(calls).overlapping;
     }
@@ -155,8 +155,7 @@ public final class LockChecks {
     }
 
     /**
-     * An effect that its holder was answered, or the watch delivered, before the read began is there, unless a newer
-     * one is.
+     * A read must find every write that was acknowledged or delivered by the watch before it started, or a newer one.
      */
     private void checkRead(Call<LockRequest, LockResponse> read) {
         long found = read.output() instanceof LockResponse.Effect effect ? effect.revision() : 0;

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param <O> the response
  */
 public interface Model<S, I, O> {
-    /** The state before everything. */
+    /** Returns the initial state. */
     S init();
 
     /**
-     * The state after a call, or null if the object would not have answered so in this state.
+     * Returns the state after a call, or null if this response is impossible in this state.
      *
-     * @param output null: the answer is unknown, any would do
+     * @param output null if the response is unknown, in which case any is accepted
      */
     @Nullable
     S step(S state, I input, @Nullable O output);
@@ -28,24 +28,25 @@ public interface Model<S, I, O> {
         return "";
     }
 
-    /** Whether the call leaves every state as it is: if unknown, it need not be looked at. */
+    /** Returns whether the call never changes the state, so that it can be ignored if its outcome is unknown. */
     default boolean readOnly(I input) {
         return false;
     }
 
     /**
-     * If all that the call does is to replace what is there by something that whoever looks at it recognises: that thing,
-     * compared by {@code equals}. Null otherwise. Then an unknown call that nobody recognised is as good as none.
+     * If the call only replaces the state with a value that readers can identify, returns that value, which is compared
+     * with {@code equals}; otherwise null. Such a call can be ignored if its outcome is unknown and no call observed
+     * the value.
      */
     default @Nullable Object leaves(I input) {
         return null;
     }
 
     /**
-     * The things that must have been there when the call happened. Everything that a call can see of other calls' {@link
-     * #leaves} is here.
+     * Returns the values that must have been present when the call took effect. This includes everything that it can
+     * observe of other calls' {@link #leaves}.
      *
-     * @param output null: the answer is unknown
+     * @param output null if the response is unknown
      */
     default Collection<?> recognises(I input, @Nullable O output) {
         return List.of();

@@ -16,7 +16,7 @@ import java.util.Map;
 public final class MonotonicSession {
     private MonotonicSession() {}
 
-    /** The same with counts; {@code UNKNOWN} if nothing was read. */
+    /** Returns the verdict, which is {@code UNKNOWN} if nothing was read. */
     public static Verdict verdict(List<Call<RevisionRequest, RevisionResponse>> calls) {
         long reads = calls.stream()
                 .filter(c -> c.ok() && c.input() instanceof RevisionRequest.Read)
@@ -28,7 +28,7 @@ public final class MonotonicSession {
                 : Verdict.of("monotonic-session", calls.size(), summary, check(calls));
     }
 
-    /** Everything that is wrong. Calls stand in the order of their invocation. */
+    /** Returns all violations. The calls must be in invocation order. */
     public static List<Violation> check(List<Call<RevisionRequest, RevisionResponse>> calls) {
         List<Violation> violations = new ArrayList<>();
         Map<Integer, Call<RevisionRequest, RevisionResponse>> newest = new HashMap<>();

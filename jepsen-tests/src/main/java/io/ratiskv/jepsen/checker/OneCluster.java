@@ -60,7 +60,7 @@ public final class OneCluster {
         }
     }
 
-    /** So far. */
+    /** Returns the verdict on the reports so far. */
     public synchronized Verdict verdict() {
         return Verdict.of(
                 "one-cluster",

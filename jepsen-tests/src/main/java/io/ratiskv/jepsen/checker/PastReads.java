@@ -13,7 +13,10 @@ import java.util.List;
 public final class PastReads {
     private PastReads() {}
 
-    /** The same with counts; {@code UNKNOWN} if nothing was read. A read's minimum revision is the one that it asked for. */
+    /**
+     * Returns the verdict, which is {@code UNKNOWN} if nothing was read. A read's minimum revision is the one that it
+     * requested.
+     */
     public static Verdict verdict(List<Call<RevisionRequest, RevisionResponse>> calls) {
         List<Violation> violations = new ArrayList<>();
         long reads = 0;

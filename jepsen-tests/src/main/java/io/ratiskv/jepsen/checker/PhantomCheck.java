@@ -26,7 +26,7 @@ public final class PhantomCheck {
         this.limit = limit;
     }
 
-    /** The same with counts; {@code UNKNOWN} if no range was ever full. */
+    /** Returns the verdict, which is {@code UNKNOWN} if no range was ever full. */
     public static Verdict verdict(List<Call<PhantomRequest, PhantomResponse>> calls, int limit) {
         List<Violation> violations = check(calls, limit);
         long full = calls.stream()
@@ -41,9 +41,9 @@ public final class PhantomCheck {
     }
 
     /**
-     * Everything that is wrong.
+     * Returns all violations.
      *
-     * @param limit most keys of a range
+     * @param limit the maximum number of keys in a range
      */
     public static List<Violation> check(List<Call<PhantomRequest, PhantomResponse>> calls, int limit) {
         PhantomCheck check = new PhantomCheck(limit);

@@ -21,9 +21,9 @@ public final class QueueChecks {
     private QueueChecks() {}
 
     /**
-     * One verdict for each predicate, in their order.
+     * Returns one verdict for each predicate, in their order.
      *
-     * @param clockRateMax how fast the clock of a leader may have run: messages that wait trust it
+     * @param clockRateMax the maximum speed of a leader's clock, which determines when delayed messages are due
      */
     public static List<Verdict> verdicts(List<Call<QueueRequest, QueueResponse>> calls, double clockRateMax) {
         QueueFindings findings = new QueueFindings();

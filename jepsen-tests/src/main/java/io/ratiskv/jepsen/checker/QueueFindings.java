@@ -25,7 +25,7 @@ final class QueueFindings {
         add(predicate, reason, Arrays.asList(calls));
     }
 
-    /** One more thing was looked at. */
+    /** Counts one more item as checked. */
     void checked(QueuePredicate predicate) {
         checked.merge(predicate, 1L, Long::sum);
     }

@@ -59,7 +59,7 @@ final class QueueHistoryIndex {
     final Map<String, Story> stories = new LinkedHashMap<>();
     /** Processes that were given messages. */
     final Set<Integer> consumers = new HashSet<>();
-    /** Of messages that nobody sent. */
+    /** Deliveries of messages that were never sent. */
     final List<Delivery> unknownMessages = new ArrayList<>();
     /** What was done with each delivery, by token. */
     private final Map<Long, List<Call<QueueRequest, QueueResponse>>> settled = new HashMap<>();
@@ -111,7 +111,7 @@ final class QueueHistoryIndex {
         return keys.get(name);
     }
 
-    /** What the client claimed, or else what the last read found of it. */
+    /** Returns the reported outcome or, if that is unknown, the one that the final read shows. */
     Happened happened(Call<QueueRequest, QueueResponse> call) {
         if (call.completion() != Completion.INFO) {
             return call.ok() ? Happened.YES : Happened.NO;
@@ -119,7 +119,7 @@ final class QueueHistoryIndex {
         return isSeen(call);
     }
 
-    /** Whether the key that the commit put was there when all was over. */
+    /** Returns whether the final read found the key that the commit put. */
     Happened isSeen(Call<QueueRequest, QueueResponse> call) {
         Commit commit = commit(call);
         if (commit.key().isEmpty() || !isRead) {
@@ -133,7 +133,7 @@ final class QueueHistoryIndex {
         return key != null && key.version() > 1 ? Happened.UNKNOWN : Happened.NO;
     }
 
-    /** What was done with a delivery, in the order in which it was begun. */
+    /** Returns the settlements of a delivery, in invocation order. */
     List<Call<QueueRequest, QueueResponse>> settled(Delivery delivery) {
         return settled.getOrDefault(delivery.token(), List.of());
     }
@@ -146,12 +146,12 @@ final class QueueHistoryIndex {
                 .toList();
     }
 
-    /** Messages that the queue had when it was last asked; 0 if it never was. */
+    /** Returns the queue's length at the last query, or 0 if there was none. */
     long left(String queue) {
         return left.getOrDefault(queue, 0L);
     }
 
-    /** Whether nothing was left in the queue, nor among its dead letters: whatever is not accounted for is lost. */
+    /** Returns whether the queue and its dead-letter queue are empty, so that any message not accounted for is lost. */
     boolean isDrained(String queue) {
         return isRead && left.containsKey(queue) && left(queue) == 0 && left(queue + DEAD_SUFFIX) == 0;
     }

@@ -24,7 +24,7 @@ final class QueueLengths {
         this.findings = findings;
     }
 
-    /** A message was certainly there from one event on, or perhaps not any more. */
+    /** An event from which a message was certainly in the queue, or from which it may have left. */
     private record Step(int place, String queue, int change, Call<QueueRequest, QueueResponse> call) {}
 
     void check() {
@@ -54,7 +54,7 @@ final class QueueLengths {
         }
     }
 
-    /** Before which event it certainly was in its queue. */
+    /** Returns the event before which the message was certainly still in its queue. */
     private int end(Story story) {
         int end = Recorded.NEVER;
         for (Delivery delivery : story.deliveries) {

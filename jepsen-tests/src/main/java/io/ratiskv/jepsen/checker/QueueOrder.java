@@ -25,7 +25,7 @@ final class QueueOrder {
         this.findings = findings;
     }
 
-    /** What a message led to. */
+    /** The effect of a message. */
     private record Effect(String name, long id, long revision, Call<QueueRequest, QueueResponse> call) {}
 
     void check() {
@@ -76,7 +76,10 @@ final class QueueOrder {
         }
     }
 
-    /** Who can settle a delivery has had the message until then: no other one of the group may have come meanwhile. */
+    /**
+     * A consumer that settles a delivery held the message until then, so no other message of the group may have been
+     * delivered meanwhile.
+     */
     private void oneAtATime(String group, List<Delivery> deliveries) {
         deliveries.sort(Comparator.comparingLong(Delivery::token));
         int earliestLater = Recorded.NEVER;

@@ -28,7 +28,7 @@ public enum QueuePredicate {
         return checker;
     }
 
-    /** A sentence. */
+    /** Returns the guarantee as a sentence. */
     public String promise() {
         return promise;
     }

@@ -24,19 +24,19 @@ final class QueueTimes {
     private static final long BACK_OFF_MIN_MILLIS = 1_000;
     private static final long BACK_OFF_MAX_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
-    /** A client that could not reach the cluster loses its consumers so long afterwards, at most. */
+    /** The longest time after which a client that cannot reach the cluster loses its consumers. */
     private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final QueueHistoryIndex truth;
     private final QueueFindings findings;
     private final double clockRateMax;
-    /**
-     * Whether consumers' leases have been valid all the time since the question before, at the time of each question.
-     */
+    /** By the time of each check, whether the consumers' leases have been valid since the previous check. */
     private final NavigableMap<Long, Boolean> alive = new TreeMap<>();
-    /** Consumers that are stopped now and then, as they say themselves: nobody knows when their leases were lost. */
+    /** The consumers that declare that they are paused occasionally. When they lost their leases is unknown. */
     private final Set<Integer> stopped = new HashSet<>();
-    /** By token: the earliest moment at which the store can have handed it out. A consumer may learn of it much later. */
+    /**
+     * By token, the earliest time at which the store can have made the delivery. A consumer may receive it much later.
+     */
     private final NavigableMap<Long, Long> handedOutAfter = new TreeMap<>();
 
     QueueTimes(QueueHistoryIndex truth, QueueFindings findings, double clockRateMax) {
@@ -52,7 +52,7 @@ final class QueueTimes {
                 }
             }
         }
-        // Tokens count up: whatever has a higher one than a message was handed out after that message was sent.
+        // Tokens increase, so a delivery with a higher token than a message was made after that message was sent.
         NavigableMap<Long, Long> sent = new TreeMap<>();
         for (Story story : truth.stories.values()) {
             for (Delivery delivery : story.deliveries) {
@@ -112,17 +112,17 @@ final class QueueTimes {
         for (Call<QueueRequest, QueueResponse> call : truth.settled(before)) {
             QueueRequest.Commit commit = QueueHistoryIndex.commit(call);
             settled |= !commit.is(Kind.EXTEND) && call.invokedAt() < next.call().endedAt();
-            // One that has failed too often is a dead letter at once.
+            // A message that has failed too often becomes a dead letter immediately.
             if (call.ok() && commit.is(Kind.RETRY) && before.queue().equals(next.queue())) {
                 long asked = commit.settles() == null ? 0 : commit.settles().delayMillis();
                 long least = Math.max(asked, backOffMillis(before.received().failures() + 1));
                 notBefore(next, call, least, "its backoff");
             }
         }
-        // By a clock that is too fast a lease ends before its holder can know.
+        // With a fast clock, a lease expires before its holder can know.
         boolean leasesHold =
                 clockRateMax == 1 && !stopped.contains(before.call().process());
-        // Whoever is dead or takes too long has failed, but not with what it had not begun.
+        // A consumer that dies or times out causes a failure, except for messages that it had not started.
         boolean failed = next.received().failures() > before.received().failures();
         if (leasesHold && !settled && !failed && wereAlive(handedOutAfter(before), next.call())) {
             findings.add(

@@ -32,7 +32,7 @@ public final class RegisterCalls {
         for (Operation o : history.operations()) {
             String value = o.refused() ? o.found() : o.value();
             if ((o.ok() || o.refused()) && value != null) {
-                // The answer of the write itself has priority over that of a read.
+                // The response to the write takes precedence over that to a read.
                 boolean wrote = o.ok() && o.writes();
                 Version version = new Version(o.key(), wrote ? o.revision() : o.modRevision());
                 if (wrote) {

@@ -12,11 +12,11 @@ public final class RegisterModel implements Model<RegisterModel.Held, RegisterRe
     private static final Held NEVER_WRITTEN = new Held(null, 0, true);
 
     /**
-     * What a register holds.
+     * The state of a register.
      *
-     * @param value null: never written
-     * @param revision highest that is known of any write so far
-     * @param exact whether it is that of the value; if not, the value's own is higher
+     * @param value null if it was never written
+     * @param revision the highest known revision of any write so far
+     * @param exact whether that is the value's revision; if not, the value's revision is higher
      */
     public record Held(@Nullable String value, long revision, boolean exact) {}
 
@@ -32,8 +32,8 @@ public final class RegisterModel implements Model<RegisterModel.Held, RegisterRe
     }
 
     /**
-     * Checks the revisions that answers name as well: they rise with each write, and a read names that of the write
-     * whose value it found. Asks for more and is much faster, because revisions contain the order of the writes.
+     * Also checks the revisions in responses: they increase with each write, and a read returns that of the write whose
+     * value it found. This is stricter and much faster, because revisions determine the order of the writes.
      */
     public static RegisterModel versioned() {
         return new RegisterModel(true);

@@ -25,7 +25,7 @@ final class RegisterVersions {
     private final Map<String, Key> keys = new LinkedHashMap<>();
 
     private static final class Key {
-        /** Who found which value; empty: none. */
+        /** The readers of each value; empty stands for the absent value. */
         final Map<Optional<Long>, List<Integer>> readers = new LinkedHashMap<>();
         /** Which values come directly after which. */
         final Map<Optional<Long>, Set<Long>> after = new LinkedHashMap<>();
@@ -131,7 +131,7 @@ final class RegisterVersions {
         @Nullable Long before = null;
         for (Long value : values) {
             if (history.writer(name, value) < 0) {
-                // Of a call that claims to have failed: the others follow each other all the same.
+                // Written by a call that was reported as failed. The other values still follow each other.
                 continue;
             }
             if (before != null) {
@@ -151,7 +151,7 @@ final class RegisterVersions {
                 readers.forEach(reader -> graph.add(writer, reader, TxnGraph.WR, number, value.orElseThrow()));
             }
         });
-        // No value comes before those that nothing else is known to come before.
+        // The absent value precedes the values that have no other known predecessor.
         Set<Long> firsts = of.after.computeIfAbsent(Optional.empty(), v -> new HashSet<>());
         history.writesOf(key).forEach((value, write) -> {
             if (!of.hasBefore.contains(value)) {

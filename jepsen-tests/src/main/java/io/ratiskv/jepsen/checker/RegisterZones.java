@@ -29,12 +29,12 @@ public final class RegisterZones {
 
     private RegisterZones() {}
 
-    /** The same with counts. */
+    /** Returns the verdict. */
     public static Verdict verdict(History history) {
         return Verdict.of("register-zones", history.operations().size(), history.summary(), check(history));
     }
 
-    /** Everything that is wrong; empty: linearizable. */
+    /** Returns all violations; none if the history is linearizable. */
     public static List<Violation> check(History history) {
         RegisterZones zones = new RegisterZones();
         history.byKey().values().forEach(zones::checkKey);
@@ -57,7 +57,7 @@ public final class RegisterZones {
                 continue;
             }
             zone.readBeforeWrite().ifPresent(violations::add);
-            // Written and never seen, its end unknown: it may never have happened.
+            // A write of unknown outcome that no call observed may never have happened.
             if (zone.firstEnd != Recorded.NEVER) {
                 (zone.firstEnd < zone.lastBeginning ? forward : backward).add(zone);
             }

@@ -6,7 +6,7 @@ import io.ratiskv.jepsen.history.Call;
 final class Responses {
     private Responses() {}
 
-    /** The answer of a call that ended well. */
+    /** Returns the response of a successful call. */
     static <O> O of(Call<?, O> call) {
         O output = call.output();
         if (output == null) {

@@ -30,22 +30,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RevisionOrder {
     private final List<Violation> violations = new ArrayList<>();
-    // What was written, by key and revision; what unknown writes became known to have done included.
+    // The writes by key and revision, including those of unknown outcome that were observed.
     private final Map<String, TreeMap<Long, Operation>> written = new HashMap<>();
     // Of all keys: a revision belongs to one write.
     private final Map<Long, Operation> writtenAt = new HashMap<>();
-    // Unknown writes whose value somebody found, with the revision that he named.
+    // The writes of unknown outcome whose value was read, with the revision that the read reported.
     private final Map<Operation, Long> revealed = new HashMap<>();
     private final Map<String, Map<String, Operation>> writers = new HashMap<>();
 
     private RevisionOrder() {}
 
-    /** The same with counts. */
+    /** Returns the verdict. */
     public static Verdict verdict(History history) {
         return Verdict.of("revision-order", history.operations().size(), history.summary(), check(history));
     }
 
-    /** Everything that is wrong; empty: linearizable. */
+    /** Returns all violations; none if the history is linearizable. */
     public static List<Violation> check(History history) {
         RevisionOrder order = new RevisionOrder();
         order.collectWrites(history);
@@ -102,7 +102,7 @@ public final class RevisionOrder {
         }
     }
 
-    /** Learnt what a register held, without writing. */
+    /** Returns whether the call observed the register without writing it. */
     private static boolean looked(Operation o) {
         return o.refused() || (o.ok() && !o.writes());
     }

@@ -31,7 +31,7 @@ public final class SetCheck {
 
     private SetCheck() {}
 
-    /** The same with counts; {@code UNKNOWN} if nothing was read after an acknowledged add. */
+    /** Returns the verdict, which is {@code UNKNOWN} if nothing was read after an acknowledged add. */
     public static Verdict verdict(List<Call<SetRequest, List<Long>>> calls) {
         SetCheck check = new SetCheck();
         List<Violation> violations = check.run(calls);
@@ -47,7 +47,7 @@ public final class SetCheck {
                 : Verdict.of("set", calls.size(), summary, violations);
     }
 
-    /** Everything that is wrong, at most {@value #MOST_REPORTED}; empty: a linearizable set. */
+    /** Returns at most {@value #MOST_REPORTED} violations; none if the set is linearizable. */
     public static List<Violation> check(List<Call<SetRequest, List<Long>>> calls) {
         return new SetCheck().run(calls);
     }

@@ -33,10 +33,10 @@ final class SetOrder {
     }
 
     /**
-     * Why there is no order; null if there is one.
+     * Returns the reason why no order exists, or null if one does.
      *
-     * @param adds by element, failed and unknown ones included
-     * @param reads that were answered; each element found was added, and found once
+     * @param adds the adds by element, including failed ones and those of unknown outcome
+     * @param reads the successful reads; each element in them was added and occurs once
      */
     static @Nullable Violation violation(
             Map<Long, Call<SetRequest, List<Long>>> adds, List<Call<SetRequest, List<Long>>> reads) {
@@ -77,7 +77,7 @@ final class SetOrder {
     private @Nullable Violation addTooLate() {
         List<Long> latestStageFirst = new ArrayList<>(adds.keySet());
         latestStageFirst.sort(Comparator.comparingInt(this::stage).reversed());
-        // Of all stages after the one that is looked at, the add that ended first.
+        // The add that completed first among all stages after the current one.
         @Nullable Long first = null;
         @Nullable Long firstOfStage = null;
         int stage = Integer.MAX_VALUE;

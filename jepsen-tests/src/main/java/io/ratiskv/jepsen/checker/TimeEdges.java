@@ -37,7 +37,7 @@ final class TimeEdges {
             }
         }
         Arrays.sort(events, 0, count);
-        // Ended, and nobody has yet ended who began after that.
+        // The completed transactions for which no transaction that started later has completed yet.
         List<Integer> frontier = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             int event = (int) events[i];

@@ -7,20 +7,20 @@ import java.util.Arrays;
  * writers", so that the number of edges is the sum of readers and writers, not the product.
  */
 final class TxnGraph {
-    /** Wrote the version that the other one wrote over. */
+    /** Wrote the version that the other overwrote. */
     static final int WW = 1;
     /** Wrote what the other one read. */
     static final int WR = 2;
-    /** Read what the other one wrote over. */
+    /** Read the version that the other overwrote. */
     static final int RW = 4;
     /** Was before the other one in its process. */
     static final int PROCESS = 8;
-    /** Had ended when the other one began. */
+    /** Completed before the other started. */
     static final int REAL_TIME = 16;
-    /** From a helper to whom it stands for. */
+    /** From a helper node to a transaction that it stands for. */
     static final int ON = 32;
 
-    /** No key: the edge is of time. */
+    /** The key of a time edge. */
     static final int NO_KEY = -1;
 
     private int nodes;
@@ -30,7 +30,7 @@ final class TxnGraph {
     private byte[] kind = new byte[1024];
     private int[] key = new int[1024];
     private long[] value = new long[1024];
-    // Edges by their beginning, once asked for.
+    // The edges by source node; built on first use.
     private int[] firstOut = new int[0];
     private int[] out = new int[0];
 
@@ -50,7 +50,7 @@ final class TxnGraph {
         return edges;
     }
 
-    /** Adds an edge, unless it leads back to where it begins. */
+    /** Adds an edge, unless it is a self-loop. */
     void add(int a, int b, int newKind, int newKey, long newValue) {
         if (a == b) {
             return;

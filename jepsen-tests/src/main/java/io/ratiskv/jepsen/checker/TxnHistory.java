@@ -94,7 +94,7 @@ final class TxnHistory {
         return calls.get(txn);
     }
 
-    /** What it answered; what was asked if it did not. */
+    /** Returns its response, or its request if it has no response. */
     List<Mop> mops(int txn) {
         Call<List<Mop>, List<Mop>> call = calls.get(txn);
         return call.ok() ? Responses.of(call) : call.input();
@@ -113,7 +113,7 @@ final class TxnHistory {
         return calls.get(txn).completion() == Completion.FAIL;
     }
 
-    /** Who wrote this; null: nobody. */
+    /** Returns the write of this value, or null if there is none. */
     @Nullable
     Write write(String key, long value) {
         return writes.getOrDefault(key, Map.of()).get(value);

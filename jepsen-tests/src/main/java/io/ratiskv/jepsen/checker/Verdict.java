@@ -12,11 +12,11 @@ import java.util.List;
  * @param violations empty unless the result is {@code INVALID}
  */
 public record Verdict(String checker, Result result, long checked, String summary, List<Violation> violations) {
-    /** The three answers; anything but {@code VALID} is red. */
+    /** The possible results. Anything but {@code VALID} fails the run. */
     public enum Result {
         VALID,
         INVALID,
-        /** A limit of time or memory was met before an answer was found. */
+        /** A time or memory limit was reached before a decision. */
         UNKNOWN
     }
 
@@ -34,7 +34,7 @@ public record Verdict(String checker, Result result, long checked, String summar
         return new Verdict(checker, Result.UNKNOWN, checked, why, List.of());
     }
 
-    /** Whether nothing is wrong and everything was looked at. */
+    /** Returns whether the whole history was checked and is valid. */
     public boolean valid() {
         return result == Result.VALID;
     }

@@ -149,7 +149,7 @@ public final class ViolationPicture {
         Recorded from = violation.operations().get(link.from());
         Recorded to = violation.operations().get(link.to());
         boolean time = link.label().equals("real time") || link.label().equals("process");
-        // Time runs from end to begin; data from the middle of one call to the middle of the other.
+        // A time arrow runs from a completion to an invocation; a data arrow connects the middles of two calls.
         int x1 = time ? end(from) : (x(from.invokedAt()) + end(from)) / 2;
         int x2 = time ? x(to.invokedAt()) : (x(to.invokedAt()) + end(to)) / 2;
         boolean down = y(to) > y(from);

@@ -53,7 +53,7 @@ public final class WatchChecks {
         return Arrays.stream(WatchPredicate.values()).map(findings::verdict).toList();
     }
 
-    /** Greatest revision acknowledged so far, by the place of the event that contained it. */
+    /** Returns the greatest revision acknowledged so far, by the position of the event that reported it. */
     private static NavigableMap<Integer, Long> acknowledged(List<Call<WatchRequest, WatchResult>> calls) {
         TreeMap<Integer, Long> acknowledged = new TreeMap<>();
         for (Call<WatchRequest, WatchResult> call : calls) {

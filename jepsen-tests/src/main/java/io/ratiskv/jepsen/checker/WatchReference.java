@@ -108,7 +108,7 @@ final class WatchReference {
         WatchRequest.Write write = write(call);
         boolean deletesOnly = write.changes().stream().allMatch(change -> change.value() == null);
         if (deletesOnly && deleted != null && deleted.isEmpty()) {
-            // It met nothing and made no revision; where it stands does not matter.
+            // It changed no key and created no revision, so its position does not matter.
             placedByNumber.put(write.number(), new Placed(call, 0, deleted));
             return;
         }
@@ -209,7 +209,7 @@ final class WatchReference {
                 .stream().filter(change::deletes).toList();
     }
 
-    /** Whether a write of this key may have happened or not, and nobody knows when. */
+    /** Returns whether a write of this key has an unknown outcome and an unknown position. */
     boolean isUnsure(String key) {
         return unsure.stream()
                 .anyMatch(change -> change.value() != null ? change.key().equals(key) : change.deletes(key));
@@ -255,14 +255,14 @@ final class WatchReference {
         return state;
     }
 
-    /** What is known of the write that this value names; null: nobody wrote it. */
+    /** Returns the write that this value identifies, or null if there is none. */
     @Nullable
     Call<WatchRequest, WatchResult> writerOf(String value) {
         Long number = writeOfValue.get(value);
         return number == null ? null : writes.get(number);
     }
 
-    /** Whether the write claimed not to have happened. */
+    /** Returns whether the write was reported as not applied. */
     boolean never(Call<WatchRequest, WatchResult> write) {
         return never.contains(write(write).number());
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks that each event of one watcher was requested, really happened, and is delivered once. Not thread-safe. */
 final class WatcherEvents {
-    /** Something of a key at a revision. */
+    /** A key at a revision. */
     private record Spot(long revision, String key) {}
 
     private final WatchReference truth;
@@ -47,7 +47,7 @@ final class WatcherEvents {
         }
     }
 
-    /** Another watch begins: what it delivers again was asked for again. */
+    /** Starts a new watch, which may deliver earlier events again. */
     void forget() {
         delivered.clear();
     }

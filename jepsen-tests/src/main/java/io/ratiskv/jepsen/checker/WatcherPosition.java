@@ -32,10 +32,10 @@ final class WatcherPosition {
 
     boolean open;
 
-    /** It has delivered nothing yet. */
+    /** Whether it has delivered nothing yet. */
     boolean fresh;
 
-    /** It goes on where the one before it has ended. */
+    /** Whether it continues where the previous watch ended. */
     boolean resumed;
 
     @Nullable

@@ -33,7 +33,7 @@ final class WatcherStates {
         this.watcher = watcher;
     }
 
-    /** The watch begins anew: of a state that was delivered in part no more parts come. */
+    /** Starts a new watch. A partly delivered state receives no further parts. */
     void forget() {
         parts.clear();
         partsRevision = WatcherPosition.UNKNOWN;
@@ -54,8 +54,8 @@ final class WatcherStates {
     }
 
     /**
-     * The connection broke between two parts, and the state had changed meanwhile: the parts before it are void,
-     * but were delivered.
+     * Handles a connection that broke between two parts while the state changed. The earlier parts are void, but were
+     * delivered.
      */
     private void restart(Call<WatchRequest, WatchResult> call, ReceivedItem item, boolean reset) {
         if (item.revision() < partsRevision) {

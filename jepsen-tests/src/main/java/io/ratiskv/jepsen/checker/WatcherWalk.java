@@ -81,7 +81,7 @@ final class WatcherWalk {
         boolean whole = true;
         switch (item.kind()) {
             case CHANGES -> {
-                // Where it stands after something that comes too late is no second violation.
+                // Its position after a late item is not a second violation.
                 whole = !watcher.isPlaced() || item.revision() > watcher.covered;
                 changes(call, item);
             }

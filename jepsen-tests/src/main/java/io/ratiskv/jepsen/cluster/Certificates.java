@@ -20,7 +20,7 @@ final class Certificates {
         this.hosts = hosts;
     }
 
-    /** From now on this process uses them. */
+    /** Issues the certificates and makes this process use them. */
     static Certificates make(Path directory, List<Address> addresses) {
         String[] hosts = Stream.concat(
                         Stream.of("127.0.0.1"),

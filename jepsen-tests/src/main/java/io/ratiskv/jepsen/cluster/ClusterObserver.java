@@ -37,7 +37,7 @@ public final class ClusterObserver implements AutoCloseable {
         this.members = members;
     }
 
-    /** Begins; the members may change. */
+    /** Starts polling. The list of members may change. */
     public static ClusterObserver over(Supplier<List<Member>> members) {
         ClusterObserver observer = new ClusterObserver(members);
         observer.thread.scheduleWithFixedDelay(observer::poll, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
@@ -56,8 +56,8 @@ public final class ClusterObserver implements AutoCloseable {
         try (WireConnection connection = member.connect(ASK_TIMEOUT)) {
             StatusResponse before = connection.status();
             StatusResponse after = connection.status();
-            // A member reads its term first and its role then: only the same term around the role makes it of that
-            // term.
+            // A member reads its term before its role, so the role belongs to that term only if the term is the same
+            // afterwards.
             if (before.getRole() == Role.LEADER && before.getTerm() == after.getTerm()) {
                 seen.led(member.id(), before.getTerm());
             }
@@ -66,11 +66,11 @@ public final class ClusterObserver implements AutoCloseable {
                     .getHash();
             seen.applied(member.id(), hash.getAppliedIndex(), hash.getHash());
         } catch (IOException silent) {
-            // It starts, ends, or installs a snapshot: it is asked again.
+            // The member is starting, stopping or installing a snapshot. The next poll tries again.
         }
     }
 
-    /** So far. */
+    /** Returns the verdict on the reports so far. */
     public Verdict verdict() {
         return seen.verdict();
     }

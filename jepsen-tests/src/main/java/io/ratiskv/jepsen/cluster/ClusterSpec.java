@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class ClusterSpec {
-    /** Where runs are kept, and what all of them share. Absolute: processes that work in other directories get it. */
+    /**
+     * The directory of all runs and their shared files. It is absolute because processes in other directories use it.
+     */
     static final Path RUNS =
             Path.of(System.getProperty("jepsen.runs", "target/jepsen-runs")).toAbsolutePath();
 
@@ -36,10 +38,10 @@ public final class ClusterSpec {
     String mainClass = ServerCommand.SERVER_MAIN;
     Path root = RUNS;
     final List<String> jvmFlags = new ArrayList<>(List.of(
-            // A member whose heap cannot hold its bounds does not start; with the default ones it takes about 400 MiB.
+            // A member does not start if its heap is too small for its limits. The defaults need about 400 MiB.
             "-Xmx448m",
             "-XX:+UseSerialGC",
-            // Short-lived processes: the second compiler would only compete with the members for two cores.
+            // In short-lived processes, the optimizing compiler would only compete with the members for CPU.
             "-XX:TieredStopAtLevel=1",
             "-Xshare:auto",
             "-XX:-UsePerfData"));
@@ -70,19 +72,19 @@ public final class ClusterSpec {
         this.name = name;
     }
 
-    /** Another name for the cluster than that of the run. */
+    /** Sets a cluster ID that differs from the run's name. */
     public ClusterSpec clusterId(String id) {
         clusterId = id;
         return this;
     }
 
-    /** At the addresses of another cluster, which must be down by then; members beyond those get new ones. */
+    /** Reuses the addresses of another cluster, which must be down by then. Additional members get new addresses. */
     public ClusterSpec inPlaceOf(LocalCluster other) {
         before = other;
         return this;
     }
 
-    /** Every member begins with what is in a backup; its cluster may have the same name. */
+    /** Starts every member from a backup. The cluster ID may be that of the backup. */
     public ClusterSpec restoredFrom(Path file) {
         backup = file;
         return this;
@@ -114,10 +116,10 @@ public final class ClusterSpec {
     }
 
     /**
-     * Members at these addresses rather than at free ones: data directories remember where members are.
+     * Uses fixed addresses instead of free ones, because data directories record the members' addresses.
      *
-     * @param address numeric loopback address, best one that nobody else uses ({@code 127.x.y.z})
-     * @param port first of twice as many ports as members
+     * @param address a numeric loopback address, preferably an otherwise unused one ({@code 127.x.y.z})
+     * @param port the first of two ports per member
      */
     public ClusterSpec at(String address, int port) {
         host = address;
@@ -125,7 +127,7 @@ public final class ClusterSpec {
         return this;
     }
 
-    /** Only the first so many form the cluster; the others wait to be taken in. */
+    /** Lets only this many members form the cluster; the others wait to be added. */
     public ClusterSpec founders(int count) {
         founders = count;
         return this;
@@ -139,9 +141,8 @@ public final class ClusterSpec {
     }
 
     /**
-     * Everything that this machine lets members suffer: hosts of their own, false clocks, failing disks, and proxies.
-     * What the machine does not offer is left out; {@link io.ratiskv.jepsen.nemesis.Nemeses#unavailable} then reports
-     * it.
+     * Enables every fault that this machine supports: network namespaces, clock faults, disk faults and proxies.
+     * {@link io.ratiskv.jepsen.nemesis.Nemeses#unavailable} reports those that it does not.
      */
     public ClusterSpec everyFault(long proxySeed) {
         hosts = Hosts.unavailable().isEmpty();
@@ -151,8 +152,8 @@ public final class ClusterSpec {
     }
 
     /**
-     * {@link #everyFault} on loopback, where the network between members cannot break, and without what these kinds do not
-     * need: a library in each member costs every one of its writes or looks at a clock.
+     * Like {@link #everyFault}, but on loopback, where the network between members cannot fail. Clock and disk faults
+     * are optional, because their preloaded libraries slow down every write and clock read.
      */
     public ClusterSpec everyFaultOnLoopback(long proxySeed, boolean clocks, boolean disks) {
         boolean compiled = NativeCode.unavailable().isEmpty();
@@ -161,25 +162,25 @@ public final class ClusterSpec {
         return proxied(proxySeed);
     }
 
-    /** Members' clocks can be made false, unless {@link NativeCode#unavailable} has a reason why not. */
+    /** Enables clock faults. See {@link NativeCode#unavailable}. */
     public ClusterSpec clockFaults() {
         clockFaults = true;
         return this;
     }
 
-    /** Members' disks can fail and forget, unless {@link NativeCode#unavailable} has a reason why not. */
+    /** Enables disk faults, including the loss of unsynced writes. See {@link NativeCode#unavailable}. */
     public ClusterSpec diskFaults() {
         diskFaults = true;
         return this;
     }
 
-    /** Members' disks can be left as a power cut leaves them, names included; for short runs, see {@link DiskRecord}. */
+    /** Enables power cuts that also affect directory entries. Only for short runs; see {@link DiskRecord}. */
     public ClusterSpec diskRecords() {
         diskRecords = true;
         return this;
     }
 
-    /** Each member on a host of its own, unless {@link Hosts#unavailable} has a reason why not. */
+    /** Runs each member in its own network namespace. See {@link Hosts#unavailable}. */
     public ClusterSpec hosts() {
         hosts = true;
         return this;
@@ -195,10 +196,7 @@ public final class ClusterSpec {
         return this;
     }
 
-    /**
-     * Members with certificates, who serve nobody without. This process and those that it starts are users of this cluster
-     * then, and of no other.
-     */
+    /** Makes the members require certificates. This process and its children can then use only this cluster. */
     public ClusterSpec secured() {
         secured = true;
         return this;
@@ -210,13 +208,13 @@ public final class ClusterSpec {
         return this;
     }
 
-    /** A setting of one member, stronger than that of all. */
+    /** Adds a setting of one member, which overrides that of the cluster. */
     public ClusterSpec setting(String member, String key, String value) {
         memberSettings.computeIfAbsent(member, m -> new TreeMap<>()).put(key, value);
         return this;
     }
 
-    /** Members as they run in earnest: this much heap, every compiler, the collector that is shipped. For measurements. */
+    /** Uses the production JVM options with this heap size, for measurements. */
     public ClusterSpec inEarnest(String heap) {
         jvmFlags.clear();
         jvmFlags.add("-Xmx" + heap);
@@ -241,7 +239,7 @@ public final class ClusterSpec {
         return this;
     }
 
-    /** The twin with this mechanism sabotaged. */
+    /** Runs the test variant of the server with this mechanism disabled. */
     public ClusterSpec sabotage(String mechanism) {
         return mainClass(ServerCommand.SABOTAGED_MAIN).jvm("-Dratiskv.sabotage=" + mechanism);
     }

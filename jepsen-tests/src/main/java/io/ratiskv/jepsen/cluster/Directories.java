@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class Directories {
     private Directories() {}
 
-    /** Each has what the other had. */
+    /** Swaps the two directories. */
     public static void exchange(Path one, Path other) {
         Path aside = one.resolveSibling("aside");
         move(one, aside);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * <p>Any thread may call it, but only one at a time.
  */
 public final class Host {
-    /** The filter. Elements of the sets count what they stopped; so does the rule of loss. */
+    /** The packet filter. The set elements and the loss rule count the packets that they stop. */
     private static final String FILTER = """
             table inet rkv {
               set deaf {
@@ -54,9 +54,7 @@ public final class Host {
         return address;
     }
 
-    /**
-     * Installs the filter. A proxy's address, as seen from here, is the member's own: members do not use the proxies.
-     */
+    /** Installs the filter. It maps each proxy's address to its member's own, so that members bypass the proxies. */
     void setUp(List<String> proxied, List<String> own) {
         StringBuilder rules = new StringBuilder(FILTER);
         if (!proxied.isEmpty()) {
@@ -106,7 +104,7 @@ public final class Host {
         return element.find() ? Long.parseLong(element.group(1)) : 0;
     }
 
-    /** Loses this share of what comes in, 0 to 1, from other hosts only. */
+    /** Drops this fraction, from 0 to 1, of the packets from other hosts. */
     public void lose(double share) {
         // The generator's numbers end below 1000, and nft refuses to compare with 1000.
         long permille = Math.round(share * 1000);

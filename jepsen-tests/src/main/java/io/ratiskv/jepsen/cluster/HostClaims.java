@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 final class HostClaims {
     private static final Path DIRECTORY = Path.of("/run/ratis-kv-jepsen");
     private static final int NUMBERS = 256;
-    // A claim that is younger and still empty is just being written.
+    // An empty claim that is younger than this is still being written.
     private static final Duration WRITING = Duration.ofSeconds(10);
 
     // One table and one hook for the JVM, as for processes.
@@ -105,7 +105,7 @@ final class HostClaims {
         return handle.info().startInstant().map(Instant::toString).orElse("");
     }
 
-    /** Ends what runs on these hosts, removes them and gives the number back. */
+    /** Kills the processes on these hosts, removes the hosts and releases the number. */
     static void release(int number) {
         String prefix = name(number) + "-";
         for (String line : Commands.run(List.of("ip", "netns", "list")).lines().toList()) {
@@ -127,7 +127,7 @@ final class HostClaims {
         }
     }
 
-    /** It goes by itself with the namespace of its other end, which takes the kernel a moment. */
+    /** The kernel deletes it together with the namespace of its other end, but only after a moment. */
     private static void deleteInterface(String name) {
         Path device = Path.of("/sys/class/net", name);
         try {

@@ -15,10 +15,10 @@ import java.util.stream.Stream;
  * <p>Any thread may call it, but only one at a time.
  */
 public final class Hosts implements AutoCloseable {
-    /** Port of every member for clients; hosts have all ports for themselves. */
+    /** The client port of every member; each host has its own ports. */
     static final int CLIENT_PORT = 7101;
 
-    /** Port of every member for members. */
+    /** The Raft port of every member. */
     static final int RAFT_PORT = 7102;
 
     private static final int FIRST_HOST = 10;
@@ -36,7 +36,7 @@ public final class Hosts implements AutoCloseable {
         this.links = new Links(switchNamespace(), count);
     }
 
-    /** The reason why there can be no hosts; empty: there can. */
+    /** Returns the reason why network namespaces are unavailable, or empty. */
     public static Optional<String> unavailable() {
         if (!Commands.isRoot()) {
             return Optional.of("needs root");
@@ -48,9 +48,9 @@ public final class Hosts implements AutoCloseable {
     }
 
     /**
-     * Brings up so many.
+     * Creates this many hosts.
      *
-     * @param proxied whether each has a second address that is this JVM's, for the proxy before it
+     * @param proxied whether this JVM gets an additional address for each host's proxy
      */
     static Hosts up(int count, boolean proxied) {
         if (count < 1 || count > FIRST_PROXY - FIRST_HOST - 1) {

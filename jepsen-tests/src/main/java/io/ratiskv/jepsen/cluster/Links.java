@@ -45,16 +45,17 @@ public final class Links implements AutoCloseable {
      */
     public record Counts(long forwarded, long delayed, long duplicated, long reordered) {}
 
-    /** The reason why it cannot be done; empty: it can. */
+    /** Returns the reason why packet faults are unavailable, or empty. */
     public static Optional<String> unavailable() {
         return NativeCode.unavailable();
     }
 
     /**
-     * Wants this between all hosts and this JVM, until {@link #unwant}.
+     * Applies these faults between all hosts and this JVM, until {@link #unwant}.
      *
-     * @param who asks; a second wish replaces the first
-     * @param wish of {@code delay} and {@code jitter} (milliseconds), {@code dup} and {@code reorder} (percent)
+     * @param who identifies the caller; a second request by the same caller replaces the first
+     * @param wish values of {@code delay} and {@code jitter} in milliseconds, and of {@code dup} and {@code reorder} in
+     *     percent
      */
     public synchronized void want(String who, Map<String, Double> wish) {
         wanted.put(who, Map.copyOf(wish));
@@ -64,7 +65,7 @@ public final class Links implements AutoCloseable {
         apply();
     }
 
-    /** Wants nothing any more; with the last wish the bridge comes back. */
+    /** Withdraws a caller's request. After the last one, the bridge takes over again. */
     public synchronized void unwant(String who) {
         if (wanted.remove(who) == null) {
             return;
@@ -107,7 +108,7 @@ public final class Links implements AutoCloseable {
             if (!"ready".equals(ready)) {
                 throw new IllegalStateException("the forwarder answered " + ready);
             }
-            // Both see a frame for a moment, or neither does: TCP stands either.
+            // During the switch, a frame may be forwarded twice or not at all. TCP tolerates both.
             ports("nomaster");
         } catch (IOException e) {
             giveBack();

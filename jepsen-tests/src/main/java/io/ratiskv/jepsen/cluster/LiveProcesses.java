@@ -42,7 +42,7 @@ final class LiveProcesses {
         try {
             String[] words = Files.readString(pidFile).split(" ", -1);
             if (words.length < 2) {
-                return; // Whoever wrote it was killed before it was whole: nobody knows which process it was.
+                return; // The writer was killed before the file was complete, so the process is unknown.
             }
             Optional<ProcessHandle> handle = ProcessHandle.of(Long.parseLong(words[0]));
             boolean same = handle.flatMap(h -> h.info().startInstant())

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread may call it, but only one at a time for each member.
  */
 public final class LocalCluster implements AutoCloseable {
-    /** How long members may take to start on a loaded machine, whose disk may hold every sync for a minute. */
+    /** The time that members may take to start on a loaded machine, whose disk may block syncs for a minute. */
     public static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
     private static final String LOOPBACK = "127.0.0.1";
@@ -98,7 +98,7 @@ public final class LocalCluster implements AutoCloseable {
             }
             return found;
         }
-        // A host has every port for itself; on loopback they are shared with everybody.
+        // Each host has its own ports; on loopback, all processes share them.
         List<Integer> ports = hosts == null ? Ports.free(n * 3) : List.of();
         LocalCluster before = spec.before;
         for (int i = 0; i < n; i++) {
@@ -164,7 +164,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private ServerCommand command(ClusterSpec spec, String id, List<Address> addresses, int index, Path data) {
-        // With the addresses that others are given, so the proxies': redirect hints lead through them.
+        // List the advertised addresses, so that redirects lead through the proxies.
         StringBuilder peers = new StringBuilder();
         int founders = spec.founders == 0 ? addresses.size() : spec.founders;
         for (int i = 0; i < founders; i++) {
@@ -195,8 +195,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Makes certificates for members that were started without: a directory for each, by its name, in the one that is returned.
-     * This process uses its own there from now on.
+     * Issues certificates for members that were started without them, and makes this process use its own. Returns a
+     * directory with one subdirectory per member.
      */
     public Path issueCertificates() {
         Path files = directory.resolve("certificates");
@@ -252,7 +252,7 @@ public final class LocalCluster implements AutoCloseable {
         return hosts.all().get(members().indexOf(member));
     }
 
-    /** Waits until every live, unpaused member answers a linearizable read, asked past its proxy. */
+    /** Waits until every running, unpaused member serves a linearizable read, bypassing the proxies. */
     public void awaitServing(Duration timeout) {
         for (Member member : members.values()) {
             if (member.process().isAlive() && !member.process().isPaused()) {
@@ -261,7 +261,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until this member answers a linearizable read; fails at once if its process has ended. */
+    /** Waits until this member serves a linearizable read. Fails immediately if its process has exited. */
     public void awaitServing(Member member, Duration timeout) {
         Poll.until(member.id() + " to serve", timeout, () -> {
             requireAlive(member);
@@ -270,9 +270,9 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Holds that no member has ended by itself.
+     * Checks that no member has exited.
      *
-     * @throws IllegalStateException with the exit code and the end of the log of one that has
+     * @throws IllegalStateException with the exit code and the end of the log of a member that has
      */
     public void requireAlive() {
         members.values().forEach(LocalCluster::requireAlive);
@@ -337,9 +337,9 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until all members report the same hash at the same applied index. Nobody may write meanwhile.
+     * Waits until all members report the same hash at the same applied index. No client may write meanwhile.
      *
-     * @return what they agree on
+     * @return the common hash
      */
     public HashResponse awaitSameState(Duration timeout) {
         return Poll.until("the same state on all members", timeout, this::commonHash);

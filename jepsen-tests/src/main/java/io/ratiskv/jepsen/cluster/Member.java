@@ -38,7 +38,7 @@ public final class Member implements AutoCloseable {
     private final Attachments attachments;
     private ServerCommand command;
 
-    /** What stands between the member and the world, if the cluster was asked for it. */
+    /** The fault injectors around a member; null if the cluster was started without them. */
     record Attachments(
             @Nullable FrameProxy proxy,
             @Nullable ClockFault clock,
@@ -109,22 +109,22 @@ public final class Member implements AutoCloseable {
         return process;
     }
 
-    /** Whether a proxy stands before it. */
+    /** Returns whether it has a proxy. */
     public boolean isProxied() {
         return attachments.proxy != null;
     }
 
-    /** Its clocks, if the cluster was asked for false ones. */
+    /** Returns the control of its clocks, if the cluster has clock faults. */
     public Optional<ClockFault> clock() {
         return Optional.ofNullable(attachments.clock);
     }
 
-    /** Its disk, if the cluster was asked for failing ones. */
+    /** Returns the control of its disk, if the cluster has disk faults. */
     public Optional<DiskFault> disk() {
         return Optional.ofNullable(attachments.disk);
     }
 
-    /** What of its disk survives a power cut, if the cluster was asked to know. */
+    /** Returns the record of its disk, if the cluster has disk records. */
     public Optional<DiskRecord> record() {
         return Optional.ofNullable(attachments.record);
     }
@@ -142,7 +142,7 @@ public final class Member implements AutoCloseable {
         return command;
     }
 
-    /** Starts with this setting from the next start on; stronger than the cluster's. */
+    /** Adds a setting from the next start on, overriding that of the cluster. */
     public Member set(String key, String value) {
         List<String> arguments = new ArrayList<>(command.arguments());
         arguments.removeIf(argument -> argument.startsWith("--" + key + "="));
@@ -177,7 +177,7 @@ public final class Member implements AutoCloseable {
         process.kill();
     }
 
-    /** SIGKILL and everything that it stored is gone. */
+    /** Kills the process and deletes its data. */
     public void killAndWipe() {
         process.kill();
         Directories.delete(dataDirectory);
@@ -198,7 +198,7 @@ public final class Member implements AutoCloseable {
                 WireConnection.hello("jepsen/wire"));
     }
 
-    /** What it greets with, which it does as soon as it listens; empty if it does not. */
+    /** Returns its handshake response, which it sends as soon as it listens, or empty. */
     public Optional<Welcome> greeting() {
         try (WireConnection connection = connect(ASK_TIMEOUT)) {
             return Optional.of(connection.welcome());
@@ -207,7 +207,7 @@ public final class Member implements AutoCloseable {
         }
     }
 
-    /** The member's own status; empty if it does not answer. */
+    /** Returns the member's own status, or empty if it does not respond. */
     public Optional<StatusResponse> status() {
         try (WireConnection connection = connect(ASK_TIMEOUT)) {
             return Optional.of(connection.status());
@@ -216,7 +216,7 @@ public final class Member implements AutoCloseable {
         }
     }
 
-    /** Index of the last entry of its log, 0 if there is none; empty if the member does not answer. */
+    /** Returns the index of its last log entry, 0 if the log is empty, or empty if the member does not respond. */
     public OptionalLong logEnd() {
         Request.Builder question =
                 Request.newBuilder().setTerm(TermRequest.newBuilder().setLastEntry(true));

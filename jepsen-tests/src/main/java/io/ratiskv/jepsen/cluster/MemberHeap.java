@@ -15,7 +15,7 @@ public final class MemberHeap {
 
     private MemberHeap() {}
 
-    /** Collects the whole heap now; the process stands still meanwhile. */
+    /** Runs a full garbage collection, which pauses the process. */
     public static void collect(ServerProcess process) {
         jcmd(process, "GC.run");
     }

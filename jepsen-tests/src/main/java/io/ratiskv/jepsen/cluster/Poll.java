@@ -13,9 +13,9 @@ public final class Poll {
     private Poll() {}
 
     /**
-     * Asks until the answer is present.
+     * Polls until the result is present.
      *
-     * @param what for the message of the failure, "… to serve"
+     * @param what the condition, for the failure message: "… to serve"
      * @throws PollTimeoutException after the timeout
      */
     public static <T> T until(String what, Duration timeout, Supplier<Optional<T>> question) {

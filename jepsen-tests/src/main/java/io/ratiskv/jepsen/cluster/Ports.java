@@ -21,11 +21,12 @@ public final class Ports {
     private static final int TRIES_MAX = 10_000;
 
     /**
-     * JVMs that run tests at the same time, at most: a port that is free now may be meant for a member of another's.
+     * The maximum number of concurrent test JVMs. Each has its own range, because a port that is free now may be
+     * reserved for another's member.
      */
     private static final int FORKS = 2;
 
-    /** Which of them this is, from 1; 0: it is alone. */
+    /** This JVM's number, from 1, or 0 if it is the only one. */
     private static final int FORK = Integer.parseInt(System.getProperty("jepsen.fork", "0"));
 
     /** Where ports are looked for: {@code lowest} and those above, without {@code end}. */
@@ -42,7 +43,7 @@ public final class Ports {
 
     private Ports() {}
 
-    /** Distinct ports that nobody listened on a moment ago. */
+    /** Returns distinct ports that were free a moment ago. */
     public static List<Integer> free(int count) {
         Slice slice = Slice.of(FORK);
         Set<Integer> ports = new HashSet<>();

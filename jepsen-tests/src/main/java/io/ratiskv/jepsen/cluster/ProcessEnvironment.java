@@ -13,7 +13,7 @@ import java.util.Map;
  * @param environment variables in addition to those of this JVM
  */
 record ProcessEnvironment(List<String> prefix, Map<String, String> environment) {
-    /** Next to us, with nothing added. */
+    /** The environment of this JVM, unchanged. */
     static final ProcessEnvironment HERE = new ProcessEnvironment(List.of(), Map.of());
 
     ProcessEnvironment {

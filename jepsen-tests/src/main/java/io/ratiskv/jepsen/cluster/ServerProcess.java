@@ -27,7 +27,7 @@ public final class ServerProcess implements AutoCloseable {
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration TELL_TIMEOUT = Duration.ofSeconds(10);
 
-    /** What stands behind the last thread. */
+    /** The text that follows the last thread in a thread dump. */
     private static final String THREADS_END = "JNI global refs";
 
     private final String name;
@@ -92,11 +92,11 @@ public final class ServerProcess implements AutoCloseable {
                     .directory(directory.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()));
-            // Builds that do not keep RocksDB's native code unpack it, 17 MB, and leave it there when they are killed:
-            // here the next process writes over it.
+            // Builds that do not cache RocksDB's native library unpack its 17 MB and leave them behind when killed. In
+            // this directory, the next process overwrites the file.
             builder.environment()
                     .put("ROCKSDB_SHAREDLIB_DIR", directory.toAbsolutePath().toString());
-            // As members are started everywhere.
+            // The same as in every other launcher.
             builder.environment().put("MALLOC_ARENA_MAX", "2");
             builder.environment().putAll(place.environment());
             builder.environment().putAll(environment);
@@ -121,7 +121,7 @@ public final class ServerProcess implements AutoCloseable {
         paused = false;
     }
 
-    /** SIGSTOP: the process stands still with all its connections open. */
+    /** Sends SIGSTOP. The process's connections stay open. */
     public void pause() {
         note("SIGSTOP");
         signal("STOP");
@@ -136,9 +136,9 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /**
-     * SIGQUIT: the JVM prints what each of its threads does, and goes on; one that has only just been started ends.
+     * Sends SIGQUIT, which makes the JVM print a thread dump. A JVM that has only just started exits instead.
      *
-     * @return whether all of it is in the log; a JVM that is in trouble may not get that far in time
+     * @return whether the complete dump is in the log; an overloaded JVM may not finish in time
      */
     public boolean dumpThreads() {
         int known = log().length();
@@ -189,7 +189,7 @@ public final class ServerProcess implements AutoCloseable {
         return running != null && running.isAlive();
     }
 
-    /** Whether the process stands still after {@link #pause}. */
+    /** Returns whether the process is paused by {@link #pause}. */
     public boolean isPaused() {
         return isAlive() && paused;
     }

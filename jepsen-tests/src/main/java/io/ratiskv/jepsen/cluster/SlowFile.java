@@ -47,7 +47,7 @@ final class SlowFile implements AutoCloseable {
         thread.setDaemon(true);
     }
 
-    /** From now on who reads this file waits for so long, and then finds the text of that moment. */
+    /** Replaces the file. Each reader then waits this long and receives the text as of the end of the wait. */
     static SlowFile inPlaceOf(Path file, Duration each, Supplier<String> text) {
         SlowFile slow = new SlowFile(file, each, text);
         slow.thread.start();
@@ -63,7 +63,7 @@ final class SlowFile implements AutoCloseable {
         while (!closed) {
             try {
                 Path current = pipe;
-                // Blocks until somebody opens the pipe to read it.
+                // Blocks until a reader opens the pipe.
                 FileOutputStream out = new FileOutputStream(current.toFile());
                 if (closed) {
                     out.close();
@@ -82,7 +82,7 @@ final class SlowFile implements AutoCloseable {
         try (out) {
             out.write(text.get().getBytes(StandardCharsets.UTF_8));
         } catch (IOException gone) {
-            // The reader was killed while it waited: nobody needs the answer.
+            // The reader was killed while it waited.
         } finally {
             delete(read);
         }
@@ -111,11 +111,11 @@ final class SlowFile implements AutoCloseable {
         }
     }
 
-    /** Whoever waits still gets its answer. The file itself leads nowhere then, until it is put back. */
+    /** Waiting readers still receive their text. The file is then a dangling link until the caller rewrites it. */
     @Override
     public void close() {
         closed = true;
-        // Opened both ways a pipe blocks nobody, and lets go whoever waits for a reader.
+        // Opening a pipe for reading and writing does not block, and releases the thread that waits for a reader.
         try (RandomAccessFile release = new RandomAccessFile(pipe.toFile(), "rw")) {
             thread.join();
         } catch (IOException e) {

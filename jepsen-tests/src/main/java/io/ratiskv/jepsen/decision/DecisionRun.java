@@ -34,12 +34,15 @@ public final class DecisionRun implements AutoCloseable {
     /** After the last fault, nothing may stay prepared for longer. */
     public static final Duration SETTLE_MAX = Duration.ofSeconds(60);
 
-    /** Longer than a transaction and its last question to the store: what is prepared then waits for the store alone. */
+    /**
+     * Longer than a transaction and its last request to the store, so any branch still prepared waits only for the
+     * store.
+     */
     private static final Duration CALLS_END = Duration.ofSeconds(30);
 
     private static final int PREPARED_MAX = 400;
 
-    /** Committed between two kills: members have recovered. */
+    /** The commits required between two kills, which show that the members have recovered. */
     private static final int DONE_MIN = 5;
 
     private static final Duration RECOVERY_MAX = Duration.ofMinutes(2);
@@ -53,19 +56,19 @@ public final class DecisionRun implements AutoCloseable {
     private final NumberWriter writer;
 
     /**
-     * What has come of it.
+     * The result of the run.
      *
-     * @param wrong numbers that are not where the answers to their callers say; empty: all are right
-     * @param settled how long after the last fault the databases had nothing prepared any more
-     * @param prepared branches that were left then
+     * @param wrong the numbers whose presence contradicts their reported outcome
+     * @param settled the time from the last fault until no branch was prepared
+     * @param prepared the branches that were still prepared then
      */
     public record Outcome(NumberWriter.Counts counts, List<String> wrong, Duration settled, int prepared) {}
 
     /**
-     * An outage.
+     * The result of an outage.
      *
-     * @param prepared branches that waited when it ended
-     * @param guessed branches that were ended meanwhile, although nobody could know how
+     * @param prepared the branches that were waiting when it ended
+     * @param guessed the branches that were ended during it, although their decision could not be read
      */
     public record Outage(int prepared, List<String> guessed) {}
 
@@ -89,11 +92,12 @@ public final class DecisionRun implements AutoCloseable {
     }
 
     /**
-     * Kills the leader while transactions are being decided, starts it again, and so on. Of five members, one may still be on its way
-     * back when the next one is killed. While members have to be waited for, nobody begins a transaction: they start sooner.
+     * Repeatedly kills and restarts the leader while transactions are being decided. With five members, one may still
+     * be restarting when the next is killed. No transactions start while the run waits for members, so that those start
+     * faster.
      *
-     * @param within begins no further one after this time
-     * @return how many were killed
+     * @param within the time after which no further leader is killed
+     * @return the number of leaders killed
      */
     public int killLeaders(int count, Duration within) throws InterruptedException {
         long end = System.nanoTime() + within.toNanos();
@@ -130,7 +134,7 @@ public final class DecisionRun implements AutoCloseable {
         }
     }
 
-    /** All members but one are away for so long, at least for half a minute; the service works on. */
+    /** Stops all members but one for this long, and for at least half a minute, while the service keeps running. */
     public Outage loseMajority(Duration lasting) throws InterruptedException, SQLException {
         List<Member> away = cluster.members().subList(1, cluster.members().size());
         away.forEach(Member::kill);
@@ -144,7 +148,7 @@ public final class DecisionRun implements AutoCloseable {
         return new Outage(still.size(), List.copyOf(waiting));
     }
 
-    /** Lets calls that are open end, and waits until nothing is prepared. */
+    /** Waits for the calls in flight, and then until no branch is prepared. */
     public Outcome finish() throws InterruptedException, SQLException {
         long begun = System.nanoTime();
         writer.stop();

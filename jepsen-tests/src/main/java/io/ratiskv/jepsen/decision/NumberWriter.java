@@ -38,7 +38,7 @@ public final class NumberWriter {
     private volatile CountDownLatch rest = new CountDownLatch(0);
     private volatile boolean stopped;
 
-    /** What the caller was answered. */
+    /** The reported outcome. */
     private enum Report {
         DONE,
         NOT_DONE,
@@ -46,7 +46,7 @@ public final class NumberWriter {
         DAMAGED
     }
 
-    /** How many transactions were answered how. */
+    /** The number of transactions with each reported outcome. */
     public record Counts(long done, long notDone, long unknown) {}
 
     NumberWriter(Transactions transactions, List<DataSource> databases) {
@@ -62,7 +62,7 @@ public final class NumberWriter {
         }
     }
 
-    /** Lets transactions that are open end, and begins no others until {@link #goOn}. */
+    /** Lets the transactions in flight complete, and starts no others until {@link #goOn}. */
     void rest() {
         rest = new CountDownLatch(1);
     }
@@ -71,7 +71,7 @@ public final class NumberWriter {
         rest.countDown();
     }
 
-    /** Returns when the last answer has come. */
+    /** Returns after the last response has arrived. */
     void stop() throws InterruptedException {
         stopped = true;
         goOn();
@@ -92,7 +92,7 @@ public final class NumberWriter {
         }
     }
 
-    /** Waits while all rest; false: it is over. */
+    /** Waits while the writers are paused. Returns false once they are stopped. */
     private boolean isAwake() {
         try {
             rest.await();

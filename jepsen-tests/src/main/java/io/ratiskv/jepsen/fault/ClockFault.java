@@ -24,7 +24,7 @@ public final class ClockFault {
     private final long[] wall = new long[LINE];
     private final long[] mono = new long[LINE];
 
-    /** Clocks that are right; the file is where member and harness meet. */
+    /** Creates correct clocks. The member and this JVM share the file. */
     public ClockFault(Path file) {
         page = new SharedPage(file);
         publish();
@@ -65,16 +65,16 @@ public final class ClockFault {
         publish();
     }
 
-    /** Clocks run right again and the wall clock is correct; the monotonic one keeps what it is ahead. */
+    /** Restores the normal rate and the correct wall clock. The monotonic clock keeps its lead. */
     public synchronized void heal() {
         turn(mono, System.nanoTime(), 1);
         java.util.Arrays.fill(wall, 0);
-        // One that was slow catches up at once, which is a jump ahead.
+        // A clock that was slow catches up with a jump forward.
         mono[0] = Math.max(0, mono[0]);
         publish();
     }
 
-    /** How often the member has read a false clock so far. */
+    /** Returns how often the member has read a skewed clock. */
     public long falseReadings() {
         return page.get(READINGS) + page.get(READINGS + 1);
     }
@@ -86,7 +86,7 @@ public final class ClockFault {
         line[2] = Math.round((rate - 1) * RATE_ONE);
     }
 
-    // Into the plan that is not valid, then it becomes the valid one: the member never sees half of it.
+    // Writes the inactive plan and then activates it, so that the member never sees a partial update.
     private synchronized void publish() {
         long next = page.get(GENERATION) + 1;
         int at = PLANS + (int) (next & 1) * PLAN;

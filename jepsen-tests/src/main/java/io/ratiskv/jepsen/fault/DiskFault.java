@@ -21,13 +21,13 @@ import java.util.stream.Stream;
  * <p>Thread-safe.
  */
 public final class DiskFault {
-    /** A device that does not answer. */
+    /** An I/O error. */
     public static final int EIO = 5;
 
     /** No space left. */
     public static final int ENOSPC = 28;
 
-    /** As often as it is tried. */
+    /** Fails every attempt. */
     public static final long ALWAYS = -1;
 
     // As in diskfault.c.
@@ -50,10 +50,10 @@ public final class DiskFault {
     private record Undo(long offset, long oldSize, ByteBuffer old) {}
 
     /**
-     * A disk that works.
+     * Creates a working disk.
      *
-     * @param directory for the meeting point of member and harness, and for what was there before each write
-     * @param data only files below it fail
+     * @param directory holds the page shared with the member, and the undo log
+     * @param data only files below this directory fail
      */
     public DiskFault(Path directory, Path data) {
         this.page = new SharedPage(directory.resolve("disk-control"));
@@ -79,7 +79,7 @@ public final class DiskFault {
                 "RKV_DISK_JOURNAL", journal.toString());
     }
 
-    /** Each sync takes so much longer. */
+    /** Delays each sync by this time. */
     public void slowSyncs(Duration by) {
         page.set(SYNC_DELAY, by.toNanos() / 1_000);
     }
@@ -89,13 +89,13 @@ public final class DiskFault {
         return Duration.ofNanos(page.get(SYNC_DELAY) * 1_000);
     }
 
-    /** The next syncs fail, so many or {@link #ALWAYS}. */
+    /** Makes this many of the next syncs fail, or all with {@link #ALWAYS}. */
     public void failSyncs(int errno, long times) {
         page.set(SYNC_ERRORS_LEFT, times);
         page.set(SYNC_ERROR, errno);
     }
 
-    /** The next writes fail, so many or {@link #ALWAYS}. */
+    /** Makes this many of the next writes fail, or all with {@link #ALWAYS}. */
     public void failWrites(int errno, long times) {
         page.set(WRITE_ERRORS_LEFT, times);
         page.set(WRITE_ERROR, errno);
@@ -144,7 +144,9 @@ public final class DiskFault {
         return undone;
     }
 
-    /** Forgets what was not synced: it is as good as synced, or gone with its files. The member must be dead. */
+    /**
+     * Discards the undo log, because the writes count as synced or their files were deleted. The member must be dead.
+     */
     public void forgetUnsynced() {
         try {
             for (Path notes : regularFiles(journal)) {
@@ -172,7 +174,7 @@ public final class DiskFault {
             long oldSize = text.getLong();
             int length = Math.toIntExact(text.getLong());
             if (text.remaining() < length) {
-                // The kill came in the middle of a note: then its write was not done.
+                // The kill interrupted this record, so its write was not made.
                 break;
             }
             byte[] old = new byte[length];

@@ -55,11 +55,11 @@ public final class DiskRecord {
     }
 
     /**
-     * A disk of which nothing was noted yet.
+     * Creates an empty record.
      *
-     * @param directory for the notes
-     * @param data what is recorded
-     * @param history whether it can also be had as it was at each sync
+     * @param directory holds the record
+     * @param data the directory that is recorded
+     * @param history whether the state at every earlier sync can also be reconstructed
      */
     public DiskRecord(Path directory, Path data, boolean history) {
         this.data = data.toAbsolutePath();
@@ -101,7 +101,10 @@ public final class DiskRecord {
         isDurable();
     }
 
-    /** What is on the disk now is durable: it was made with care by somebody who is not recorded. The member must be dead. */
+    /**
+     * Declares the current contents durable, because an unrecorded process wrote and synced them. The member must be
+     * dead.
+     */
     public void isDurable() {
         Commands.run(List.of("rm", "-rf", notes.toString()));
         try {
@@ -142,7 +145,7 @@ public final class DiskRecord {
                     .toList();
         }
 
-        /** What was synced then, for people. */
+        /** Describes what was synced at that moment. */
         public String syncedAt(long moment) {
             return notes.stream()
                     .filter(note -> note.syncedAt == moment && note.type != 'n')

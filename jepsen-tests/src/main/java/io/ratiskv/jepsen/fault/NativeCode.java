@@ -20,7 +20,7 @@ import java.util.Optional;
 public final class NativeCode {
     private NativeCode() {}
 
-    /** The reason why nothing can be compiled here; empty: it can. */
+    /** Returns the reason why C code cannot be compiled on this machine, or empty. */
     public static Optional<String> unavailable() {
         if (!System.getProperty("os.name", "").equals("Linux")) {
             return Optional.of("only on Linux");

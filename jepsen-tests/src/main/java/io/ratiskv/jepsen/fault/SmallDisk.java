@@ -51,7 +51,7 @@ public final class SmallDisk implements AutoCloseable {
 
     @Override
     public void close() {
-        // Lazily: a process that was killed a moment ago may still be on its way out.
+        // Unmount lazily, because a process that was just killed may still have files open.
         run("umount", "-l", mountPoint.toString());
     }
 

@@ -19,7 +19,7 @@ public final class CallRecorder<I, O> {
     private int nextEvent;
     private int nextProcess;
 
-    /** A history that begins now. */
+    /** Starts a history now. */
     public CallRecorder() {
         this(System.nanoTime());
     }
@@ -34,14 +34,14 @@ public final class CallRecorder<I, O> {
         return nextProcess++;
     }
 
-    /** A call begins. */
+    /** Records an invocation. */
     public synchronized OpenCall begin(int process, String function, I input) {
         OpenCall call = new OpenCall(process, function, input, nextEvent++, nanos());
         calls.add(call);
         return call;
     }
 
-    /** What was recorded up to now in the order of invocation; calls still open are {@code INFO} without an end. */
+    /** Returns the calls so far in invocation order. Calls in flight are {@code INFO} without a completion. */
     public synchronized List<Call<I, O>> calls() {
         return calls.stream().map(OpenCall::call).toList();
     }
@@ -50,7 +50,7 @@ public final class CallRecorder<I, O> {
         return System.nanoTime() - beganNanos;
     }
 
-    /** A call that has begun; ended once. */
+    /** A call in flight. It must be completed once. */
     public final class OpenCall {
         private final int process;
         private final String function;
@@ -71,7 +71,7 @@ public final class CallRecorder<I, O> {
             this.invokedNanos = invokedNanos;
         }
 
-        /** It happened, with this answer. */
+        /** Records that the call succeeded with this response. */
         public void ok(O answer) {
             end(Completion.OK, answer, "");
         }
@@ -81,7 +81,7 @@ public final class CallRecorder<I, O> {
             end(Completion.FAIL, null, why);
         }
 
-        /** Nobody knows. */
+        /** Records that the outcome is unknown. */
         public void unknown(String why) {
             end(Completion.INFO, null, why);
         }

@@ -16,9 +16,9 @@ public sealed interface CounterRequest {
     record Add(String key, long delta) implements CounterRequest {}
 
     /**
-     * Asks where it stands.
+     * Reads the value.
      *
-     * @param key of the counter
+     * @param key the counter
      */
     record Read(String key) implements CounterRequest {}
 }

@@ -21,7 +21,10 @@ public interface EdnForm<I, O> {
     @Nullable
     Object answered(I input, O output);
 
-    /** More of an {@code :ok}, by key without colon: checkers pass over it, and {@link EdnReader} too. */
+    /**
+     * Returns additional entries of an {@code :ok}, by key without the colon. Checkers and {@link EdnReader} ignore
+     * them.
+     */
     default Map<String, ?> notes(I input, O output) {
         return Map.of();
     }
@@ -29,9 +32,9 @@ public interface EdnForm<I, O> {
     /** Whether it has no effect: one whose outcome is unknown is written as {@code :fail}, for it did nothing. */
     boolean readOnly(I input);
 
-    /** What was asked. */
+    /** Parses a request. */
     I input(String function, @Nullable Object value);
 
-    /** What was answered. */
+    /** Parses a response. */
     O output(I input, @Nullable Object value);
 }

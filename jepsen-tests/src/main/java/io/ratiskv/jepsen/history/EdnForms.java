@@ -43,7 +43,10 @@ public final class EdnForms {
         return new Banks();
     }
 
-    /** Counters by key: {@code [key delta]} is answered by {@code [key delta value]}, {@code [key nil]} by {@code [key value]}. */
+    /**
+     * Counters by key. The response to {@code [key delta]} is {@code [key delta value]}, and that to {@code [key nil]}
+     * is {@code [key value]}.
+     */
     public static EdnForm<CounterRequest, Long> counter() {
         return new Counters();
     }
@@ -136,7 +139,7 @@ public final class EdnForms {
 
         @Override
         public List<Mop> output(List<Mop> input, @Nullable Object value) {
-            // An empty list may stand as nil in an answer.
+            // A response may contain nil for an empty list.
             return input("txn", value).stream()
                     .map(m -> m instanceof Mop.ReadList read && read.values() == null
                             ? new Mop.ReadList(read.key(), List.of())

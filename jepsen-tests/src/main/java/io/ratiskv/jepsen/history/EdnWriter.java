@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 public final class EdnWriter {
     private EdnWriter() {}
 
-    /** Writes the file anew. */
+    /** Writes the file, replacing any existing one. */
     public static void write(History history, Path file) {
         toFile(file, out -> write(history, out));
     }
 
-    /** Writes the file anew. */
+    /** Writes the file, replacing any existing one. */
     public static <I, O> void write(List<Call<I, O>> calls, EdnForm<I, O> form, Path file) {
         toFile(file, out -> write(calls, form, out));
     }
@@ -58,7 +58,7 @@ public final class EdnWriter {
 
     private record Event<R extends Recorded>(int at, R call, boolean invocation) {}
 
-    /** What differs from kind to kind; keys behind the time are for people. */
+    /** The parts that depend on the kind of history. The keys after the time are only informative. */
     private record Parts(String function, @Nullable Object value, Completion completion, String more) {}
 
     private static <R extends Recorded> void events(List<R> calls, Function<Event<R>, Parts> form, Writer out)

@@ -27,7 +27,7 @@ public record History(List<Operation> operations) {
                 .count();
     }
 
-    /** Counts for people. */
+    /** Summarizes the counts as text. */
     public String summary() {
         StringBuilder summary = new StringBuilder();
         for (Operation.Kind kind : Operation.Kind.values()) {

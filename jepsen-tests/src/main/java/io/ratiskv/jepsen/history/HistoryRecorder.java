@@ -17,7 +17,7 @@ public final class HistoryRecorder {
     private int nextEvent;
     private int nextProcess;
 
-    /** A history that begins now. */
+    /** Starts a history now. */
     public HistoryRecorder() {
         this(System.nanoTime());
     }
@@ -32,17 +32,17 @@ public final class HistoryRecorder {
         return nextProcess++;
     }
 
-    /** A read begins. */
+    /** Records the invocation of a read. */
     public Invocation read(int process, String key) {
         return invoke(process, Kind.READ, key, null, 0, null);
     }
 
-    /** A write begins; the value must be unique for the key in this history. */
+    /** Records the invocation of a write. The value must be unique for the key in this history. */
     public Invocation write(int process, String key, String value) {
         return invoke(process, Kind.WRITE, key, value, 0, null);
     }
 
-    /** A compare-and-set begins; the value must be unique for the key in this history. */
+    /** Records the invocation of a compare-and-set. The value must be unique for the key in this history. */
     public Invocation cas(int process, String key, long expectedRevision, String value) {
         return cas(process, key, expectedRevision, null, value);
     }
@@ -65,7 +65,7 @@ public final class HistoryRecorder {
         return invocation;
     }
 
-    /** What was recorded up to now; calls still open are {@code INFO}. */
+    /** Returns the calls so far. Calls in flight are {@code INFO}. */
     public synchronized History history() {
         return new History(invocations.stream().map(Invocation::operation).toList());
     }
@@ -74,7 +74,7 @@ public final class HistoryRecorder {
         return System.nanoTime() - beganNanos;
     }
 
-    /** A call that has begun; ended once. */
+    /** A call in flight. It must be completed once. */
     public final class Invocation {
         private final int process;
         private final Kind kind;
@@ -146,7 +146,7 @@ public final class HistoryRecorder {
             end(Completion.FAIL, value, 0, 0, why);
         }
 
-        /** Nobody knows. */
+        /** Records that the outcome is unknown. */
         public void unknown(String why) {
             end(Completion.INFO, value, 0, 0, why);
         }

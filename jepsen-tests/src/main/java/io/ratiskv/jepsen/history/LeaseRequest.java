@@ -2,7 +2,7 @@ package io.ratiskv.jepsen.history;
 
 /** A request in a lease history. */
 public sealed interface LeaseRequest {
-    /** A new lease that nobody keeps alive by itself. */
+    /** Grants a lease without automatic keep-alives. */
     record Grant(long ttlMillis) implements LeaseRequest {}
 
     /** Renews the lease for its whole time to live. */
@@ -11,17 +11,17 @@ public sealed interface LeaseRequest {
     /** Its time to live. */
     record TimeToLive(long id) implements LeaseRequest {}
 
-    /** It ends now. */
+    /** Revokes the lease. */
     record Revoke(long id) implements LeaseRequest {}
 
     /**
-     * A key is put.
+     * Puts a key.
      *
-     * @param lease that it hangs on from now on; 0 = none
+     * @param lease the lease to attach it to, or 0 for none
      */
     record Put(String key, long lease) implements LeaseRequest {}
 
-    /** A key is deleted by hand. */
+    /** Deletes a key explicitly. */
     record Delete(String key) implements LeaseRequest {}
 
     /** A watch reports that a key is gone. */

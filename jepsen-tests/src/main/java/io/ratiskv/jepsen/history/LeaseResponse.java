@@ -8,9 +8,9 @@ public sealed interface LeaseResponse {
     record Granted(long id) implements LeaseResponse {}
 
     /**
-     * It is valid so long from when this was decided.
+     * The remaining TTL, counted from when the store processed the request.
      *
-     * @param millis 0 = there is no such lease
+     * @param millis 0 if the lease does not exist
      */
     record Remaining(long millis) implements LeaseResponse {}
 

@@ -19,8 +19,8 @@ public sealed interface Mop {
     /**
      * Reads a whole list.
      *
-     * @param key of the list
-     * @param values what was found, oldest first, empty if there was no key; null before the answer
+     * @param key the list
+     * @param values the values found, oldest first; empty if there was no key, null before the response
      */
     record ReadList(String key, @Nullable List<Long> values) implements Mop {}
 
@@ -35,8 +35,8 @@ public sealed interface Mop {
     /**
      * Reads a register.
      *
-     * @param key of the register
-     * @param value what was found; null: no key, or not answered yet
+     * @param key the register
+     * @param value the value found; null if there was no key, or before the response
      */
     record Read(String key, @Nullable Long value) implements Mop {}
 }

@@ -51,7 +51,7 @@ public record Operation(
         String note)
         implements Recorded {
 
-    /** A version that no answer named. */
+    /** A version that no response reported. */
     public static final long UNKNOWN = -1;
 
     /** What can be asked of a register. */

@@ -6,20 +6,20 @@ import org.jspecify.annotations.Nullable;
 /** A request in a queue history. */
 public sealed interface QueueRequest {
     /**
-     * A queue is made, and one for its dead letters, which has its name and {@code .dead}.
+     * Creates a queue and its dead-letter queue, which has the same name followed by {@code .dead}.
      *
-     * @param messagesMax it holds at most so many
-     * @param failuresMax a message that has failed so often is dead
+     * @param messagesMax the maximum number of messages
+     * @param failuresMax the number of failures after which a message becomes a dead letter
      */
     record Define(String queue, int messagesMax, int failuresMax) implements QueueRequest {}
 
     /**
      * One commit.
      *
-     * @param key that it puts without looking, with the token that it settles as value; empty: none. No other commit puts it but
-     *     those that settle another delivery of the same message
-     * @param sends messages that it sends
-     * @param settles a delivery; null: none
+     * @param key the key that it puts blindly, with the settled token as its value; empty for none. Only commits that
+     *     settle another delivery of the same message put the same key
+     * @param sends the messages that it sends
+     * @param settles the delivery that it settles, or null
      */
     record Commit(
             String key, List<QueueMessage> sends, @Nullable QueueSettlement settles) implements QueueRequest {
@@ -48,7 +48,10 @@ public sealed interface QueueRequest {
     /** A consumer of this queue is given a message. */
     record Receive(String queue) implements QueueRequest {}
 
-    /** Whether the clients that consume have reached the cluster all the time: if not, their consumers may count as dead. */
+    /**
+     * Checks whether the consuming clients have reached the cluster throughout. If not, their consumers may have
+     * expired.
+     */
     record CheckLeases() implements QueueRequest {}
 
     /** How many messages there are. */

@@ -16,7 +16,7 @@ public sealed interface QueueResponse {
      * @param reason why it has failed the last time; empty: not asked, or it has not
      */
     record Received(String name, long id, long token, int failures, Data data, String reason) implements QueueResponse {
-        /** One that was not asked for its reason. */
+        /** Creates a delivery whose failure reason was not read. */
         public Received(String name, long id, long token, int failures, Data data) {
             this(name, id, token, failures, data, "");
         }
@@ -26,11 +26,11 @@ public sealed interface QueueResponse {
     enum Data {
         THERE,
         MISSING,
-        /** It did not look, or could not. */
+        /** The consumer did not or could not read it. */
         UNREAD
     }
 
-    /** Whether the leases of all clients have been valid since the last question. */
+    /** Whether the leases of all clients have been valid since the previous check. */
     record Alive(boolean all) implements QueueResponse {}
 
     /** Messages in a queue, those that consumers have included. */

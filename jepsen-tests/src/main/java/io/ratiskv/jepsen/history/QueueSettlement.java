@@ -7,7 +7,7 @@ package io.ratiskv.jepsen.history;
  * @param delayMillis for {@link Kind#RETRY}, the minimum delay before the redelivery
  */
 public record QueueSettlement(long token, Kind kind, long delayMillis) {
-    /** Begins the reason that consumers give for each failure, and for each dead letter; the token follows. */
+    /** The prefix of the reason that consumers give for each failure and dead letter. The token follows it. */
     public static final String REASON = "failed with token ";
 
     /** As the client names them. A consumer that closes releases what it has. */

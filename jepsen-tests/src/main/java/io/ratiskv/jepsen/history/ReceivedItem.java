@@ -33,7 +33,7 @@ public record ReceivedItem(
         RESET,
         /** The watch is over because history was compacted and it wanted no reset. */
         END_COMPACTED,
-        /** The watch is over for another reason, which nobody should see. */
+        /** The watch ended for another reason, which is always a violation. */
         END_FAILED
     }
 
@@ -53,7 +53,7 @@ public record ReceivedItem(
         return new ReceivedItem(Kind.PROGRESS, revision, List.of(), List.of(), true, List.of(), true, 0, "");
     }
 
-    /** A part of the state at the begin. */
+    /** A part of the initial snapshot. */
     public static ReceivedItem snapshot(long revision, List<ReceivedState> entries, boolean last) {
         return new ReceivedItem(Kind.SNAPSHOT, revision, List.of(), entries, last, List.of(), true, 0, "");
     }

@@ -2,7 +2,7 @@ package io.ratiskv.jepsen.history;
 
 /** The properties of every recorded call that reports need to draw it and to plot its latency. */
 public interface Recorded {
-    /** Place of an event that never came. */
+    /** The position of an event that never occurred. */
     int NEVER = Integer.MAX_VALUE;
 
     /** Logical client; has at most one call open, and none after one that ended in {@code INFO}. */
@@ -11,13 +11,16 @@ public interface Recorded {
     /** What was called: {@code read}, {@code txn}. */
     String function();
 
-    /** How it ended, as the client claimed. */
+    /** The outcome that the client reported. */
     Completion completion();
 
-    /** Place of the invocation among all events of the history. */
+    /** The position of the invocation among all events of the history. */
     int invokedAt();
 
-    /** Place of the event with the client's claim; {@link #NEVER} if it was open when the history ended. */
+    /**
+     * The position at which the client reported the outcome; {@link #NEVER} if the call was in flight when the history
+     * ended.
+     */
     int endedAt();
 
     /** Nanoseconds of the invocation since the history began. */
@@ -26,7 +29,7 @@ public interface Recorded {
     /** Nanoseconds of the end since the history began; meaningless if {@code endedAt} is {@link #NEVER}. */
     long endedNanos();
 
-    /** One line for people. */
+    /** Describes the call in one line. */
     String describe();
 
     /** Place of the completion that bounds when it took effect; {@link #NEVER} if it may still do so. */

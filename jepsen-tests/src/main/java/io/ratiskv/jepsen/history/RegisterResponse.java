@@ -9,6 +9,6 @@ import org.jspecify.annotations.Nullable;
  * @param modRevision the store revision of that write; 0 if there was none, {@link #UNKNOWN} if the response lacked it
  */
 public record RegisterResponse(@Nullable String value, long modRevision) {
-    /** The answer did not name a revision. */
+    /** The response contained no revision. */
     public static final long UNKNOWN = -1;
 }

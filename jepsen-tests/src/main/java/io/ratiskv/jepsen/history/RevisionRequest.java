@@ -21,10 +21,10 @@ public sealed interface RevisionRequest {
     /**
      * Reads a key.
      *
-     * @param key that is read
-     * @param minRevision the answer must be at this store revision or a later one; 0 = not asked for
-     * @param maxAge everything acknowledged longer ago than this when the read is invoked must be in the answer, zero = a
-     *     linearizable read; null = any age
+     * @param key the key
+     * @param minRevision the minimum store revision of the response; 0 for none
+     * @param maxAge the response must reflect everything acknowledged more than this long before the invocation; zero
+     *     for a linearizable read, null for any age
      */
     record Read(String key, long minRevision, @Nullable Duration maxAge) implements RevisionRequest {}
 }

@@ -57,13 +57,13 @@ public sealed interface WatchRequest {
         }
     }
 
-    /** What became of a write that ended unknown. */
+    /** Resolves a write of unknown outcome. */
     record Resolve(long number) implements WatchRequest {}
 
     /**
-     * A watcher begins, or goes on after it had closed.
+     * Opens a watch, or reopens it after it was closed.
      *
-     * @param resumed it continues where it was: {@code spec} begins right after what it had received
+     * @param resumed whether {@code spec} starts directly after the last revision that the watcher received
      */
     record Open(WatchSpec spec, boolean resumed) implements WatchRequest {}
 

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 /** A response in a watch history. */
 public sealed interface WatchResult {
     /**
-     * A write happened.
+     * A write took effect.
      *
-     * @param deleted keys that its deletions met; null: not in the answer
+     * @param deleted the keys that it deleted; null if the response did not contain them
      */
     record Written(long revision, @Nullable List<String> deleted) implements WatchResult {}
 

@@ -23,7 +23,7 @@ public record WatchSpec(
         boolean deletes,
         boolean coalesced,
         boolean resets) {
-    /** Where a watch begins. */
+    /** Where a watch starts. */
     public enum Start {
         /** After everything that was acknowledged when it was asked for. */
         NOW,
@@ -63,7 +63,7 @@ public record WatchSpec(
         return new WatchSpec(from, to, start, startRevision, previous, false, true, coalesced, resets);
     }
 
-    /** The same, content with the newest state when behind. */
+    /** Returns a copy that accepts only the newest state when it lags. */
     public WatchSpec coalescing() {
         return new WatchSpec(from, to, start, startRevision, previous, puts, deletes, true, resets);
     }

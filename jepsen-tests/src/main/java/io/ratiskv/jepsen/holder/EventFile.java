@@ -22,9 +22,9 @@ public final class EventFile implements AutoCloseable {
     /**
      * One line.
      *
-     * @param call number of the call
-     * @param begin whether it begins, else it ends
-     * @param nanos when
+     * @param call the number of the call
+     * @param begin true for an invocation, false for a completion
+     * @param nanos the time
      * @param words the fields
      */
     public record Line(long call, boolean begin, long nanos, List<String> words) {}
@@ -37,7 +37,7 @@ public final class EventFile implements AutoCloseable {
         }
     }
 
-    /** A call begins; returns its number. */
+    /** Records an invocation and returns the call's number. */
     public long begin(String... words) {
         long call = calls.incrementAndGet();
         write(call, "+", words);
@@ -48,7 +48,7 @@ public final class EventFile implements AutoCloseable {
         write(call, "-", words);
     }
 
-    // The time is taken outside the lock: of a begin before, of an end after everything that it is about.
+    // The time is taken outside the lock: before the action for an invocation, and after it for a completion.
     private void write(long call, String what, String... words) {
         String line = call + " " + what + " " + System.nanoTime() + " " + String.join(" ", words) + "\n";
         synchronized (this) {
@@ -61,7 +61,7 @@ public final class EventFile implements AutoCloseable {
         }
     }
 
-    /** What was written so far; the last line may be under way and is left out then. */
+    /** Reads the lines written so far, except an incomplete last line. */
     public static List<Line> read(Path file) {
         if (!Files.exists(file)) {
             return List.of();

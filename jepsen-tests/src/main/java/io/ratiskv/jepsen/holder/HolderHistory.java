@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Merges the calls of several lock holders and their observers into one history. */
 public final class HolderHistory {
-    /** Processes of a history that one holder process has for its threads. */
+    /** The number of history process IDs reserved for the threads of one holder. */
     private static final int THREADS_MAX = 1_000;
 
     private static final int WATCH = 1_000_000;
@@ -36,7 +36,7 @@ public final class HolderHistory {
         }
     }
 
-    /** Something at a time, that gets its place. */
+    /** A timed event that is yet to be given its position. */
     private record Event(long nanos, java.util.function.IntConsumer placed) {}
 
     private HolderHistory() {}

@@ -78,12 +78,12 @@ public final class HolderProcess implements AutoCloseable {
         return new HolderProcess(process, events);
     }
 
-    /** Stands still. */
+    /** Sends SIGSTOP. */
     public void pause() {
         process.pause();
     }
 
-    /** Goes on. */
+    /** Sends SIGCONT. */
     public void resume() {
         process.resume();
     }
@@ -97,7 +97,7 @@ public final class HolderProcess implements AutoCloseable {
         return EventFile.read(events);
     }
 
-    /** Lets it end what is under way; kills it if that takes too long. */
+    /** Lets it complete the calls in flight, and kills it if that takes too long. */
     public void stop() {
         if (process.isAlive()) {
             process.terminate();

@@ -134,7 +134,7 @@ public final class LockHolder implements Runnable {
                 TimeUnit.MILLISECONDS.sleep(random.nextInt(REST_MAX_MILLIS));
             }
         } finally {
-            // As of before the release began: until then nobody else may have been given the lock.
+            // Read before the release starts. Until then, no other client may have acquired the lock.
             boolean held = lock.isHeld();
             long release = events.begin(holder, "release", lockName, Long.toString(mine), Boolean.toString(held));
             try {

@@ -58,7 +58,7 @@ public final class QueueHolder {
                         }
                     }
                 } catch (KvException e) {
-                    // Nobody answers at present.
+                    // No member is responding at present.
                     TimeUnit.MILLISECONDS.sleep(WORK_MAX_MILLIS);
                 }
             }

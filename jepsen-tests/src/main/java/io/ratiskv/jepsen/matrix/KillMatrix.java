@@ -22,10 +22,10 @@ import java.util.function.Consumer;
  * <p>Not thread-safe.
  */
 public final class KillMatrix {
-    /** At work in one run after the other, each with the next seed: the budget of one mutant is their sum, a minute. */
+    /** The durations of a mutant's successive runs, each with the next seed. Their sum, one minute, is its budget. */
     static final List<Duration> RUNS = List.of(Duration.ofSeconds(10), Duration.ofSeconds(20), Duration.ofSeconds(30));
 
-    /** At work without sabotage, each plan and seed. */
+    /** The duration of each run without sabotage. */
     static final Duration CLEAN = Duration.ofSeconds(20);
 
     private final long firstSeed;
@@ -33,8 +33,8 @@ public final class KillMatrix {
     private final Consumer<Trial> report;
 
     /**
-     * @param runs how long each try to catch a mutant is at work, at least one
-     * @param report called for each trial as soon as it is over
+     * @param runs the duration of each attempt to catch a mutant; not empty
+     * @param report called as soon as each trial completes
      */
     KillMatrix(long firstSeed, List<Duration> runs, Consumer<Trial> report) {
         this.firstSeed = firstSeed;
@@ -60,7 +60,7 @@ public final class KillMatrix {
         return broken.stream().allMatch(Trial::isAsExpected) && clean.stream().allMatch(Trial::isAsExpected);
     }
 
-    /** Breaks this mechanism, run after run until a checker objects. */
+    /** Runs this mutant repeatedly until a checker reports a violation. */
     Trial kill(Mutant mutant) {
         double seconds = 0;
         Trial last = null;
@@ -77,7 +77,7 @@ public final class KillMatrix {
         return trial;
     }
 
-    /** Breaks nothing. Plans that differ only in the sabotage are run once for each seed. */
+    /** Runs the plans without sabotage. Plans that differ only in the sabotage run once for each seed. */
     List<Trial> clean(List<Mutant> mutants, int seeds) {
         List<Trial> trials = new ArrayList<>();
         Set<RunPlan> done = new LinkedHashSet<>();

@@ -15,7 +15,7 @@ final class MatrixTable {
         this.out = out;
     }
 
-    /** One line, at once. */
+    /** Prints one line immediately. */
     void line(Trial trial) {
         String verdict = trial.sabotaged()
                 ? trial.isAsExpected() ? "caught by " + String.join(", ", trial.caught()) : "SURVIVED"

@@ -55,7 +55,7 @@ record Mutant(
         return new Mutant(name, breaks, workloads, List.of(kinds), true, interval, members, settings, checkers);
     }
 
-    /** In a cluster of so many. */
+    /** Sets the cluster size. */
     Mutant amongst(int count) {
         return new Mutant(name, breaks, workloads, faults, hosts, interval, count, settings, checkers);
     }
@@ -66,14 +66,17 @@ record Mutant(
         return new Mutant(name, breaks, workloads, faults, hosts, interval, members, more, checkers);
     }
 
-    /** The checkers that must object; a run that is red for another reason alone has not caught this mutant. */
+    /**
+     * Sets the checkers that must report a violation. A run that fails only for another reason has not caught this
+     * mutant.
+     */
     Mutant seenBy(String... names) {
         return new Mutant(name, breaks, workloads, faults, hosts, interval, members, settings, List.of(names));
     }
 
     /**
-     * Whether an objection of this checker means that the mutant was noticed; unless named, any that looks at calls or
-     * at the state.
+     * Returns whether a violation from this checker counts as catching the mutant. By default, any checker of calls or
+     * of the state does.
      */
     boolean isExpected(String name) {
         return checkers.isEmpty() ? !name.startsWith("run/") || OF_THE_STATE.contains(name) : checkers.contains(name);

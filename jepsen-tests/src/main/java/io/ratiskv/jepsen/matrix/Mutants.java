@@ -21,8 +21,8 @@ final class Mutants {
                 Mutant.of("minority-barrier", "a leader counts itself as a majority", "register")
                         .under("pause-leader"),
                 Mutant.of("read-not-awaited", "a read does not wait until its read index is applied", "register")
-                        // A member that has lost an entry gets it again after 200 ms; the question who leads has a
-                        // connection of its own.
+                        // A member that lost an entry receives it again after 200 ms, while leader confirmation uses a
+                        // separate connection.
                         .onHosts("net-loss"),
                 // Other reads.
                 Mutant.of("torn-range", "each page of a range is read at another revision", "bank"),
@@ -30,7 +30,7 @@ final class Mutants {
                 Mutant.of("any-min-revision", "a read does not wait for its minimum revision", "session"),
                 Mutant.of("unproved-age", "a bounded-staleness read trusts a stopped clock", "staleness")
                         .under("pause-one"),
-                // Writes and their answers.
+                // Writes and their responses.
                 Mutant.of("no-sessions", "a write is applied as often as it arrives", "counter")
                         .under("proxy-lossy"),
                 Mutant.of("later-answer", "a retry gets the response of a later write", "counter", "set")
@@ -69,8 +69,8 @@ final class Mutants {
                         .under("clock-hour"),
                 Mutant.of("fence-unchecked", "a stale fencing token is accepted", "lock"),
                 Mutant.of("fence-not-persisted", "the newest fencing token is lost at a restart", "lock")
-                        // A member that was killed replays its log, and so learns of the fence again: one that was
-                        // stopped does not.
+                        // A killed member replays its log and so recovers the fencing token; one that shut down cleanly
+                        // does not.
                         .under("rolling-restart"),
                 // Queues.
                 Mutant.of("queue-token-unchecked", "an outdated delivery may commit", "queue")

@@ -39,7 +39,10 @@ record Trial(
         skipped = List.copyOf(skipped);
     }
 
-    /** Sabotaged: an expected checker noticed. Clean: it ran, and no checker objected. */
+    /**
+     * Returns whether an expected checker caught the mutant or, without sabotage, whether the run completed without a
+     * violation.
+     */
     boolean isAsExpected() {
         return sabotaged ? !caught.isEmpty() : calls > 0 && caught.isEmpty() && others.isEmpty();
     }

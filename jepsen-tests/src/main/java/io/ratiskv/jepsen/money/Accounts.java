@@ -29,7 +29,7 @@ final class Accounts {
             statement.execute("CREATE SCHEMA " + schema);
             connection.setSchema(schema);
             statement.execute("CREATE TABLE account (id int PRIMARY KEY, balance bigint NOT NULL)");
-            // No key: what takes effect twice is to be seen.
+            // No primary key, so that a duplicate effect is visible.
             statement.execute(
                     "CREATE TABLE movement (transfer text NOT NULL, step text NOT NULL, amount bigint NOT NULL)");
             statement.execute("INSERT INTO account SELECT id, " + BALANCE + " FROM generate_series(0, " + (COUNT - 1)
@@ -37,7 +37,7 @@ final class Accounts {
         }
     }
 
-    /** Changes the account that this transfer is about. What is undone may leave it in debt: its owner has spent the money since. */
+    /** Changes the account of this transfer. An undo may overdraw it, because its owner may have spent the money. */
     static void move(Connection connection, String transfer, String step, long amount) throws SQLException {
         int account = Math.floorMod(transfer.hashCode(), COUNT);
         try (PreparedStatement update = connection.prepareStatement(

@@ -96,7 +96,7 @@ public final class MoneyChecks {
                 case TWO_PHASE ->
                     !places.isEmpty() && places.size() < transfer.gains().size();
                 case TCC -> steps.contains(Movement.CONFIRM) && steps.contains(Movement.CANCEL);
-                // Its steps are taken back one by one: reports-true looks at what is left.
+                // A saga's steps are undone one at a time; reports-true checks the final state.
                 case SAGA -> false;
             };
             checked += transfer.protocol() == Protocol.SAGA ? 0 : 1;

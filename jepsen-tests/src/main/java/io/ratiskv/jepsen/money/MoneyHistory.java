@@ -28,7 +28,7 @@ public record MoneyHistory(
         damaged = List.copyOf(damaged);
     }
 
-    /** What there is now and was not at the begin; negative: what is missing. */
+    /** Returns the money created during the run, which is negative if money was lost. */
     public long surplus() {
         return balances.values().stream().mapToLong(Long::longValue).sum() - total;
     }

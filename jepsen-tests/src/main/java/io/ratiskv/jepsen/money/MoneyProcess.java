@@ -52,12 +52,12 @@ final class MoneyProcess implements AutoCloseable {
         start(steps.get(random.nextInt(steps.size())), 1 + random.nextInt(COUNT_MAX), settings.tellers());
     }
 
-    /** Starts it; it stands still there, once it is busy, until it is resumed. */
+    /** Starts it so that, once it is busy, it pauses at this step until it is resumed. */
     void startToStop(String at) {
         start(NamedStep.STOPS + at, STOP_COUNT, settings.tellers());
     }
 
-    /** Kills it, and starts it to finish what others have begun, not to make transfers. */
+    /** Kills it and restarts it only to recover unfinished work, without new transfers. */
     void restartToFinish() {
         process.kill();
         start("none", 0, 0);
@@ -91,7 +91,7 @@ final class MoneyProcess implements AutoCloseable {
                 MoneyService.class.getName(), flags, List.of(now.toArguments()), ServerCommand.ownClassPath()));
     }
 
-    /** Whether it works: on a busy machine a JVM takes its time to start. */
+    /** Returns whether it has started, which takes a while on a busy machine. */
     boolean isReady() {
         return Files.exists(events.get(events.size() - 1));
     }

@@ -40,19 +40,19 @@ import java.util.stream.Collectors;
  * databases switch over to their replicas. The services then get time to finish, and {@link MoneyChecks} examines the result.
  */
 public final class MoneyRun implements AutoCloseable {
-    /** After the last fault, and with everybody up, nothing may stay prepared for longer. */
+    /** The maximum time for which a branch may stay prepared after the last fault, once all processes are up. */
     public static final Duration FINISH_MAX = Duration.ofSeconds(60);
 
-    /** A saga may wait so long for its next attempt, and for its runner's lease. */
+    /** The time that a saga may wait for its next attempt and for its runner's lease to expire. */
     private static final Duration SAGAS_FINISH_MAX = Duration.ofMinutes(2);
 
-    /** Longer than a process's lease, a transaction, and the time between two looks of a keeper together. */
+    /** Longer than a process's lease, a transaction and the interval of branch recovery together. */
     private static final Duration STOPPED = Duration.ofSeconds(24);
 
-    /** Of each protocol. */
+    /** The minimum number of completed transfers for each protocol. */
     private static final int DONE_MIN = 10;
 
-    /** So many times as long as planned, at most. */
+    /** The maximum factor by which a run may exceed its planned duration. */
     private static final int LONGER_MAX = 4;
 
     /** Each check reads all event files. */
@@ -83,11 +83,12 @@ public final class MoneyRun implements AutoCloseable {
     }
 
     /**
-     * What to do.
+     * The parameters of a run.
      *
-     * @param lasting how long transfers are made, and faults happen
-     * @param interval from one fault to the next
-     * @param pauses whether the root is also stopped, once, between the last vote and its decision, for longer than its lease
+     * @param lasting how long transfers and faults continue
+     * @param interval the time between two faults
+     * @param pauses whether the root is also paused once, between the last vote and its decision, for longer than its
+     *     lease
      */
     public record Plan(
             Databases databases,
@@ -99,11 +100,11 @@ public final class MoneyRun implements AutoCloseable {
             Sabotage sabotage) {}
 
     /**
-     * What has come of it.
+     * The result of a run.
      *
-     * @param deaths of services, by step
-     * @param unreachedSteps named steps that a service never reached, so that it could not halt there
-     * @param finished how long everybody was up again until nothing was prepared any more
+     * @param deaths how often services halted at each step
+     * @param unreachedSteps the named steps that a service never reached, so that it could not halt there
+     * @param finished the time from the last restart until no branch was prepared
      */
     public record Outcome(
             MoneyHistory history,
@@ -223,7 +224,7 @@ public final class MoneyRun implements AutoCloseable {
                         : Optional.empty());
     }
 
-    /** On a busy machine less happens in the same time: then it takes longer. */
+    /** A busy machine completes fewer transfers in the same time, so the run is extended. */
     private boolean isEnough(long lastedNanos) {
         long wanted = plan.lasting().toNanos();
         if (lastedNanos < wanted || lastedNanos > wanted * LONGER_MAX) {
@@ -265,8 +266,8 @@ public final class MoneyRun implements AutoCloseable {
     }
 
     /**
-     * Decisions of dead processes are kept for a day: here it is over. Those to commit stay, since a request of the stopped process may
-     * still be without an answer.
+     * Deletes the decisions of dead processes, which would otherwise be kept for a day. Commit decisions remain,
+     * because a request of the paused process may still be in flight.
      */
     private void forgetDecisions() {
         try (Transactions transactions = Transactions.of(store, MoneyService.GROUP)) {

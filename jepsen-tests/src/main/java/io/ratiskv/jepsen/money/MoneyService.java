@@ -18,7 +18,7 @@ import javax.sql.DataSource;
  * <p>The arguments are the components of {@link Settings}, in order. Runs until it is killed.
  */
 public final class MoneyService {
-    /** Sessions of a database; more than threads that use them, as keepers need one, too. */
+    /** The pool size. It exceeds the number of worker threads, because branch recovery also needs a connection. */
     private static final int CONNECTIONS = 20;
 
     private static final long CONNECT_TIMEOUT_MILLIS = 4_000;

@@ -23,10 +23,10 @@ final class NamedStep {
 
     static final String STOPS = "stop-";
 
-    /** What a process exits with that has halted itself. */
+    /** The exit code of a process that has halted itself. */
     static final int EXIT_CODE = 77;
 
-    /** Steps of the service that begins transfers. */
+    /** The steps of the service that starts transfers. */
     static final List<String> OF_ROOT = List.of(
             "before-prepare",
             "after-prepare",

@@ -34,7 +34,7 @@ final class Participant {
     private static final int FAILED = 500;
     private static final int THREADS = 16;
 
-    /** One in so many payments runs as code that was written for auto-commit. */
+    /** One payment in this many runs as code that was written for auto-commit. */
     private static final int WITHOUT_COMMIT_EVERY = 10;
 
     private final Transactions transactions;
@@ -110,7 +110,7 @@ final class Participant {
         try (Connection connection = database.getConnection()) {
             connection.setAutoCommit(false);
             try {
-                // What an account loses is set aside at once; what it gains can be spent when all is sure.
+                // A debit is reserved immediately; a credit becomes available only when the transfer is confirmed.
                 switch (step) {
                     case TRY -> once(connection, key, transfer, step, Math.min(gain, 0));
                     case Movement.CONFIRM ->

@@ -18,7 +18,7 @@ public enum Sabotage {
 
     private final String breaks;
 
-    @SuppressWarnings("ImmutableEnumChecker") // Set.of makes it.
+    @SuppressWarnings("ImmutableEnumChecker") // Created by Set.of, and so immutable.
     private final Set<String> noticedBy;
 
     Sabotage(String breaks, String... noticedBy) {
@@ -26,17 +26,19 @@ public enum Sabotage {
         this.noticedBy = Set.of(noticedBy);
     }
 
-    /** What is broken, for people. */
+    /** Describes the defect. */
     public String breaks() {
         return breaks;
     }
 
-    /** Checkers of which one must object. Another one's objection has another cause. */
+    /**
+     * Returns the checkers of which one must report a violation. A violation from another checker has another cause.
+     */
     public Set<String> noticedBy() {
         return noticedBy;
     }
 
-    /** Whether this process is to do without it. */
+    /** Returns whether this mechanism is disabled in this process. */
     boolean here() {
         return System.getProperty(PROPERTY, "").equals(name());
     }

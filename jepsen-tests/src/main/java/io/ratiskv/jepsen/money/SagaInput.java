@@ -12,7 +12,7 @@ public record SagaInput(String transfer, Kind kind, Response response) {
         COMPENSATE
     }
 
-    /** What the caller was told. */
+    /** The response that the caller received. */
     public enum Response {
         ACCEPTED,
         REJECTED,

@@ -57,10 +57,10 @@ final class Teller {
     /** An input is delayed by up to 2^n ms, with a random n up to this, so that it can meet any step on a fast or a slow machine. */
     private static final int INPUT_DELAY_EXPONENT_MAX = 11;
 
-    /** One in so many sagas is sent a compensate command. */
+    /** One saga in this many is sent a compensate command. */
     private static final int COMPENSATED_EVERY = 3;
 
-    /** One in so many sagas is refused after it has moved the money. */
+    /** One saga in this many is refused after it has moved the money. */
     private static final int REFUSED_EVERY = 5;
 
     private final Transactions transactions;
@@ -110,7 +110,7 @@ final class Teller {
                 .build();
     }
 
-    /** This process takes turns of all sagas. */
+    /** Makes this process run sagas. */
     void runSagas() {
         sagas.run(tcc);
         sagas.run(saga);

@@ -12,20 +12,20 @@ import java.util.Map;
  * @param amount the amount that leaves database {@code a}; negative for the opposite direction
  */
 public record Transfer(String id, Protocol protocol, long amount, Report report) {
-    /** How the parts are kept together. */
+    /** The protocol that keeps the parts of a transfer consistent. */
     public enum Protocol {
         TWO_PHASE,
         TCC,
         SAGA
     }
 
-    /** What the caller was answered. */
+    /** The reported outcome. */
     public enum Report {
         DONE,
         NOT_DONE,
-        /** Done, but somebody has undone a part by hand. Nobody has. */
+        /** Committed, but a branch was reported as rolled back manually. That never happens in these runs. */
         DAMAGED,
-        /** No answer came, or one that says that nobody knows. */
+        /** There was no response, or the response reported an unknown outcome. */
         UNKNOWN
     }
 

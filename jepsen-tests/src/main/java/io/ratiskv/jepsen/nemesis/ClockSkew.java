@@ -56,7 +56,7 @@ final class ClockSkew implements Nemesis {
         });
     }
 
-    /** Of a clock that drifts, at most. */
+    /** The maximum speed of a drifting clock. */
     static final double RATE_MAX = 2;
 
     /** Both clocks run at half to double speed. */

@@ -14,7 +14,7 @@ import java.util.Map;
 final class Cuts {
     private final Map<Cut, Integer> users = new HashMap<>();
 
-    /** What does not reach one host from another. */
+    /** A host that receives no packets from another. */
     record Cut(Host deaf, Host from) {}
 
     void cut(Cut cut) {
@@ -23,7 +23,7 @@ final class Cuts {
         }
     }
 
-    /** Gives it up; returns how many packets it has dropped since it was made. */
+    /** Releases the cut and returns the number of packets that it has dropped. */
     long mend(Cut cut) {
         long dropped = cut.deaf.droppedFrom(cut.from.address());
         int left = users.merge(cut, -1, Integer::sum);
@@ -34,7 +34,7 @@ final class Cuts {
         return dropped;
     }
 
-    /** Whatever was cut. */
+    /** Removes all cuts. */
     void mendAll(Hosts hosts) {
         users.clear();
         hosts.all().forEach(Host::open);

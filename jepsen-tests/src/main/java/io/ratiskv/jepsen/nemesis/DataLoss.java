@@ -66,7 +66,7 @@ final class DataLoss implements Nemesis {
         });
     }
 
-    /** One bit of a file of the log, a snapshot or the live store is the other one. */
+    /** Flips one bit in a file of the log, a snapshot or the live store. */
     static DataLoss bitFlip(LocalCluster cluster) {
         return new DataLoss("bit-flip", cluster, Victims.ONE, (member, random) -> {
             List<Path> files = new ArrayList<>(FileDamage.find(member.dataDirectory(), "log_.*|.*\\.sst|MANIFEST.*"));
@@ -101,7 +101,7 @@ final class DataLoss implements Nemesis {
     @Override
     public String begin(Random random) {
         seen = "";
-        // Whatever was wrong before must be over: the others have to know all that the victim does.
+        // Earlier faults must be over, so that the others have everything that the victim has.
         Processes.reviveAll(cluster, SETTLE_TIMEOUT);
         Member chosen = victims.choose(cluster, random).get(0);
         victim = chosen;
@@ -133,7 +133,7 @@ final class DataLoss implements Nemesis {
         Poll.until(back.id() + " to catch up", SETTLE_TIMEOUT, () -> Processes.agreed(cluster.members()));
     }
 
-    /** Whether it serves rather than ends. */
+    /** Returns true if the member serves, and false if it exits. */
     private boolean comesBack(Member back) {
         return Poll.until(back.id() + " to serve or to refuse", SETTLE_TIMEOUT, () -> {
             if (!back.process().isAlive()) {

@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
  * is restarted once the disk works again. Evidence: the operations that the disk delayed or rejected.
  */
 final class FailingDisk implements Nemesis {
-    /** From the first error until the member is gone: it logs why before it ends itself. */
+    /** The time from the first error until the member has logged it and exited. */
     private static final Duration ENDS_ITSELF_WITHIN = Duration.ofSeconds(3);
 
     private final String name;
@@ -94,7 +94,7 @@ final class FailingDisk implements Nemesis {
         return needsDisks(cluster);
     }
 
-    /** The reason if the members' disks cannot fail. */
+    /** Returns the reason why disk faults are unavailable, or empty. */
     static Optional<String> needsDisks(LocalCluster cluster) {
         if (cluster.members().stream().allMatch(member -> member.disk().isPresent())) {
             return Optional.empty();
@@ -125,7 +125,7 @@ final class FailingDisk implements Nemesis {
             seen = count.applyAsLong(disk) - countAtBegin;
             disk.heal();
             failing.remove(member);
-            // One that is just about to end itself would stay away for the rest of the run.
+            // A member that is about to exit would otherwise stay down for the rest of the run.
             if (endsMembers && seen > 0) {
                 member.process().awaitExit(ENDS_ITSELF_WITHIN);
             }

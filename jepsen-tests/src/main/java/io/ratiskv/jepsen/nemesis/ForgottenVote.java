@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForgottenVote implements Nemesis {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    /** Longer than several elections take, and longer than one takes on a machine that does much else. */
+    /** Longer than several elections, and than one election on a busy machine. */
     private static final Duration WATCHED = Duration.ofSeconds(10);
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -61,7 +61,8 @@ final class ForgottenVote implements Nemesis {
         int which = random.nextInt(followers.size());
         Member behind = followers.get(which);
         Member wiped = followers.get(1 - which);
-        // Killed, not paused: what the leader sent to a paused one waits in its kernel, and is read when it wakes.
+        // Kill it instead of pausing it: a paused member would read the leader's messages from its socket when it
+        // resumes.
         behind.kill();
         try (KvClient client = operator()) {
             String written = "round " + round++;
@@ -73,7 +74,7 @@ final class ForgottenVote implements Nemesis {
         wiped.killAndWipe();
         wiped.start();
         behind.start();
-        // A process takes seconds to start: the fault is there only from then on.
+        // A process takes seconds to start, and the fault is effective only from then on.
         Poll.until(wiped.id() + " to respond", TIMEOUT, wiped::status);
         Poll.until(behind.id() + " to respond", TIMEOUT, behind::status);
         requireNoLeader(leads);

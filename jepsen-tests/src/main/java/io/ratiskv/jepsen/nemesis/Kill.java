@@ -56,7 +56,7 @@ final class Kill implements Nemesis {
         evidence.clear();
         List<Member> chosen = victims.choose(cluster, random);
         chosen.forEach(member -> killed.put(member, member.process().pid().orElse(-1)));
-        // At once: one after the other would leave time to elect another leader.
+        // Kill them in parallel; one at a time would leave time to elect another leader.
         chosen.parallelStream().forEach(Member::kill);
         return "kill -9 " + Processes.names(chosen);
     }

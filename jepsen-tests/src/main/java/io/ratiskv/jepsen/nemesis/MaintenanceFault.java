@@ -29,7 +29,7 @@ final class MaintenanceFault implements Nemesis {
     private @Nullable Random again;
     private String seen = "";
 
-    /** Does it to one member; returns what it answered. */
+    /** Runs the task on one member and returns its response. */
     @FunctionalInterface
     private interface Task {
         String run(Member member, Random random) throws IOException;
@@ -49,8 +49,8 @@ final class MaintenanceFault implements Nemesis {
     }
 
     /**
-     * Old versions are forgotten, up to a revision in the younger half of what is kept, through one member after the other until
-     * one does it: those that do not lead refuse.
+     * Compacts to a revision in the newer half of the retained history. Tries each member in turn, because only the
+     * leader accepts the request.
      */
     static MaintenanceFault compact(LocalCluster cluster) {
         return new MaintenanceFault("compact", cluster, MaintenanceFault::compact, true);
@@ -106,7 +106,7 @@ final class MaintenanceFault implements Nemesis {
                 answers.add(member.id() + " " + task.run(member, random));
                 seen = "answered";
             } catch (WireException e) {
-                // Other faults are at work: a member may well refuse. Only an answer is evidence.
+                // Other faults may make a member reject the request. Only a successful response is evidence.
                 answers.add(member.id() + " refused: " + e.getMessage());
             } catch (IOException e) {
                 answers.add(member.id() + " did not respond: " + e.getMessage());

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class MemberChanges implements Nemesis {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** Entries that a member may still lack when it begins to count. */
+    /** The number of entries that a member may still lack when it becomes a voter. */
     private static final long GAP = 100;
 
-    /** Whoever was deposed and still calls itself leader finds out within an election timeout. */
+    /** A deposed leader learns of it within an election timeout. */
     private static final long DEPOSED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -43,7 +43,7 @@ final class MemberChanges implements Nemesis {
     private @Nullable Member gone;
     private String seen = "";
 
-    /** Begins one of the kinds. */
+    /** Starts one kind of change. */
     @FunctionalInterface
     private interface Change {
         String begin(MemberChanges self, KvClient operator, Random random);
@@ -55,7 +55,7 @@ final class MemberChanges implements Nemesis {
         this.change = change;
     }
 
-    /** Another member leads, because it was asked for. */
+    /** Transfers leadership to another member. */
     static MemberChanges moveLeader(LocalCluster cluster) {
         return new MemberChanges("move-leader", cluster, MemberChanges::move);
     }
@@ -141,7 +141,10 @@ final class MemberChanges implements Nemesis {
         });
     }
 
-    /** A refusal names what is in the way; here it is always what passes: a process that starts, an election. */
+    /**
+     * Retries a rejected change. In these runs every cause of a rejection is temporary, such as a starting process or
+     * an election.
+     */
     private static void insist(String what, Runnable change) {
         Poll.until(what, TIMEOUT, () -> {
             try {
@@ -154,8 +157,8 @@ final class MemberChanges implements Nemesis {
     }
 
     /**
-     * From the first report that it is being filled until the second, so that there is time to report it too early as
-     * done.
+     * Pauses the member from the first progress report until the second, which leaves time for a premature report of
+     * completion.
      */
     private static void pauseOnce(Member back, MembershipProgress step, AtomicBoolean wasPaused) {
         if (step.done()) {
@@ -168,7 +171,7 @@ final class MemberChanges implements Nemesis {
         }
     }
 
-    /** "Done" means that it is in the configuration of whoever leads. */
+    /** A completed change means that the member is in the leader's configuration. */
     private void requireIn(Member added) {
         long until = System.nanoTime() + DEPOSED_NANOS;
         StatusResponse leads = ofLeader();
@@ -189,7 +192,7 @@ final class MemberChanges implements Nemesis {
                 () -> cluster.leader().flatMap(Member::status));
     }
 
-    /** One counts only when it has what was committed before, or nearly so. */
+    /** A member may become a voter only when it has nearly all previously committed entries. */
     private static void requireFilled(Member added, long committed) {
         long end = Poll.until(added.id() + " to report where its log ends", TIMEOUT, () -> {
             OptionalLong logEnd = added.logEnd();

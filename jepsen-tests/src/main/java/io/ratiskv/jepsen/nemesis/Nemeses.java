@@ -150,8 +150,9 @@ public final class Nemeses {
     }
 
     /**
-     * What {@code --faults=} means: names and groups, comma-separated, one with a minus before it is left out again, as in
-     * {@code network,process,-kill-all}; {@code none} or nothing: no faults. Includes kinds that are not available.
+     * Selects faults as {@code --faults=} does: from comma-separated names and groups, where a leading minus removes
+     * one, as in {@code network,process,-kill-all}. {@code none} or an empty string selects no faults. The result
+     * includes unavailable kinds.
      *
      * @throws IllegalArgumentException if a name is unknown
      */
@@ -159,13 +160,13 @@ public final class Nemeses {
         return names(faults).stream().map(this::named).toList();
     }
 
-    /** How fast the clock of a member may run under these faults, at most; 1: as it should. */
+    /** Returns the maximum speed of a member's clock under these faults; 1 is normal. */
     public static double clockRateMax(List<String> faults) {
         return names(String.join(",", faults)).contains("clock-drift") ? ClockSkew.RATE_MAX : 1;
     }
 
     /**
-     * Names of what {@link #select} means by this, whatever the cluster.
+     * Returns the names that {@link #select} would choose, independent of any cluster.
      *
      * @throws IllegalArgumentException if a name is unknown
      */

@@ -13,29 +13,31 @@ public interface Nemesis {
     /** A short name with dashes, as in {@code kill-leader}: for {@code --faults=}, tables and the timeline. */
     String name();
 
-    /** The reason why it cannot be done on this machine or with this cluster; empty: it can. */
+    /** Returns the reason why this fault is unavailable on this machine or cluster, or empty. */
     Optional<String> unavailable();
 
     /**
-     * Begins the fault.
+     * Starts the fault.
      *
-     * @param random seeded; the only source of choices
-     * @return what was done, for people, to whom
+     * @param random the only source of random choices
+     * @return a description of the action and the affected members
      */
     String begin(Random random);
 
-    /** Ends the fault and repairs what it left, so that the cluster can become whole; does nothing if none is begun. */
+    /**
+     * Ends the fault and repairs its effects, so that the cluster can recover. Does nothing if the fault is not active.
+     */
     void end();
 
     /**
-     * What shows that the fault begun last was really there ("412 packets dropped"), asked once it was ended; empty: nothing
-     * shows it, so it may as well not have been.
+     * Returns evidence that the last fault had an effect, such as "412 packets dropped", or empty if there is none.
+     * Called after {@link #end}.
      */
     Optional<String> evidence();
 
     /**
-     * Whether the cluster must suffer from nothing else meanwhile. So it is with faults that make a member forget what it
-     * has acknowledged: Raft promises nothing if a second member is behind or cannot be reached then.
+     * Returns whether no other fault may be active at the same time. This applies to faults that make a member lose
+     * acknowledged data, because Raft guarantees nothing if a second member lags or is unreachable then.
      */
     default boolean alone() {
         return false;

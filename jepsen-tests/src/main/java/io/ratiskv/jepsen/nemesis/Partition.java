@@ -21,7 +21,7 @@ final class Partition implements Nemesis {
     private final List<Cuts.Cut> made = new ArrayList<>();
     private long dropped;
 
-    /** Whose packets reach whom not, and its description. */
+    /** The cuts of a partition, and its description. */
     private record Drawn(String what, List<Cuts.Cut> cuts) {}
 
     @FunctionalInterface
@@ -58,7 +58,7 @@ final class Partition implements Nemesis {
     /** Packets from one member, or to one member, vanish; the other direction works. */
     static Partition oneWay(LocalCluster cluster, Cuts cuts) {
         return new Partition("partition-one-way", cluster, cuts, (c, random) -> {
-            // The leader more often than by chance: it is the one that notices.
+            // Choose the leader more often than by chance, because it is affected most.
             List<Member> victims = random.nextBoolean() ? Processes.leader(c, random) : shuffled(c, random);
             boolean deaf = random.nextBoolean();
             Drawn drawn = new Drawn("no member is up", new ArrayList<>());
@@ -74,7 +74,7 @@ final class Partition implements Nemesis {
         });
     }
 
-    /** Every member receives packets of a majority, but each of another one. */
+    /** Every member receives packets from a majority, but each from a different one. */
     static Partition ring(LocalCluster cluster, Cuts cuts) {
         return new Partition("partition-ring", cluster, cuts, (c, random) -> {
             List<Member> ring = shuffled(c, random);
@@ -122,7 +122,7 @@ final class Partition implements Nemesis {
                 .or(() -> cluster.members().size() < 2 ? Optional.of("needs two members") : Optional.empty());
     }
 
-    /** The reason if the cluster's members have no hosts of their own. */
+    /** Returns the reason why the members are not in network namespaces, or empty. */
     static Optional<String> needsHosts(LocalCluster cluster) {
         return cluster.hosts().isPresent()
                 ? Optional.empty()

@@ -56,7 +56,7 @@ final class Pause implements Nemesis {
     @Override
     public void end() {
         for (Member member : List.copyOf(paused)) {
-            // Another fault may have killed it meanwhile, and then it is that one's to start it.
+            // Another fault may have killed it meanwhile, and is then responsible for restarting it.
             if (member.process().isPaused()) {
                 if (member.process().isStopped()) {
                     evidence.add(member.id() + " was paused");

@@ -23,16 +23,16 @@ public final class Plan {
     private String last = "";
 
     /**
-     * A choice.
+     * One scheduled fault.
      *
      * @param nemesis its kind
-     * @param at when it shall begin, since the schedule began
-     * @param lasts how long
-     * @param seed of what it chooses itself
+     * @param at its start, measured from the start of the schedule
+     * @param lasts its duration
+     * @param seed the seed of its own choices
      */
     public record Step(String nemesis, Duration at, Duration lasts, long seed) {}
 
-    /** A plan from its begin. The order of the kinds does not matter; there must be one at least. */
+    /** Creates a plan for at least one kind. The order of the kinds does not matter. */
     public Plan(long seed, Collection<String> kinds, Pace pace) {
         if (kinds.isEmpty()) {
             throw new IllegalArgumentException("a schedule without faults");
@@ -42,7 +42,7 @@ public final class Plan {
         this.pace = pace;
     }
 
-    /** The next choice; begins later than the one before. */
+    /** Returns the next fault, which starts after the previous one. */
     public Step next() {
         at = at.plusNanos((long) (pace.interval().toNanos() * (0.5 + random.nextDouble())));
         long spread = pace.lastsMax().minus(pace.lastsMin()).toNanos();
@@ -54,7 +54,7 @@ public final class Plan {
         if (cards.isEmpty()) {
             cards.addAll(kinds);
             Collections.shuffle(cards, random);
-            // Not the same kind twice in a row over the seam of two rounds.
+            // Avoid the same kind twice in a row at the boundary between two rounds.
             if (cards.size() > 1 && cards.get(cards.size() - 1).equals(last)) {
                 Collections.swap(cards, 0, cards.size() - 1);
             }

@@ -23,7 +23,7 @@ final class PowerCut implements Nemesis {
     private static final int HANGS_MS_MIN = 100;
     private static final int HANGS_MS_MAX = 500;
 
-    /** Longer than a disk hangs: no sync that begins meanwhile ends before the kill. */
+    /** Longer than the disks stall, so that no sync that starts meanwhile completes before the kill. */
     private static final Duration HANGING = Duration.ofSeconds(10);
 
     private final LocalCluster cluster;
@@ -57,7 +57,7 @@ final class PowerCut implements Nemesis {
         before.keySet().forEach(disk -> disk.slowSyncs(HANGING));
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(hangsMs));
         chosen.parallelStream().forEach(Member::kill);
-        // As slow as another fault may have made it.
+        // Restore the delay that another fault may have set.
         before.forEach(DiskFault::slowSyncs);
         for (DiskFault disk : before.keySet()) {
             undone += disk.cutPower();

@@ -25,14 +25,14 @@ final class Processes {
         return cluster.members().stream().filter(Processes::isUp).toList();
     }
 
-    /** So many members that are up, or fewer if there are not as many. Draws as often whoever is up. */
+    /** Chooses up to this many members that are up. It consumes the same random numbers whichever members are up. */
     static List<Member> some(LocalCluster cluster, int count, Random random) {
         List<Member> shuffled = new ArrayList<>(cluster.members());
         Collections.shuffle(shuffled, random);
         return shuffled.stream().filter(Processes::isUp).limit(count).toList();
     }
 
-    /** The leader, or else somebody who is up. */
+    /** Chooses the leader, or any member that is up if there is none. */
     static List<Member> leader(LocalCluster cluster, Random random) {
         List<Member> otherwise = some(cluster, 1, random);
         Optional<Member> leader = cluster.leader();
@@ -49,13 +49,13 @@ final class Processes {
         }
     }
 
-    /** Everybody is brought back and serves: before changes that want the whole cluster. */
+    /** Restarts and resumes all members and waits until they serve. */
     static void reviveAll(LocalCluster cluster, Duration timeout) {
         cluster.members().forEach(Processes::revive);
         cluster.awaitServing(timeout);
     }
 
-    /** Why a fault that leaves a majority without one member cannot be; empty: it can. */
+    /** Returns the reason why the cluster has no majority without one member, or empty. */
     static Optional<String> unlessThree(LocalCluster cluster) {
         return cluster.members().size() < 3 ? Optional.of("needs three members") : Optional.empty();
     }
@@ -66,7 +66,10 @@ final class Processes {
                 : String.join(", ", members.stream().map(Member::id).toList());
     }
 
-    /** One leader and one term among them, and everybody has what the leader had committed when it was asked. */
+    /**
+     * Returns a value if these members agree on the leader and term, and each has applied everything that was committed
+     * when the check started.
+     */
     static Optional<Boolean> agreed(List<Member> members) {
         List<StatusResponse> before = statuses(members);
         List<StatusResponse> after = statuses(members);

@@ -48,7 +48,7 @@ final class ProxyFault implements Nemesis {
         this.counted = counted;
     }
 
-    /** Answers are lost and requests arrive twice. */
+    /** Responses are lost and requests arrive twice. */
     static ProxyFault lossy(LocalCluster cluster) {
         return new ProxyFault(
                 "proxy-lossy",
@@ -69,7 +69,7 @@ final class ProxyFault implements Nemesis {
                 "responses lost and requests duplicated");
     }
 
-    /** One member's clients are cut off and find nobody for a while. */
+    /** One member's clients are disconnected and cannot reconnect for a while. */
     static ProxyFault cut(LocalCluster cluster) {
         return new ProxyFault(
                 "proxy-cut",

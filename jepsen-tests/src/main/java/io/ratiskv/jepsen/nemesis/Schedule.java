@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Runs on its own thread. Only one thread may call its public methods.
  */
 public final class Schedule implements AutoCloseable {
-    /** Tries again at the end to see a kind that left no evidence; each lasts twice as long as the one before. */
+    /**
+     * How often a kind that left no evidence is retried at the end. Each retry lasts twice as long as the previous one.
+     */
     static final int TRIES_AT_THE_END = 4;
 
     private final Map<String, Nemesis> nemeses = new TreeMap<>();
@@ -41,7 +43,7 @@ public final class Schedule implements AutoCloseable {
     private final Condition changed = lock.newCondition();
     private final long beganNanos = System.nanoTime();
     private final Thread thread;
-    // How far the times of the plan have moved. Of our own thread.
+    // The accumulated delay of the plan. Used only by the schedule's thread.
     private long behindNanos;
     private boolean stopping;
     private boolean held;
@@ -72,7 +74,7 @@ public final class Schedule implements AutoCloseable {
         return schedule;
     }
 
-    /** While it is held no fault begins; those at work end in their time. */
+    /** Holds or releases the schedule. While it is held no fault starts, and active ones end on time. */
     public void hold(boolean now) {
         lock.lock();
         try {
@@ -122,7 +124,7 @@ public final class Schedule implements AutoCloseable {
                 }
             }
         } finally {
-            // Last begun, first ended: what stands on another fault goes before it.
+            // End them in reverse order, because a fault may depend on an earlier one.
             while (!running.isEmpty()) {
                 end(running.get(running.size() - 1));
             }
@@ -131,7 +133,10 @@ public final class Schedule implements AutoCloseable {
         }
     }
 
-    /** Alone, until it leaves evidence. A kind that does not work at all is a problem of its own, and enough to know. */
+    /**
+     * Retries a kind alone until it leaves evidence. Gives up after any fault has failed, which already makes the run
+     * inconclusive.
+     */
     private void tryAgain(String kind) {
         Duration lasts = pace.lastsMin();
         for (int i = 0; i < TRIES_AT_THE_END && timeline.unseen().contains(kind); i++) {
@@ -161,7 +166,7 @@ public final class Schedule implements AutoCloseable {
         Timeline.Entry entry = timeline.begin(nemesis.name(), "");
         behindNanos += System.nanoTime() - dueNanos(step);
         guarded("start of " + nemesis.name(), () -> entry.what(nemesis.begin(new Random(step.seed()))));
-        // Also one whose begin has failed: half of it may be there.
+        // Also if its start failed, because it may have been applied in part.
         running.add(new Running(nemesis, entry, System.nanoTime() + step.lasts().toNanos()));
     }
 
@@ -227,7 +232,7 @@ public final class Schedule implements AutoCloseable {
                 left = changed.awaitNanos(left);
             }
         } catch (InterruptedException e) {
-            // Nobody interrupts this thread; if somebody does, it is to end.
+            // This thread is never interrupted on purpose; treat an interrupt as a request to stop.
             stopping = true;
         } finally {
             lock.unlock();

@@ -27,7 +27,7 @@ final class SnapshotInstall implements Nemesis {
     private static final String DROPS_LOG = "--raft.log-preserved-entries=0";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** More than two of the least segments, 8 MiB each. */
+    /** More than two segments of the minimum size, 8 MiB. */
     private static final int VALUES = 70;
 
     private static final int VALUE_BYTES = 256 * 1024;
@@ -59,7 +59,7 @@ final class SnapshotInstall implements Nemesis {
                 : Optional.of("needs three members with " + DROPS_LOG);
     }
 
-    /** The others have to be whole meanwhile. */
+    /** The other members must stay healthy meanwhile. */
     @Override
     public boolean alone() {
         return true;
@@ -138,7 +138,8 @@ final class SnapshotInstall implements Nemesis {
     }
 
     /**
-     * By its files: the status only has snapshots that the member took itself. It took none meanwhile, and was away.
+     * Reads the files, because the status reports only snapshots that the member took itself, and it took none while it
+     * was unavailable.
      */
     private static long newestSnapshot(Member member) {
         return FileDamage.find(member.dataDirectory(), "MANIFEST\\.ratiskv").stream()

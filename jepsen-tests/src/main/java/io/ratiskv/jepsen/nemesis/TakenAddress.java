@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class TakenAddress implements Nemesis {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** For the leader to find out that there is somebody at the address again. */
+    /** The time for the leader to reconnect to the address. */
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final Duration WRITE = Duration.ofSeconds(5);

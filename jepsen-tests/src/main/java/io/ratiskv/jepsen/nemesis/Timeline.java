@@ -27,29 +27,29 @@ public final class Timeline {
         this.beganNanos = beganNanos;
     }
 
-    /** A fault begins. */
+    /** Records the start of a fault. */
     public synchronized Entry begin(String nemesis, String what) {
         Entry entry = new Entry(nemesis, what, nanos());
         entries.add(entry);
         return entry;
     }
 
-    /** Something about faults did not work. */
+    /** Records that a fault could not be started, ended or healed. */
     public synchronized void problem(String what) {
         problems.add(what);
     }
 
-    /** A fault saw the cluster break a promise. */
+    /** Records that a fault observed a violated guarantee. */
     public synchronized void broken(String what) {
         violations.add(what);
     }
 
-    /** What faults saw broken; empty in a good run. */
+    /** Returns the violations that faults observed. */
     public synchronized List<String> violations() {
         return List.copyOf(violations);
     }
 
-    /** Faults by their begin; those that are still at work end now. */
+    /** Returns the faults in order of their start. Those that are still active end now. */
     public synchronized List<FaultSpan> spans() {
         return entries.stream()
                 .map(Entry::span)
@@ -57,7 +57,7 @@ public final class Timeline {
                 .toList();
     }
 
-    /** What is at work just now, for people; empty: nothing. */
+    /** Returns the names of the active faults, or an empty string. */
     public synchronized String activeFaults() {
         return entries.stream()
                 .filter(entry -> entry.ended < 0)
@@ -88,7 +88,7 @@ public final class Timeline {
         return System.nanoTime() - beganNanos;
     }
 
-    /** A fault that has begun; ended once. */
+    /** An active fault. It must be ended once. */
     public final class Entry {
         private final String nemesis;
         private final long began;
@@ -109,7 +109,7 @@ public final class Timeline {
             }
         }
 
-        /** It is over, and this shows that it was there. */
+        /** Records the end of the fault and its evidence. */
         public void end(Optional<String> evidence) {
             synchronized (Timeline.this) {
                 ended = nanos();

@@ -10,7 +10,7 @@ import java.util.Random;
 interface Victims {
     List<Member> choose(LocalCluster cluster, Random random);
 
-    /** The leader, or somebody if there is none just now. */
+    /** The leader, or any member if there is none. */
     Victims LEADER = Processes::leader;
 
     /** Any one. */
@@ -20,6 +20,6 @@ interface Victims {
     Victims MAJORITY =
             (cluster, random) -> Processes.some(cluster, cluster.members().size() / 2 + 1, random);
 
-    /** Everybody. */
+    /** All members. */
     Victims ALL = (cluster, random) -> Processes.some(cluster, cluster.members().size(), random);
 }

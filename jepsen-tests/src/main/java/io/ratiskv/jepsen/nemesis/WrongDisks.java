@@ -37,7 +37,7 @@ final class WrongDisks implements Nemesis {
         return new WrongDisks("swap-disks", cluster, true);
     }
 
-    /** A member lost its disk and was taken in again; then the old disk is back. */
+    /** A member loses its disk and rejoins, and then restarts with the old disk. */
     static WrongDisks stale(LocalCluster cluster) {
         return new WrongDisks("stale-disk", cluster, false);
     }
@@ -93,7 +93,8 @@ final class WrongDisks implements Nemesis {
         Directories.delete(data);
         Directories.move(old, data);
         member.start();
-        // What a supervisor does: the old incarnation was removed from the group, and ends.
+        // The old incarnation was removed from the group and exits. Ending the fault restarts it, as a supervisor
+        // would.
         Poll.until(
                 member.id() + " to end its old incarnation",
                 TIMEOUT,

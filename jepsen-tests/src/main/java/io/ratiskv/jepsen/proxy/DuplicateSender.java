@@ -24,7 +24,7 @@ final class DuplicateSender {
         try {
             sink.send(frame, delayNanos, true);
         } catch (IOException e) {
-            // The member has hung up on the copies; the originals go on.
+            // The member closed the duplicates' connection. The original connection is unaffected.
             close();
         }
     }

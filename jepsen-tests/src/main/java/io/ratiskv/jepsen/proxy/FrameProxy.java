@@ -73,7 +73,7 @@ public final class FrameProxy implements AutoCloseable {
         faults = next;
     }
 
-    /** One-way silence: nothing reaches the member any more, answers still come. */
+    /** Holds back all requests to the member, while responses still arrive. */
     public void silenceTowardsMember() {
         towardsMember.set(false);
     }
@@ -164,7 +164,7 @@ public final class FrameProxy implements AutoCloseable {
                     .start();
             opened.relayRequests(towardsMember);
         } catch (IOException e) {
-            // The member is down: the client sees its connection end, which is what it would see without us.
+            // The member is down. The client sees its connection close, as it would without the proxy.
             ProxyLink.closeQuietly(client);
         } finally {
             if (link != null) {

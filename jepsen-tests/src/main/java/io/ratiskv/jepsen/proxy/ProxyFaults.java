@@ -21,11 +21,11 @@ public record ProxyFaults(
         Duration delayMax) {
     /** How a duplicated request reaches the member. */
     public enum Duplicates {
-        /** On a connection of its own, as when a client has given up on the first one; its answer goes nowhere. */
+        /** On a separate connection, as when a client has given up on the first. The response is discarded. */
         OWN_CONNECTION,
-        /** On the same connection under the same request id; the client gets the answer that comes first. */
+        /** On the same connection with the same request ID. The client gets the first response. */
         SAME_CONNECTION_ONE_ANSWER,
-        /** On the same connection; the client gets both answers and must cope. */
+        /** On the same connection. The client gets both responses. */
         SAME_CONNECTION_BOTH_ANSWERS
     }
 
@@ -38,7 +38,7 @@ public record ProxyFaults(
         requireShare("duplicateRequests", duplicateRequests);
     }
 
-    /** Loses answers and doubles requests, at once and on connections of their own. */
+    /** Drops responses and duplicates requests, without delay and on separate connections. */
     public static ProxyFaults lossy(double dropReplies, double duplicateRequests) {
         return new ProxyFaults(dropReplies, duplicateRequests, Duplicates.OWN_CONNECTION, Duration.ZERO, Duration.ZERO);
     }

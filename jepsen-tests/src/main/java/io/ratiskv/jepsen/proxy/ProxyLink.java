@@ -32,10 +32,10 @@ final class ProxyLink {
     private final ScheduledExecutorService timer;
     private final FrameSink toMember;
     private final FrameSink toClient;
-    // Answers still to come for requests that were sent twice on this connection.
+    // The outstanding responses to requests that were duplicated on this connection.
     private final Map<Long, Integer> answersOwed = new ConcurrentHashMap<>();
     private volatile boolean betweenMembers;
-    /** Answers of which frames have come and more will: whether they are lost. As many as requests are open. */
+    /** For each response of which more frames will follow, whether it is dropped. Bounded by the requests in flight. */
     private final Map<Long, Boolean> streams = new HashMap<>();
 
     private volatile boolean closed;
@@ -71,7 +71,7 @@ final class ProxyLink {
                 forwardRequest(message, in.available() == 0);
             }
         } catch (IOException e) {
-            // Either end is gone, or sent no frame: a proxy that cannot go on hangs up.
+            // One side closed the connection or sent an invalid frame, so the proxy closes both.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -79,7 +79,7 @@ final class ProxyLink {
         }
     }
 
-    /** Forwards answers until either end closes. */
+    /** Forwards responses until either side closes. */
     void relayAnswers(Gate gate) {
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(member.getInputStream()))) {
             byte[] message;
@@ -164,7 +164,7 @@ final class ProxyLink {
             if (last) {
                 tally.droppedAnswers.incrementAndGet();
             }
-            // A kept answer may have been the one that would have flushed those before it.
+            // The dropped response may be the one that would have flushed the earlier ones.
             toClient.flush();
             return;
         }
@@ -175,7 +175,10 @@ final class ProxyLink {
         toClient.send(Frames.frame(message), delay, flush);
     }
 
-    /** An answer of several frames is lost whole or not at all: no connection loses something in its middle. */
+    /**
+     * A response of several frames is dropped entirely or not at all, because TCP loses no bytes in the middle of a
+     * stream.
+     */
     private boolean isLost(Response answer, ProxyFaults now) {
         long id = answer.getRequestId();
         Boolean decided = streams.get(id);
@@ -190,7 +193,7 @@ final class ProxyLink {
         return lost;
     }
 
-    // Pages of two answers to one id cannot be distinguished, but ranges answered in one page can.
+    // The pages of two responses with one ID cannot be told apart, but single-page responses can.
     private boolean isSecondAnswer(long id, boolean last) {
         Integer owed = answersOwed.get(id);
         if (owed == null) {

@@ -36,7 +36,7 @@ public final class Relay implements AutoCloseable {
         this.target = target;
     }
 
-    /** From now on who connects to the one port of loopback reaches the other one. */
+    /** Forwards connections from one loopback port to the other. */
     public static Relay between(int port, int target) {
         try {
             ServerSocket listens = new ServerSocket();
@@ -65,7 +65,7 @@ public final class Relay implements AutoCloseable {
                 threads.execute(() -> pump(from, to, true));
                 threads.execute(() -> pump(to, from, false));
             } catch (IOException closedOrUnreachable) {
-                // Whoever connected sees a broken connection, and tries again.
+                // The caller sees a broken connection and retries.
             }
         }
     }

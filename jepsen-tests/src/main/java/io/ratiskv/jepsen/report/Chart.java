@@ -134,7 +134,7 @@ final class Chart {
                 pen = false;
                 continue;
             }
-            // A second's value stands in its middle. One without neighbours is drawn as a dot.
+            // Each value is drawn in the middle of its second, and as a dot if it has no neighbours.
             path.append(String.format(Locale.ROOT, "%s%.1f %.1f", pen ? "L" : "M", x(second + 0.5), y(value)));
             if (!pen) {
                 path.append("h0.1");

@@ -8,7 +8,7 @@ import java.util.List;
 final class Lanes {
     private Lanes() {}
 
-    /** The row of each fault, from 0; faults are in the order of their begin. */
+    /** Returns the row of each fault, from 0. The faults must be in order of their start. */
     static int[] of(List<FaultSpan> faults) {
         List<Long> freeFrom = new ArrayList<>();
         int[] lanes = new int[faults.size()];

@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 final class Checks {
     private Checks() {}
 
-    /** As {@link #ask}, but what did not come in time is undecided: nothing was seen that must not be. */
+    /** Like {@link #ask}, but a timeout gives an unknown verdict, because no violation was observed. */
     static Verdict compare(String name, Callable<String> question) {
         try {
             return Verdict.of(name, 1, question.call(), List.of());
@@ -21,7 +21,7 @@ final class Checks {
         }
     }
 
-    /** Valid if the question has an answer, which is then the summary; a failure is a violation with its reason. */
+    /** Runs a check. Its result is the summary of a valid verdict, and an exception is a violation. */
     static Verdict ask(String name, Callable<String> question) {
         try {
             return Verdict.of(name, 1, question.call(), List.of());

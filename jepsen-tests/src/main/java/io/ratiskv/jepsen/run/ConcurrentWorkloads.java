@@ -25,7 +25,7 @@ import java.util.function.BiFunction;
 final class ConcurrentWorkloads {
     private static final int THREADS_PER_WORKLOAD = 4;
 
-    /** Of a workload's share; the rest is for its final reads. */
+    /** The fraction of a workload's share that is paced. The rest is for its final reads. */
     private static final double SHARE_PACED = 0.95;
 
     private final List<Running> running = new ArrayList<>();
@@ -71,7 +71,7 @@ final class ConcurrentWorkloads {
         return (long) (RunPlan.OPERATIONS_MAX * SHARE_PACED / plan.workloads().size());
     }
 
-    /** Calls a second of one workload: what was asked for, but no more than last for the whole run. */
+    /** Returns the rate of one workload: the requested one, limited so that its calls last for the whole run. */
     static double rate(RunPlan plan) {
         double lasting = callsMax(plan) / (plan.duration().toNanos() / 1e9);
         double asked = plan.opsPerSecond() / plan.workloads().size();
@@ -83,12 +83,12 @@ final class ConcurrentWorkloads {
         return running.stream().map(r -> r.meter().counts()).reduce(new Meter.Counts(0, 0, 0), Meter.Counts::plus);
     }
 
-    /** Whether every function of every workload has succeeded so often, or will not be called any more. */
+    /** Returns whether every operation of every workload has succeeded this often or will not be called again. */
     boolean didEnough(long least) {
         return running.stream().allMatch(r -> r.meter().stopped() || r.meter().fewestOk() >= least);
     }
 
-    /** No workload begins a call any more. */
+    /** Prevents all workloads from starting further calls. */
     void stop() {
         running.forEach(r -> r.meter().stop());
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Runs on its own thread. Any thread may call {@link #hung}.
  */
 final class DiskProbe implements AutoCloseable {
-    /** Syncs that take less are no reason for anything. */
+    /** Shorter syncs do not count as stalls. */
     static final Duration HANGS_FROM = Duration.ofMillis(500);
 
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -72,7 +72,7 @@ final class DiskProbe implements AutoCloseable {
         return new DiskProbe(disk, () -> {});
     }
 
-    /** For how long syncs have hung since the probe was made, one under way included. */
+    /** Returns the total duration of stalled syncs, including one in progress. */
     Duration hung() {
         long open = syncing ? System.nanoTime() - syncBegunNanos : 0;
         return Duration.ofNanos(hungNanos.get() + (open >= HANGS_FROM.toNanos() ? open : 0));
@@ -92,7 +92,7 @@ final class DiskProbe implements AutoCloseable {
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
         } catch (IOException e) {
-            // The members report themselves what the disk does to them; nothing is excused any more.
+            // The members report disk errors themselves. From here on, no stall is attributed to the disk.
             syncing = false;
         }
     }
@@ -105,7 +105,7 @@ final class DiskProbe implements AutoCloseable {
         }
     }
 
-    /** Waits for a sync that is under way, but not for ever. */
+    /** Waits a limited time for a sync in progress. */
     @Override
     public void close() {
         closed = true;

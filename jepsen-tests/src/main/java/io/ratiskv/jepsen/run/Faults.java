@@ -60,7 +60,7 @@ final class Faults implements AutoCloseable {
         return new Faults(plan, timeline, possible, skipped, schedule);
     }
 
-    /** A fault lasts up to the interval, so that about one is at work at any time. */
+    /** A fault lasts up to the interval, so that about one is active at any time. */
     private static Pace pace(RunPlan plan) {
         Duration longest = plan.faultInterval().compareTo(LASTS_MIN) > 0 ? plan.faultInterval() : LASTS_MIN;
         return new Pace(plan.faultInterval(), LASTS_MIN, longest, AT_ONCE_MAX);
@@ -81,12 +81,12 @@ final class Faults implements AutoCloseable {
         }
     }
 
-    /** The fault that began last and has not ended, for people; empty: none. */
+    /** Returns the names of the active faults, or an empty string. */
     String activeFaults() {
         return timeline.activeFaults();
     }
 
-    /** Whether so many kinds have begun that the run need not go on for more. */
+    /** Returns whether enough kinds have started that the run need not be extended. */
     boolean didEnough() {
         return timeline.counts().size() >= leastKinds;
     }
@@ -105,11 +105,10 @@ final class Faults implements AutoCloseable {
     }
 
     /**
-     * Unknown if a fault did not work, if there is no evidence of it, or if there were too few kinds: the run then
-     * proves less than it seems to.
+     * Returns an unknown verdict if a fault failed or left no evidence, or if too few kinds ran.
      *
-     * @param possible kinds that were asked for and can be done here
-     * @param leastKinds of them that must have been there
+     * @param possible the requested kinds that are available
+     * @param leastKinds how many of them must have run
      */
     static Verdict verdict(Timeline timeline, List<String> possible, int leastKinds) {
         int begun = timeline.spans().size();

@@ -24,7 +24,7 @@ final class LogCheck {
     private static final Pattern ALARMING = Pattern.compile(
             "\\bERROR\\b|\\bFATAL\\b|Exception in thread|OutOfMemoryError|StackOverflowError|SIGSEGV|AssertionError");
 
-    /** Faults of disks and files: a member that suffers them logs it, and ends itself where it cannot continue. */
+    /** Faults of disks and files. An affected member logs the error, and exits if it cannot continue. */
     private static final Set<String> DISKS =
             Set.of("failing-fsync", "disk-full", "power-cut", "torn-tail", "bit-flip", "wipe-one", "wipe-leader");
 
@@ -61,12 +61,12 @@ final class LogCheck {
                     "Ratis miscounts pending requests; the entry is still applied and gets a response (docs/ratis.md)"));
 
     /**
-     * An error that is no news.
+     * An expected error.
      *
-     * @param line part of it, as a regular expression
-     * @param next part of the line after it, where a stack trace names its exception
-     * @param faults one of which must have been at work in this run
-     * @param reason why it is printed
+     * @param line a regular expression for a part of the line
+     * @param next a regular expression for a part of the next line, where a stack trace names its exception
+     * @param faults the faults of which one must have occurred in this run
+     * @param reason why the error is logged
      */
     private record Expected(Pattern line, Pattern next, Set<String> faults, String reason) {
         Expected(String line, Set<String> faults, String reason) {
@@ -87,10 +87,10 @@ final class LogCheck {
     private LogCheck() {}
 
     /**
-     * Looks at every log.
+     * Checks every log.
      *
-     * @param logs by member
-     * @param faults kinds that were at work
+     * @param logs the log of each member
+     * @param faults the kinds of fault that occurred
      */
     static Verdict verdict(Map<String, Path> logs, Set<String> faults) {
         List<Violation> violations = new ArrayList<>();

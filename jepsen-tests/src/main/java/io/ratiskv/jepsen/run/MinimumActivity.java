@@ -22,16 +22,16 @@ final class MinimumActivity {
     private static final Duration OK_MIN_WITHIN = Duration.ofMinutes(2);
     private static final int OK_MIN_OF_SHORT_RUNS = 3;
 
-    /** In the time in which so many faults fit, one kind more must have been reached. */
+    /** A run must reach one more kind for each period in which this many faults fit. */
     static final int FAULTS_PER_KIND = 3;
 
     private MinimumActivity() {}
 
     /**
-     * Kinds of fault that a run must have seen, each once.
+     * Returns the number of different kinds of fault that a run must reach.
      *
-     * @param interval mean time between the begins of two faults
-     * @param possible kinds that were asked for and can be done here
+     * @param interval the mean time between the starts of two faults
+     * @param possible the number of requested kinds that are available
      */
     static int leastKinds(Duration duration, Duration interval, int possible) {
         long fitting = duration.toMillis() / interval.toMillis();
@@ -45,9 +45,9 @@ final class MinimumActivity {
     }
 
     /**
-     * Whether a run that is at work for so long shall go on. One that has too little to show when its time is over gets as much
-     * time again, with faults as before: the same faults leave a slow machine, on which a process takes seconds to start, less
-     * of a minute to work in. Unless something is sabotaged: that has to show in time.
+     * Returns whether a run that has been active for this long should continue. A run that has done too little at its
+     * planned end is extended by up to the same duration, with faults as before, because a slow machine spends more of
+     * its time starting processes. A sabotaged run is not extended, because its defect must appear within its budget.
      */
     static boolean continues(RunPlan plan, Duration active, LongPredicate didEnough) {
         if (active.compareTo(plan.duration()) < 0) {
@@ -59,10 +59,10 @@ final class MinimumActivity {
     }
 
     /**
-     * The verdict.
+     * Returns the verdict.
      *
-     * @param duration that was planned
-     * @param active what became of it
+     * @param duration the planned duration
+     * @param active the actual duration
      */
     static Verdict verdict(List<WorkloadResult> results, Duration duration, Duration active) {
         long least = least(duration);

@@ -32,7 +32,7 @@ public record RunOutcome(
     public enum Status {
         /** Everything happened that should, and every checker agrees. */
         VALID(0, 0),
-        /** A promise was broken. */
+        /** A guarantee was violated. */
         VIOLATION(1, 2),
         /** A limit was met, or too little happened for the verdicts to mean anything. */
         UNKNOWN(3, 1);
@@ -94,7 +94,10 @@ public record RunOutcome(
         return namesOf(Verdict.Result.UNKNOWN);
     }
 
-    /** The verdict of this name: {@code workload/checker}, or {@code run/check}; of several the first that is no. */
+    /**
+     * Returns the verdict named {@code workload/checker} or {@code run/check}. Of several, it prefers the first invalid
+     * one.
+     */
     public Optional<Verdict> verdictOf(String name) {
         List<Verdict> all = named().stream()
                 .filter(named -> named.name().equals(name))

@@ -49,12 +49,12 @@ import java.util.stream.Collectors;
  */
 public final class Runner {
     /**
-     * From when all faults are over and every process listens until every member must serve, on a disk that works. Twice what
-     * was seen with ten JVMs on two processors: a hang that ends by itself earlier than that is not found here.
+     * The time within which every member must serve, once all faults have ended and every process listens, excluding
+     * disk stalls. It is twice the time measured with ten JVMs on two processors, so a shorter hang goes undetected.
      */
     static final Duration LIVENESS = Duration.ofSeconds(30);
 
-    /** The same on any disk. */
+    /** The same limit, including disk stalls. */
     private static final Duration LIVENESS_AT_ALL = Duration.ofMinutes(3);
 
     private static final Duration SAME_STATE_TIMEOUT = Duration.ofSeconds(30);
@@ -100,7 +100,7 @@ public final class Runner {
         }
     }
 
-    /** Runs; minutes. No process is left when it returns. */
+    /** Executes the run, which takes minutes. No process remains when it returns. */
     public RunOutcome run() {
         long began = System.nanoTime();
         Path directory = plan.root().toAbsolutePath().resolve(plan.name());
@@ -217,7 +217,7 @@ public final class Runner {
         }
     }
 
-    /** Where there are proxies, nobody finds anybody until all listen: members that miss each other must form one cluster. */
+    /** With proxies, members cannot reach each other until all are listening. They must still form a single cluster. */
     private static void startApart(LocalCluster cluster) {
         List<Member> hidden =
                 cluster.members().stream().filter(Member::isProxied).toList();
@@ -251,7 +251,7 @@ public final class Runner {
         }
     }
 
-    /** Until the time is over; returns how long that was. */
+    /** Reports progress until the run is over, and returns its duration. */
     private Duration watch(ConcurrentWorkloads workloads, Faults faults, long beganNanos) {
         Meter.Counts before = new Meter.Counts(0, 0, 0);
         Duration since = Duration.ZERO;
@@ -263,7 +263,7 @@ public final class Runner {
             since = Duration.ofNanos(System.nanoTime() - beganNanos);
             progress.accept(new Progress(since, now, now.minus(before), faults.activeFaults()));
             uptime.add(now.minus(before));
-            // What is sabotaged may never serve, and has to show under faults in time.
+            // A sabotaged cluster may never serve, and its defect must appear under faults within its budget.
             faults.hold(plan.sabotage().isEmpty() && uptime.isShort());
             before = now;
         }

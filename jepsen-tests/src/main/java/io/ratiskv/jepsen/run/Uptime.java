@@ -9,7 +9,10 @@ import io.ratiskv.jepsen.workload.Meter;
  * <p>Not thread-safe.
  */
 final class Uptime {
-    /** Local reads succeed without a majority: a second counts with such a part of the successes of the best one. */
+    /**
+     * Local reads succeed without a majority, so a second counts only if it has at least one part in this many of the
+     * best second's successes.
+     */
     private static final int PART_OF_BEST = 10;
 
     private long seconds;
@@ -27,7 +30,10 @@ final class Uptime {
         isShort = served * (isShort ? 2 : 3) < seconds;
     }
 
-    /** From when it falls below a third until it is half again: so faults still come in series, and meet starting members. */
+    /**
+     * Returns true from when uptime falls below a third until it is back at one half. The gap lets faults still come in
+     * series and hit starting members.
+     */
     boolean isShort() {
         return isShort;
     }

@@ -60,22 +60,22 @@ public final class SagaRun implements AutoCloseable {
     private long nextKillNanos;
 
     /**
-     * What to do.
+     * The parameters of a run.
      *
-     * @param sagas half of them of each version
-     * @param ill how many more cannot be undone
-     * @param killEvery from one killed process to the next
+     * @param sagas the number of sagas, half of each version
+     * @param ill the number of additional sagas whose compensation always fails
+     * @param killEvery the time between two kills
      */
     public record Plan(int sagas, int ill, Duration killEvery, long seed) {}
 
     /**
-     * What has come of it.
+     * The result of a run.
      *
-     * @param live time until all sagas were started and waited
-     * @param older time in which the older build has finished its half, from the first signal
-     * @param newer time in which the newer build has finished the rest
-     * @param wrong effects that are missing, repeated, or of another version's process
-     * @param stuck of those that cannot be undone: those that were stuck, and ended by an operator's word
+     * @param live the time until all sagas had started and were waiting
+     * @param older the time from the first signal until the older build had finished its half
+     * @param newer the time in which the newer build finished the rest
+     * @param wrong the effects that are missing, repeated, or made by a process of another version
+     * @param stuck the number of failing sagas that became stuck and were ended by an operator's command
      */
     public record Outcome(
             Duration live, Duration older, Duration newer, int kills, List<String> wrong, long unfinished, int stuck) {}
@@ -143,7 +143,7 @@ public final class SagaRun implements AutoCloseable {
         return Duration.ofNanos(System.nanoTime() - nanos);
     }
 
-    /** One after the other, as a roll-out does, but without a warning. */
+    /** Replaces the processes one at a time, like a rollout but without a graceful shutdown. */
     private void replaceAll(int version) {
         newest = version;
         processes.forEach(this::replace);
@@ -221,7 +221,7 @@ public final class SagaRun implements AutoCloseable {
         return wrong;
     }
 
-    /** The last answers may still be on their way into the records. Returns how many sagas do not end. */
+    /** Waits for the last results to be recorded. Returns the number of sagas that do not finish. */
     private long awaitEnd() throws InterruptedException {
         long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         long open;

@@ -26,7 +26,7 @@ public final class Identity {
 
     private Identity() {}
 
-    /** From now on; the directory has those of {@link #userIn} and {@link #memberIn}. */
+    /** Uses the certificates in this directory's {@link #userIn} and {@link #memberIn} from now on. */
     public static void use(Path directory) throws IOException {
         member = LiveCertificates.ofMember(memberIn(directory), anybody -> true);
         System.setProperty(PROPERTY, directory.toAbsolutePath().toString());
@@ -46,7 +46,7 @@ public final class Identity {
         return directory.resolve("member");
     }
 
-    /** What makes a process that this one starts the same user. */
+    /** Returns the flags that give a child process the same identity. */
     public static List<String> jvmFlags() {
         String directory = System.getProperty(PROPERTY);
         return directory == null ? List.of() : List.of("-D" + PROPERTY + "=" + directory);
@@ -58,7 +58,7 @@ public final class Identity {
         return directory == null ? client : client.certificates(userIn(Path.of(directory)));
     }
 
-    /** The same connection to a member as that asks for it: as it is, or with TLS. */
+    /** Wraps a connection to a member in TLS, if the members have certificates. */
     public static Socket to(Socket plain) throws IOException {
         LiveCertificates own = member;
         if (own == null) {
@@ -73,7 +73,7 @@ public final class Identity {
         return new SecureSocket(plain, secured);
     }
 
-    /** A connection that was accepted in a member's place. */
+    /** Wraps a connection that a proxy accepted in TLS, if the members have certificates. */
     public static Socket from(Socket plain) throws IOException {
         LiveCertificates own = member;
         if (own == null) {

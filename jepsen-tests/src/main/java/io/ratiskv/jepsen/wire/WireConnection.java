@@ -96,19 +96,22 @@ public final class WireConnection implements AutoCloseable {
                 .build();
     }
 
-    /** The member's answer to our hello. */
+    /** Returns the member's response to the hello. */
     public Welcome welcome() {
         return welcome;
     }
 
-    /** Sends a request under a fresh id, with the connection's timeout as its deadline, and waits for the last frame of its answer. */
+    /**
+     * Sends a request with a new ID and the connection's timeout as its deadline, and waits for the last frame of the
+     * response.
+     */
     public Response call(Request.Builder request) throws IOException {
         return exchange(request.setRequestId(nextRequestId++)
                 .setDeadlineMs(timeoutMillis)
                 .build());
     }
 
-    /** As {@link #call}, but an error answer is thrown. */
+    /** Like {@link #call}, but throws if the response is an error. */
     public Response callOrThrow(Request.Builder request) throws IOException {
         Response answer = call(request);
         if (answer.hasError()) {
@@ -145,7 +148,9 @@ public final class WireConnection implements AutoCloseable {
         out.flush();
     }
 
-    /** Waits for the next frame, whatever it answers; {@link EOFException} once the member has closed the connection. */
+    /**
+     * Waits for the next frame of any response. Throws {@link EOFException} once the member has closed the connection.
+     */
     public Response receive() throws IOException {
         byte[] message = Frames.read(in);
         if (message == null) {
@@ -158,7 +163,7 @@ public final class WireConnection implements AutoCloseable {
         sendRaw(Frames.frame(request));
         while (true) {
             Response response = receive();
-            // A refused frame is answered with id 0, and the connection closed after it.
+            // The response to a rejected frame has ID 0, and the member then closes the connection.
             boolean ours = response.getRequestId() == request.getRequestId()
                     || (response.getRequestId() == 0 && response.hasError());
             if (ours && !response.getContinues()) {

@@ -21,7 +21,7 @@ final class AppendWorkload extends RecordedWorkload<List<Mop>, List<Mop>> {
     private static final int KEYS = 3;
     private static final int STEPS_MAX = 4;
 
-    /** Steps of one list, after which another begins: each read answers with the whole list. */
+    /** The operations on one list before it is replaced. Each read returns the whole list. */
     private static final int STEPS_PER_KEY = 120;
 
     private final KeyPool keys;

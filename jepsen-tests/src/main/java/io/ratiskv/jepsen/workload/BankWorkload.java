@@ -53,7 +53,7 @@ final class BankWorkload extends RecordedWorkload<BankRequest, Map<String, Long>
         }
     }
 
-    /** Nothing is recorded before every account is known to be there; the condition makes the second time harmless. */
+    /** Nothing is recorded until every account is known to exist. The condition makes the transaction idempotent. */
     private boolean open(KvClient client) {
         Op[] puts = accounts.stream()
                 .map(account -> Put.of(account, Long.toString(OPENING_BALANCE)))

@@ -11,9 +11,10 @@ public final class Clients {
     private Clients() {}
 
     /**
-     * A client with patience for an election and little for a lost answer.
+     * Returns a builder whose deadline outlasts an election and whose attempts time out quickly when a response is
+     * lost.
      *
-     * @param endpoints {@code host:port}, comma-separated
+     * @param endpoints comma-separated {@code host:port} pairs
      */
     public static KvClientBuilder patient(String endpoints, String name) {
         return Identity.of(KvClient.builder())

@@ -42,7 +42,7 @@ final class Compactions {
             long done = session.client().admin().compact(to).compactRevision();
             oldest.accumulateAndGet(done, Math::max);
         } catch (KvException e) {
-            // Done or not, the next one goes further; reads of what is gone are refused.
+            // Whether or not it succeeded, the next compaction goes further. Reads of compacted revisions are rejected.
             oldest.accumulateAndGet(to, Math::max);
         }
     }

@@ -29,15 +29,15 @@ public final class CounterWorkload {
     private final Increments increments = new Increments();
 
     /**
-     * How it ended.
+     * The result of the workload.
      *
-     * @param acknowledged increments that were answered
-     * @param notApplied calls that ended as not applied; each was made anew under another id
-     * @param unknown calls that ended as unknown
-     * @param resolvedApplied of these, the ones that turned out to be applied
-     * @param resolvedNotApplied of these, the ones that turned out never to happen
-     * @param counter where the counter stands
-     * @param problems what should not be; empty: exactly once
+     * @param acknowledged the acknowledged increments
+     * @param notApplied the calls reported as not applied; each was retried with a new ID
+     * @param unknown the calls of unknown outcome
+     * @param resolvedApplied those of them that were resolved as applied
+     * @param resolvedNotApplied those of them that were resolved as not applied
+     * @param counter the final value
+     * @param problems the violations; empty if every increment took effect exactly once
      */
     public record Result(
             long acknowledged,
@@ -105,7 +105,7 @@ public final class CounterWorkload {
         }
     }
 
-    /** Whether the increment shall not be made anew. */
+    /** Returns whether the increment must not be retried. */
     private boolean ended(KvClient client, Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;

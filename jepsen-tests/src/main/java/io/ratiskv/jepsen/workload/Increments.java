@@ -34,23 +34,23 @@ final class Increments {
     private record Unknown(KvClient client, Optional<RequestId> id, String why) {}
 
     /**
-     * The sum of it all.
+     * The totals.
      *
-     * @param acknowledged increments that were answered
-     * @param unknown calls that ended as unknown
-     * @param applied of these, the ones that turned out to be applied
-     * @param never of these, the ones that turned out never to happen
-     * @param counter where the counter stands
-     * @param problems what should not be; empty: exactly once
+     * @param acknowledged the acknowledged increments
+     * @param unknown the calls of unknown outcome
+     * @param applied those of them that were resolved as applied
+     * @param never those of them that were resolved as not applied
+     * @param counter the final value
+     * @param problems the violations; empty if every increment took effect exactly once
      */
     record Sum(long acknowledged, long unknown, long applied, long never, long counter, List<String> problems) {}
 
-    /** Which increment of its key a put was, by its answer. */
+    /** Returns a put's position among the increments of its key, from its response. */
     static long place(PutResult result) {
         return result.previous().map(KeyValue::version).orElse(0L) + 1;
     }
 
-    /** Was answered: it was the so-maniest. */
+    /** Records an acknowledged increment and its position. */
     synchronized void acknowledged(long place) {
         acknowledged++;
         take(place);
@@ -61,7 +61,7 @@ final class Increments {
         unknowns.add(new Unknown(client, e.requestId(), RecordedWorkload.describe(e)));
     }
 
-    /** Something else that should not be. */
+    /** Records any other violation. */
     synchronized void problem(String what) {
         problems.add(what);
     }
@@ -79,9 +79,9 @@ final class Increments {
     }
 
     /**
-     * Resolves what is unknown and compares.
+     * Resolves the unknown outcomes and checks the counter.
      *
-     * @param counter reads where the counter stands; called after the last resolution
+     * @param counter reads the counter; called after the last resolution
      */
     synchronized Sum sum(LongSupplier counter) {
         long applied = 0;
@@ -92,7 +92,7 @@ final class Increments {
             if (outcome == Outcome.APPLIED) {
                 applied++;
                 Optional<WriteResult> answer = resolution.flatMap(Resolution::answer);
-                // The answer of a commit does not contain the place.
+                // The response to a commit does not contain the position.
                 if (answer.orElse(null) instanceof PutResult put) {
                     take(place(put));
                 } else {

@@ -15,7 +15,7 @@ final class KeyPool {
     /** Most calls of one register or counter. */
     static final int CALLS_PER_KEY_MAX = 200;
 
-    /** Calls of one key that ended unknown, after which it is left. */
+    /** The number of calls of unknown outcome after which a key is replaced. */
     static final int UNKNOWN_PER_KEY_MAX = 8;
 
     private final String prefix;

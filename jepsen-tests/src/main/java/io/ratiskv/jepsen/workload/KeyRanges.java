@@ -4,7 +4,7 @@ package io.ratiskv.jepsen.workload;
 final class KeyRanges {
     private KeyRanges() {}
 
-    /** First key after all that begin with this prefix. */
+    /** Returns the first key after all keys with this prefix. */
     static String end(String prefix) {
         int last = prefix.length() - 1;
         return prefix.substring(0, last) + (char) (prefix.charAt(last) + 1);

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * deleted.
  */
 final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseResponse> {
-    /** So late a lease counts as one that stays for ever, by the time in which the cluster answers. */
+    /** A lease that is this late, in time during which the cluster was available, counts as never expiring. */
     static final Duration LATE_MAX = Duration.ofSeconds(20);
 
     private static final int TTL_MIN_MILLIS = 1_000;
@@ -103,7 +103,7 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseResponse> 
         LockSupport.parkNanos(REST_NANOS);
     }
 
-    /** Nothing is granted before the watch is there: each end shall be seen. */
+    /** No lease is granted before the watch is open, so that every expiry is observed. */
     private boolean isWatching() {
         try {
             return watching.await(REST_NANOS, TimeUnit.NANOSECONDS);
@@ -133,11 +133,11 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseResponse> 
                 now + (long) (lease.ttlNanos * (0.2 + 0.75 * session.random().nextDouble()));
     }
 
-    /** Does something with it; false: it is left alone from now on. */
+    /** Acts on the lease. Returns false if the lease is abandoned from now on. */
     private boolean act(Session session, Held lease) {
         long now = System.nanoTime();
         if (now - lease.untilNanos > 0) {
-            // Some of those let go are asked after, when they may have ended.
+            // Query some of the abandoned leases once they may have expired.
             if (session.random().nextInt(4) == 0) {
                 return timeToLive(session, lease);
             }
@@ -276,8 +276,7 @@ final class LeaseWorkload extends RecordedWorkload<LeaseRequest, LeaseResponse> 
 
     @Override
     void readFinally(Session session) {
-        // Until all keys are gone that hang on a lease, or some of them are late: then the checker has seen enough
-        // answers.
+        // Wait until all keys with a lease are deleted, or until some are late enough for the checker to report them.
         long lateNanos = LATE_MAX.toNanos() + TimeUnit.MILLISECONDS.toNanos(TTL_MIN_MILLIS + TTL_SPAN_MILLIS + 1_000);
         long answeredNanos = 0;
         long last = System.nanoTime();

@@ -14,7 +14,10 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Only one thread may call the public methods. The worker threads write the ledger.
  */
 public final class LedgerWorkload {
-    /** Of each thread, between two writes: faster ones would take half of two cores from members that start. */
+    /**
+     * The pause of each thread between two writes. Without it, the workload would take half of two cores from starting
+     * members.
+     */
     private static final Duration REST = Duration.ofMillis(25);
 
     private final String prefix;
@@ -54,12 +57,12 @@ public final class LedgerWorkload {
         return promises.acknowledged();
     }
 
-    /** Waits for open calls. */
+    /** Waits for the calls in flight. */
     public void stop() {
         workers.stop();
     }
 
-    /** Counts for people. */
+    /** Summarizes the counts as text. */
     public String summary() {
         return promises.summary();
     }
@@ -78,7 +81,7 @@ public final class LedgerWorkload {
         LockSupport.parkNanos(rest.toNanos());
     }
 
-    /** Reads everything back through this client and compares it with the ledger; empty: every promise was kept. */
+    /** Reads all keys through this client and returns their differences from the ledger. */
     public List<String> verify(KvClient reader) {
         return promises.verify(reader);
     }

@@ -35,12 +35,12 @@ public final class LockEffects implements AutoCloseable {
     private volatile long target = Long.MAX_VALUE;
 
     /**
-     * Begins.
+     * Starts watching.
      *
-     * @param locks prefix of the locks' names
-     * @param protects prefix of the keys that they protect
-     * @param beganNanos from which times count
-     * @param seen called at each effect, by the thread that watches
+     * @param locks the prefix of the locks' names
+     * @param protects the prefix of the keys that they protect
+     * @param beganNanos the time from which timestamps are measured
+     * @param seen called by the watching thread for each effect
      */
     public LockEffects(KvClient client, String locks, String protects, long beganNanos, Runnable seen) {
         recorder = new CallRecorder<>(beganNanos);

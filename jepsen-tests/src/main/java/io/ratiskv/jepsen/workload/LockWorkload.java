@@ -94,13 +94,13 @@ final class LockWorkload implements Workload {
         }
     }
 
-    /** Protects the keys and begins to watch them; returns where the members are. */
+    /** Protects the keys, starts watching them, and returns the members' endpoints. */
     private String prepare() {
         long deadline = System.nanoTime() + BEGIN_TIMEOUT.toNanos();
         while (true) {
             try {
                 for (int i = 0; i < LOCKS; i++) {
-                    // Fences of different locks must not meet: each protects a range of its own.
+                    // Fencing tokens of different locks must not be compared, so each lock protects its own range.
                     client().admin().protect(KeyRange.key(protects() + i));
                 }
                 effects = new LockEffects(
@@ -120,7 +120,7 @@ final class LockWorkload implements Workload {
         }
     }
 
-    /** Waits; false: it is over. */
+    /** Waits, and returns false if the workload has stopped. */
     private boolean rest(long millis) {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         while (!over && !setup.meter().stopped() && System.nanoTime() - deadline < 0) {

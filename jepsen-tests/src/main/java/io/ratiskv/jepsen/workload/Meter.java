@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  * <p>Thread-safe.
  */
 public final class Meter {
-    /** A thread that may not go on asks again after so long: {@link #stop} is noticed by then. */
+    /** The longest that a waiting thread sleeps, so that it notices {@link #stop} in time. */
     private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final long intervalNanos;
@@ -56,10 +56,10 @@ public final class Meter {
     }
 
     /**
-     * A meter that starts now.
+     * Creates a meter that starts now.
      *
-     * @param callsPerSecond most; 0 = as fast as answers come
-     * @param callsMax most calls ever begun; then the workload stands still
+     * @param callsPerSecond the maximum rate; 0 is unlimited
+     * @param callsMax the maximum number of calls, after which the workload stops
      */
     public Meter(double callsPerSecond, long callsMax) {
         this(callsPerSecond, callsMax, System::nanoTime, LockSupport::parkNanos);
@@ -73,7 +73,10 @@ public final class Meter {
         this.nextNanos = new AtomicLong(nanoTime.getAsLong());
     }
 
-    /** Whether a call may begin now; after a short wait if it is too early. Ask again if not, unless {@link #stopped}. */
+    /**
+     * Returns whether a call may start now, after a short wait if it is too early. If not, the caller tries again
+     * unless the meter is {@link #stopped}.
+     */
     boolean mayBegin() {
         if (stopped) {
             return false;
@@ -109,7 +112,7 @@ public final class Meter {
         }
     }
 
-    /** No call begins any more. */
+    /** Prevents further calls from starting. */
     public void stop() {
         stopped = true;
     }

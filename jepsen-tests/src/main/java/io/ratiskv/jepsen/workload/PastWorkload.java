@@ -68,7 +68,7 @@ final class PastWorkload extends RecordedWorkload<RevisionRequest, RevisionRespo
                         .orElse(0);
                 return new RevisionResponse(found.revision(), written);
             } catch (CompactedException e) {
-                // Somebody was faster: what is compacted is refused, not guessed.
+                // Another thread compacted first. Reads of compacted revisions are rejected.
                 return null;
             }
         });

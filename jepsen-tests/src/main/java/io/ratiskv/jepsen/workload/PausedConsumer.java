@@ -72,7 +72,7 @@ final class PausedConsumer {
                 process = started;
                 return started;
             } catch (KvException e) {
-                // Nobody answers yet.
+                // No member is responding yet.
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
             }
         }
@@ -88,7 +88,7 @@ final class PausedConsumer {
         }
     }
 
-    /** What it did, once it has ended. Begins by saying that its lease is lost now and then. */
+    /** Returns its calls, after it has exited. The first declares that it occasionally loses its lease. */
     List<Call<QueueRequest, QueueResponse>> calls() {
         HolderProcess ended = process;
         if (ended == null) {

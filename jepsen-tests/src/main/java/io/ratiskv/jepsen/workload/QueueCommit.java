@@ -13,7 +13,7 @@ final class QueueCommit {
 
     private QueueCommit() {}
 
-    /** All but what it settles. Reads nothing: it is in conflict with nobody. */
+    /** Applies everything but the settlement. It reads nothing, so it cannot conflict. */
     static void write(QueueRequest.Commit commit, Transaction tx) {
         if (!commit.key().isEmpty()) {
             tx.put(commit.key(), Long.toString(commit.token()));

@@ -99,7 +99,7 @@ final class QueueConsumers {
                 long millis = TURN_MIN_MILLIS + (long) session.random().nextInt(TURN_SPAN_MILLIS);
                 turn.take(session, queue, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
             } catch (KvException e) {
-                // Nobody answers, or the queue is not there yet.
+                // No member is responding, or the queue does not exist yet.
                 LockSupport.parkNanos(REST_NANOS);
             } catch (InterruptedException e) {
                 return;

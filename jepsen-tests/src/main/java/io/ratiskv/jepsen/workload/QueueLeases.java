@@ -36,7 +36,7 @@ final class QueueLeases {
             this.client = client;
         }
 
-        /** Whether it has been valid since the last question. */
+        /** Returns whether it has been valid since the previous check. */
         boolean hasLived() {
             Lease known = lease;
             boolean lived = known != null && !lost && known.state() != Lease.State.LOST;
@@ -58,7 +58,7 @@ final class QueueLeases {
                 });
                 lease = granted;
             } catch (KvException e) {
-                // Nobody answers: it stays lost.
+                // No member is responding, so the lease stays lost.
                 lost = true;
             }
         }
@@ -82,7 +82,7 @@ final class QueueLeases {
     }
 
     private static boolean haveLived(List<Kept> all) {
-        // Each is asked: a question is about the time since the one before.
+        // Check every client, because each check covers the time since that client's previous one.
         return all.stream().filter(kept -> !kept.hasLived()).toList().isEmpty();
     }
 }

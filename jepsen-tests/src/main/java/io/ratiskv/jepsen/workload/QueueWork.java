@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Processes one consumer's messages and records the calls. Not thread-safe. */
 final class QueueWork {
-    /** Whoever works for longer loses the message. */
+    /** A consumer that works for longer loses the message. */
     static final Duration HANDLER_TIME = Duration.ofSeconds(3);
 
     private static final int READ_EVERY = 8;
@@ -91,12 +91,12 @@ final class QueueWork {
                         isLetter() ? message.reason() : ""));
     }
 
-    /** Names the delivery: whoever finds the message among the dead letters knows which of them was to blame. */
+    /** Identifies the delivery, so that a reader of the dead-letter queue knows which one failed. */
     static String reason(ReceivedMessage message) {
         return QueueSettlement.REASON + message.token();
     }
 
-    /** Whoever reads at the message's revision, on any member, sees what was committed with it. */
+    /** A read at the message's revision, on any member, must see the data committed with it. */
     private Data data(ReceivedMessage message) {
         String key = message.header(QueueCommit.WITH).orElse("");
         if (key.isEmpty()) {
@@ -115,9 +115,9 @@ final class QueueWork {
     }
 
     /**
-     * Works for a while.
+     * Simulates work.
      *
-     * @throws InterruptedException if the message was taken back: nothing is begun with it any more
+     * @throws InterruptedException if the delivery was withdrawn, in which case no further work starts
      */
     void rest(Deed deed, boolean calm) throws InterruptedException {
         Random random = session.random();

@@ -31,13 +31,13 @@ import java.util.stream.Stream;
  * accounted for.
  */
 final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueResponse> {
-    /** A message of this name fails whoever works on it. */
+    /** A message with this name makes every handler fail. */
     static final String POISON = "!";
 
     /** Each thread rests so long after a call: what it sends has to be worked on, too. */
     private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** Once the cluster is whole, queues become emptier within this time: no message waits for so long. */
+    /** In a healthy cluster, the queues shrink within this time, because no message is delayed for so long. */
     private static final Duration STALL_MAX = Duration.ofSeconds(40);
 
     /** Senders wait for consumers while a queue has more. */
@@ -64,7 +64,7 @@ final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueResponse> 
                 QueueSpec.of(prefix + "small").messagesMax(15).failuresMax(3),
                 QueueSpec.of(prefix + "audit").messagesMax(5_000).failuresMax(5));
         consumers = new QueueConsumers(this, queues);
-        // Beside the workload's prefix: every key below that must be explained by the history.
+        // Outside the workload's prefix, because the history must explain every key below that.
         liveness = new QueueLiveness(
                 setup.clients().get(0), prefix.substring(0, prefix.length() - 1) + "-live/", Duration.ofSeconds(60));
     }
@@ -132,7 +132,7 @@ final class QueueWorkload extends RecordedWorkload<QueueRequest, QueueResponse> 
             messages.set(0, messages.get(0).messageId("id-" + number));
             lastWithId.set(number);
         } else if (dice == 2) {
-            // As a service does that does not know whether it has sent this.
+            // Resend an ID, like a service that does not know whether its earlier send succeeded.
             messages.set(0, messages.get(0).messageId("id-" + lastWithId.get()));
         }
         return messages;

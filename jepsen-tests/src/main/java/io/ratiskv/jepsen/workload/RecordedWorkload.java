@@ -52,12 +52,14 @@ abstract class RecordedWorkload<I, O> implements Workload {
     abstract void step(Session session);
 
     /**
-     * Reads everything that the workload has written, through recorded calls where a checker uses them. Nobody else calls any
-     * more, and all faults are healed.
+     * Reads everything that the workload wrote, with recorded calls if a checker needs them. No other calls are in
+     * flight, and all faults are healed.
      */
     abstract void readFinally(Session session);
 
-    /** How other people's checkers read such a history; null: none does, and it is written for people. */
+    /**
+     * Returns the format for external checkers, or null if none reads this kind of history; it is then written as text.
+     */
     @Nullable
     EdnForm<I, O> form() {
         return null;
@@ -113,7 +115,7 @@ abstract class RecordedWorkload<I, O> implements Workload {
         }
         KvException unread = reader.lastFailure;
         if (unread != null) {
-            // What was recorded may show a violation all the same, but nobody may call the whole valid.
+            // The recorded calls may still show a violation, but the history cannot be reported as valid.
             verdicts.add(Verdict.unknown("final-reads", 0, describe(unread)));
         }
         List<Call<I, O>> calls = calls();
@@ -139,10 +141,10 @@ abstract class RecordedWorkload<I, O> implements Workload {
     }
 
     /**
-     * How a call ended.
+     * The outcome of a call.
      *
-     * @param output null unless {@code OK}
-     * @param failure what the client threw; null if it answered
+     * @param output the response; null unless the outcome is {@code OK}
+     * @param failure the client's exception, or null if there was a response
      */
     record Ended<O>(
             Completion how, @Nullable O output, @Nullable KvException failure) {
@@ -155,7 +157,7 @@ abstract class RecordedWorkload<I, O> implements Workload {
         }
     }
 
-    /** One thread: a logical client after the other, as unknown outcomes use them up. Thread: its own. */
+    /** The state of one thread. It becomes a new logical client after each call of unknown outcome. Not thread-safe. */
     final class Session {
         private final int number;
         private final Random random;
@@ -187,9 +189,9 @@ abstract class RecordedWorkload<I, O> implements Workload {
         }
 
         /**
-         * Makes a call and records how it ended.
+         * Makes a call and records its outcome.
          *
-         * @param body makes it; null: the store answered that it did not do it, a mismatch for instance
+         * @param body makes the call, and returns null if the store declined it, for example because of a mismatch
          */
         Ended<O> call(String function, I input, Supplier<@Nullable O> body) {
             CallRecorder<I, O>.OpenCall open = recorder.begin(process, function, input);
@@ -201,9 +203,8 @@ abstract class RecordedWorkload<I, O> implements Workload {
             } catch (KvException e) {
                 lastFailure = e;
                 note = describe(e);
-                // As the client claims, word for word; a wrong claim is for the checkers to find. Applied, but
-                // without its answer, cannot be put down as OK: there is nothing to check. That is the one claim that
-                // is not used.
+                // Record exactly what the client reports; the checkers detect a wrong report. The one exception is
+                // "applied" without a response, which cannot be recorded as OK because there is nothing to check.
                 boolean not = e.outcome() == Outcome.NOT_APPLIED;
                 ended = new Ended<>(not ? Completion.FAIL : Completion.INFO, null, e);
             }

@@ -84,8 +84,8 @@ public final class RegisterWorkload {
     }
 
     /**
-     * Waits for open calls, reads every register once more, and returns everything that happened. Call it when the cluster is
-     * whole: only the last reads show whether the last writes were kept.
+     * Waits for the calls in flight, reads every register once more, and returns the history. Call it when the cluster
+     * is healthy, because only these reads show whether the last writes were retained.
      */
     public History stop() {
         workers.stop();
@@ -95,7 +95,7 @@ public final class RegisterWorkload {
         return recorder.history();
     }
 
-    /** Registers whose last read had no answer: of their last writes nothing is known. */
+    /** Returns the number of registers whose final read failed, so that their last writes are unverified. */
     int unread() {
         return unread;
     }
@@ -114,7 +114,7 @@ public final class RegisterWorkload {
             read(setup.pinned().get(random.nextInt(setup.pinned().size())), thread, key);
         } else if (dice < 15) {
             write(client, thread, key);
-            // At once, of any member: one that has not received the write yet must wait for it.
+            // Read immediately from any member. One that has not received the write yet must wait for it.
             if (setup.meter().mayBegin()) {
                 read(setup.pinned().get(random.nextInt(setup.pinned().size())), thread, key);
             }
@@ -123,7 +123,7 @@ public final class RegisterWorkload {
         }
     }
 
-    /** Whether it was answered. */
+    /** Returns whether the read succeeded. */
     private boolean read(KvClient client, int thread, String key) {
         Invocation invocation = recorder.read(processes[thread], key);
         try {
@@ -138,7 +138,7 @@ public final class RegisterWorkload {
             setup.meter().ended(READ, Completion.OK);
             return true;
         } catch (KvException e) {
-            // A read has no effect: one without an answer did not happen.
+            // A read has no effect, so one without a response counts as failed.
             invocation.failed(RecordedWorkload.describe(e));
             setup.meter().ended(READ, Completion.FAIL);
             Workers.endIfClosed(e);
@@ -157,7 +157,7 @@ public final class RegisterWorkload {
         }
     }
 
-    /** By revision or by value: as values are unique, both ask the same, but of different code. */
+    /** Compares by revision or by value. Values are unique, so both mean the same, but they exercise different code. */
     private void compareAndSet(KvClient client, int thread, String key, boolean byRevision) {
         String value = "v" + nextValue.incrementAndGet();
         Known expected = known.get(thread).getOrDefault(key, Known.NOTHING);
@@ -195,7 +195,7 @@ public final class RegisterWorkload {
         return now;
     }
 
-    /** As the client claims, word for word; a wrong claim is for the checker to find. */
+    /** Records exactly what the client reports; the checker detects a wrong report. */
     private void ended(String function, Invocation invocation, int thread, String key, KvException e) {
         if (e.outcome() == Outcome.NOT_APPLIED) {
             invocation.failed(RecordedWorkload.describe(e));

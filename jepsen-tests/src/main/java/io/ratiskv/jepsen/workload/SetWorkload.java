@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Adds elements, each as its own key, and reads all of them as one range. */
 final class SetWorkload extends RecordedWorkload<SetRequest, List<Long>> {
-    /** One call of so many is a read: each answers with everything. */
+    /** One call in this many is a read, which returns the whole set. */
     private static final int READ_EVERY = 12;
 
     private final AtomicLong nextElement = new AtomicLong();

@@ -46,15 +46,16 @@ final class WatchReceiver {
     private volatile boolean over;
 
     /**
-     * How a watcher behaves.
+     * The behaviour of a watcher.
      *
-     * @param name for operators
-     * @param spec what it asks for first
-     * @param clients that it uses in turn
-     * @param items after which it closes and goes on, about; 0: never
-     * @param pauseMillis after each item; 0: none
-     * @param windowBytes 0: the member's default
-     * @param startFresh when it closes, it begins anew here (given the newest revision it knows) rather than where it was
+     * @param name the name shown to operators
+     * @param spec its first request
+     * @param clients the clients that it uses in turn
+     * @param items the approximate number of items after which it reopens the watch; 0 for never
+     * @param pauseMillis the pause after each item
+     * @param windowBytes the flow-control window; 0 for the member's default
+     * @param startFresh if present, maps the newest known revision to the position at which it restarts instead of
+     *     resuming
      */
     record Plan(
             String name,
@@ -124,7 +125,7 @@ final class WatchReceiver {
                     spec = plan.spec().snapshot();
                     covered.set(-1);
                 } else if (plan.startFresh() != null && target == Long.MAX_VALUE) {
-                    // History is read again and again: not all the time.
+                    // Pause, so that history is not reread continuously.
                     Thread.sleep(REOPEN_MILLIS);
                     spec = plan.spec().at(plan.startFresh().applyAsLong(at));
                     covered.set(spec.startRevision() - 1);

@@ -59,7 +59,7 @@ final class WatchWorkload extends RecordedWorkload<WatchRequest, WatchResult> {
     /** Revisions that a compaction leaves, at most. */
     private static final int KEPT_MAX = 150;
 
-    /** How long watchers may take, once the cluster is whole, to receive the last change. */
+    /** The time that watchers may take to receive the last change once the cluster is healthy. */
     private static final Duration LAST_WORD = Duration.ofSeconds(30);
 
     private final WatchValues values = new WatchValues();
@@ -275,7 +275,7 @@ final class WatchWorkload extends RecordedWorkload<WatchRequest, WatchResult> {
                             .ok(answer);
                 }
             } catch (KvException e) {
-                // It stays unknown, and counts if anybody saw it.
+                // The outcome stays unknown, and the write counts if any call observed it.
             }
         }
     }

@@ -30,7 +30,7 @@ final class Workers {
         });
     }
 
-    /** Starts so many threads, each of which does a step, given its number, again and again. */
+    /** Starts this many threads, each of which repeats the step with its own number. */
     static Workers start(int count, String name, IntConsumer step) {
         Workers workers = new Workers(count, name);
         for (int i = 0; i < count; i++) {
@@ -44,7 +44,10 @@ final class Workers {
         return workers;
     }
 
-    /** With its client a worker ends: after a test that failed there may be nobody who stops it, and it would call for ever. */
+    /**
+     * Ends a worker whose client is closed. After a failed test it may never be stopped, and would otherwise loop
+     * forever.
+     */
     static void endIfClosed(KvException failure) {
         if (failure instanceof ClientClosedException) {
             throw failure;

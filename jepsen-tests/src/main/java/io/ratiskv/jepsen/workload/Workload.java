@@ -10,12 +10,12 @@ public interface Workload {
     /** One word for tables and file names. */
     String name();
 
-    /** Begins; returns at once. */
+    /** Starts the workload and returns immediately. */
     void start();
 
     /**
-     * Ends: waits for open calls, makes the final reads (every member serves and no fault is left by then), writes its
-     * history and checks it.
+     * Waits for the calls in flight, makes the final reads, writes the history and checks it. By then every member
+     * serves and no fault is active.
      */
     WorkloadResult finish();
 }

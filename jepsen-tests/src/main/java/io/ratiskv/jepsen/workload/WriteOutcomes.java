@@ -59,18 +59,18 @@ final class WriteOutcomes {
         return acknowledged.size();
     }
 
-    /** Counts for people. */
+    /** Summarizes the counts as text. */
     String summary() {
         return "acknowledged " + acknowledged.size() + ", not applied " + notApplied.size() + ", unknown "
                 + unknown.size();
     }
 
-    /** Reads everything back through this client and compares it with the ledger; empty: every promise was kept. */
+    /** Reads all keys through this client and returns their differences from the recorded outcomes. */
     List<String> verify(KvClient reader) {
         List<String> problems = new ArrayList<>();
         Map<String, Outcome> resolved = new TreeMap<>();
         unknown.forEach((key, u) -> resolved.put(key, resolve(key, u, problems)));
-        // After the resolutions: a write that was still under way may only become visible by then.
+        // Read after the resolutions, because a write that was in flight may become visible only then.
         Map<String, KeyValue> stored =
                 reader.scan(Range.prefix(prefix)).collect(Collectors.toMap(KeyValue::keyText, Function.identity()));
         acknowledged.forEach((key, revision) -> {

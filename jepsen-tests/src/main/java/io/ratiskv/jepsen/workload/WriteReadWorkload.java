@@ -139,7 +139,7 @@ final class WriteReadWorkload extends RecordedWorkload<List<Mop>, List<Mop>> {
                 (key, value) -> revisions.getOrDefault(key, Map.of()).getOrDefault(value, 0L));
     }
 
-    /** A second time as lists: only so can others' checkers be given the order of the values. */
+    /** Also writes the history as lists, which is the only way to give external checkers the order of the values. */
     @Override
     void write(List<Call<List<Mop>, List<Mop>>> calls) {
         super.write(calls);

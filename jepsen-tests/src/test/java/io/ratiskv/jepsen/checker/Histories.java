@@ -66,7 +66,7 @@ final class Histories {
             long atRevision,
             @Nullable Cell older) {}
 
-    /** A call under way. */
+    /** A call in flight. */
     private final class Open {
         private final String key;
         private final @Nullable String written;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Generates linearizable histories of a model with randomly overlapping calls. */
 final class ModelHistories<S, I, O> {
-    /** What the object would answer in a state; null: it refuses. */
+    /** Computes the object's response in a state, or null if it rejects the request. */
     interface Answer<S, I, O> {
         @Nullable
         O of(S state, I input);

@@ -134,7 +134,7 @@ class PredicateChecksTest {
         places.begin(0, "count", new PhantomRequest.Count("r")).ok(new PhantomResponse(List.of("a", "b", "x"), false));
         assertThat(PhantomCheck.check(places.calls(), 2))
                 .anyMatch(v -> v.reason().equals("more than 2 keys"))
-                .anyMatch(v -> v.reason().contains("nobody put in"));
+                .anyMatch(v -> v.reason().contains("never inserted"));
     }
 
     private void claim(String key, List<String> found, boolean placed) {

@@ -144,7 +144,7 @@ class QueueChecksTest {
         assertOnly(TIMELY, "message 1 was taken from a consumer that had it for 300 ms", story.end());
     }
 
-    /** A member that lags tells of a hand-out long after it, and after the next one. */
+    /** A lagging member reports a delivery long after it was made, and after the next one. */
     @Test
     void a_message_may_be_taken_from_a_consumer_that_learns_of_it_after_its_lease_was_lost() {
         story.send(message("1")).after(1).leasesAlive(false).after(15_000);
@@ -226,7 +226,7 @@ class QueueChecksTest {
                 .refused("QueueFullException: full", message("2"))
                 .receive("2", 2, 2, 0);
         assertThat(reasons(FROM_NOWHERE, story.end()))
-                .anyMatch(reason -> reason.endsWith("nobody sent it"))
+                .anyMatch(reason -> reason.endsWith("never sent"))
                 .anyMatch(reason -> reason.endsWith("its commit had claimed to fail"));
     }
 

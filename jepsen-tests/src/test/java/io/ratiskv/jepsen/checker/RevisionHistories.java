@@ -26,7 +26,7 @@ final class RevisionHistories {
     private final int unknownPercent;
     private final Map<String, Cell> store = new HashMap<>();
     private final List<Operation> operations = new ArrayList<>();
-    // Revisions that an answer named: nobody can ask for others.
+    // The revisions that responses contained. Clients know no others.
     private final List<Long> answered = new ArrayList<>(List.of(0L));
     private long revision = 1;
 
@@ -158,7 +158,7 @@ final class RevisionHistories {
             if (o.ok() || o.refused()) {
                 all.add(new Happened(o, o.revision(), wrote));
             } else if (o.completion() == Completion.INFO) {
-                // Whoever found its value knows when it was written; one that nobody found may never have happened.
+                // A read of its value reveals when it was written. A write that no read found may never have happened.
                 history.operations().stream()
                         .filter(r -> r.key().equals(o.key()) && Objects.equals(o.value(), found(r)))
                         .findFirst()

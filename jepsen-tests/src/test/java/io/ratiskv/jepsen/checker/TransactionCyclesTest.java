@@ -81,7 +81,7 @@ class TransactionCyclesTest {
             @ForAll @DoubleRange(max = 0.3) double unknown) {
         TxnHistories.Recording history = TxnHistories.of(seed, false, calls, 3, keys, wrong, unknown);
         List<Call<List<Mop>, List<Mop>>> all = new ArrayList<>(history.calls());
-        // As every workload ends: without it nobody would find the last values.
+        // Every workload ends like this; otherwise the last values would never be read.
         history.versions().forEach((key, values) -> {
             int at = 1_000_000 + all.size() * 2;
             Long last = values.get(values.size() - 1);

@@ -80,7 +80,9 @@ class HostsTest {
                 + Commands.run(List.of("ip", "route"));
     }
 
-    /** Whether a connection from one host to another is refused rather than lost: nobody listens, but somebody answers. */
+    /**
+     * Returns whether a connection between two hosts is refused instead of timing out, which shows that packets arrive.
+     */
     private static boolean canTalk(Host from, Host to) {
         try {
             Commands.run(List.of(

@@ -259,7 +259,7 @@ interface BadInputContract extends ContractFixture {
         byte[] value = new byte[1 << 20];
         db().put(numbered(999), value);
         int refused = 0;
-        // A machine so busy that no answer comes in time is given more.
+        // Allow more time on a machine that is too busy to respond in time.
         for (int tries = 1; refused == 0 && tries <= 5; tries++) {
             Duration deadline = Duration.ofMillis(400).multipliedBy(tries);
             // Keys of its own: what became of the others may still be open.

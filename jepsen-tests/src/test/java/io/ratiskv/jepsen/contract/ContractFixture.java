@@ -33,7 +33,7 @@ interface ContractFixture {
     /** The client of this test's program. */
     KvClient db();
 
-    /** The client of somebody else. */
+    /** Returns a second, independent client. */
     KvClient other();
 
     /** For requests that need a cluster-wide verb. */
@@ -41,7 +41,7 @@ interface ContractFixture {
         return other().admin();
     }
 
-    /** Begins every key of this test; ends with a slash. */
+    /** Returns the prefix of every key of this test, which ends with a slash. */
     String prefix();
 
     /** A client with other settings; the test closes it. */
@@ -60,7 +60,9 @@ interface ContractFixture {
         return db().range(Range.key(key("no such key"))).revision();
     }
 
-    /** Writes {@code 0000, 0001, …} below the prefix, each with a value of so many bytes; answers with the last revision. */
+    /**
+     * Writes the keys {@code 0000, 0001, …} below the prefix with values of this size, and returns the last revision.
+     */
     default long fill(int count, int valueBytes) {
         String value = "v".repeat(valueBytes);
         int perTxn = Math.min(128, Math.max(1, (512 << 10) / Math.max(1, valueBytes)));
@@ -90,14 +92,14 @@ interface ContractFixture {
                 .toList();
     }
 
-    /** The call fails with this type, in time and as not applied, and the client goes on as if nothing had happened. */
+    /** Asserts that the call fails promptly with this type and as not applied, and that the client remains usable. */
     default <E extends KvException> E refused(Class<E> type, ThrowingCallable call) {
         long begun = System.nanoTime();
         E failure = catchThrowableOfType(type, call);
         assertThat(failure).as("a refusal").isNotNull();
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(DEADLINE.plus(GRACE));
         assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        // Beside this test's own keys, which it may count.
+        // Outside this test's own keys, which it may count.
         db().put("refused/" + prefix(), failure.getClass().getSimpleName());
         assertThat(db().get("refused/" + prefix()).orElseThrow().valueText())
                 .isEqualTo(failure.getClass().getSimpleName());

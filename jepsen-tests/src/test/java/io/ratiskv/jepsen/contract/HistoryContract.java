@@ -79,7 +79,7 @@ interface HistoryContract extends ContractFixture {
         RangeResult first = pages.next();
         long now = other().put(key("later"), "1").revision();
         operator().compact(now);
-        // A member that has not received it may still answer, and rightly.
+        // A member that has not applied it yet may still serve the read, which is correct.
         await().atMost(DEADLINE)
                 .until(() -> cluster().members().stream()
                         .allMatch(

@@ -74,10 +74,7 @@ abstract class KvContract
         prefix = test.getTestMethod().orElseThrow().getName() + "/";
     }
 
-    /**
-     * Fails in the test in which a member ended, with the end of its log: later tests could only report that nobody
-     * answers.
-     */
+    /** Fails the test in which a member exited, with the end of its log. Later tests would only report timeouts. */
     @AfterEach
     void no_member_has_ended_by_itself() {
         cluster().requireAlive();

@@ -59,7 +59,7 @@ interface TransactContract extends ContractFixture {
         }
     }
 
-    /** Runs a transaction during whose first attempt, after its reads, somebody else does something. */
+    /** Runs a transaction whose first attempt is disturbed by another client after its reads. */
     private Committed<String> disturbed(Function<Transaction, String> body, Runnable meanwhile) {
         AtomicInteger attempts = new AtomicInteger();
         return db().transactReporting(tx -> {

@@ -74,7 +74,7 @@ class EdnReaderTest {
         assertThat(EdnReader.calls("[" + out + "]", form)).isEqualTo(normal(recorder.calls(), form));
     }
 
-    /** An answer may repeat what was asked. */
+    /** A response may repeat the request. */
     private static <I, O> List<Call<I, O>> normal(List<Call<I, O>> calls, EdnForm<I, O> form) {
         assertThat(calls).noneMatch(c -> form.readOnly(c.input()));
         return calls;
@@ -163,7 +163,7 @@ class EdnReaderTest {
     @Test
     void malformed_histories_are_refused() {
         assertThatThrownBy(() -> EdnReader.calls("{:process 0, :type :ok, :f :read, :value []}", EdnForms.set()))
-                .hasMessageContaining("an end without begin");
+                .hasMessageContaining("a completion without an invocation");
         assertThatThrownBy(() -> EdnText.readAll("[1 2")).hasMessageContaining("ends too soon");
         assertThatThrownBy(() -> EdnText.readAll("\"abc")).hasMessageContaining("without end");
         assertThatThrownBy(() -> EdnText.readAll("{:a}")).hasMessageContaining("without value");

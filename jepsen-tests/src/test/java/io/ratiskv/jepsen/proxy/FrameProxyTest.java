@@ -114,7 +114,7 @@ class FrameProxyTest {
         assertThat(first.size()).isCloseTo(700, within(60));
     }
 
-    /** Which of 1,000 pipelined requests are answered when 30 % of the replies are dropped. */
+    /** Returns which of 1,000 pipelined requests get a response when 30 % of the responses are dropped. */
     private static List<Integer> answered(FrameProxy proxy) throws IOException {
         proxy.setFaults(ProxyFaults.lossy(0.3, 0));
         int count = 1_000;
@@ -127,7 +127,7 @@ class FrameProxyTest {
                 ProxyCounts counts = proxy.counts();
                 return counts.answers() + counts.droppedAnswers() == count + 1;
             });
-            // The welcome is counted among the answers, and was read at opening.
+            // The welcome counts as a response, and was read when the connection was opened.
             for (long i = proxy.counts().answers() - 1; i > 0; i--) {
                 ids.add((int) connection.receive().getRequestId());
             }
@@ -229,7 +229,7 @@ class FrameProxyTest {
     @Test
     void a_member_that_is_down_looks_down() throws IOException {
         member.close();
-        // Its port is anybody's from now on, also of the very connection that is tried: then once more.
+        // The port is now free, and may even be taken by this connection itself; in that case, retry.
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThatThrownBy(() -> {
                             try (WireConnection open = WireConnection.open(proxy.port(), SHORT)) {
