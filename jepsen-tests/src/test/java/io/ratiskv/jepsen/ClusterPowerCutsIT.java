@@ -75,7 +75,10 @@ class ClusterPowerCutsIT {
         }
     }
 
-    /** Moments of syncs, evenly over the time in which a member was filled and acknowledged writes, for each way of filling. */
+    /**
+     * Moments of syncs, evenly over the time in which a member was filled and acknowledged writes, for each way of
+     * filling.
+     */
     private static Map<Filling, List<Long>> moments(DiskRecord.History noted, Path others) throws IOException {
         Map<Filling, Long> beginnings = FilledCluster.beginnings(others);
         assertThat(beginnings).containsOnlyKeys(Filling.values());

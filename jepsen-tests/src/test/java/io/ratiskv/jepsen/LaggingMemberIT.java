@@ -30,7 +30,7 @@ class LaggingMemberIT {
 
     @Test
     @Tag("soak")
-    void a_follower_wiped_while_nobody_writes_becomes_whole_again_from_the_log() {
+    void a_follower_wiped_while_idle_recovers_from_the_log() {
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec("wiped-idle"));
                 Scenario scenario = new Scenario()) {
             KvClient client = scenario.client(cluster);

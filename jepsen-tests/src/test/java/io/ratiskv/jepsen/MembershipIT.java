@@ -30,7 +30,7 @@ class MembershipIT {
     private static final Duration LONG = TIMEOUT.multipliedBy(2);
 
     @Test
-    void three_members_become_five_and_three_again_while_everybody_writes() {
+    void three_members_become_five_and_three_again_while_clients_write() {
         try (LocalCluster cluster = cluster("three-five-three", 5);
                 Scenario scenario = new Scenario()) {
             List<KvClient> clients = scenario.clients(cluster, 2);

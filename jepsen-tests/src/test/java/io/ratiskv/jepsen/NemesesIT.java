@@ -27,7 +27,7 @@ class NemesesIT {
 
     @Test
     @Tag("soak")
-    void compaction_is_done_whoever_is_asked_first() {
+    void compaction_succeeds_whichever_member_is_asked_first() {
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec("nemeses-compact"));
                 Scenario scenario = new Scenario()) {
             Nemesis compact = Nemeses.of(cluster).named("compact");
@@ -49,7 +49,7 @@ class NemesesIT {
 
     @Test
     @Tag("soak")
-    void whoever_has_got_another_ones_address_does_not_pass_for_it() {
+    void a_member_at_another_members_address_is_not_mistaken_for_it() {
         tryEach(Scenario.spec("nemeses-taken-address").members(5), "taken-address");
     }
 

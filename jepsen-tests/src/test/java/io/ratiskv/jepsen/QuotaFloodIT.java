@@ -30,7 +30,7 @@ class QuotaFloodIT {
     @Test
     void a_flood_is_limited_to_its_quota_and_causes_no_error_for_another_team() {
         try (LocalCluster cluster = LocalCluster.start(
-                        ClusterSpec.named("quota-flood").secured().inEarnest("512m"));
+                        ClusterSpec.named("quota-flood").secured().productionJvm("512m"));
                 Teams teams = new Teams(cluster)) {
             teams.add("steady");
             teams.add("flood");

@@ -57,10 +57,10 @@ class RefillUnderLoadIT {
         ClusterSpec spec = ClusterSpec.named("refill")
                 .setting("snapshot.every-log-bytes", "64MiB")
                 .setting("compaction.retain-revisions", Integer.toString(KEYS / 10))
-                .inEarnest("768m");
+                .productionJvm("768m");
         try (LocalCluster cluster = LocalCluster.start(spec);
                 // Long timeouts: a retry would add load without adding writes.
-                KvClient client = Clients.patient(cluster.endpoints(), "writer")
+                KvClient client = Clients.builder(cluster.endpoints(), "writer")
                         .deadline(Duration.ofMinutes(4))
                         .attemptTimeout(Duration.ofSeconds(20))
                         .build()) {

@@ -128,7 +128,7 @@ class RestoreIT {
     void under_the_same_name_old_watches_are_compacted_caches_are_emptied_and_a_lost_answer_is_unknown()
             throws Exception {
         try (LocalCluster old = LocalCluster.start(Scenario.spec("restore-same").proxied(1));
-                KvClient client = Clients.patient(old.endpoints(), "old")
+                KvClient client = Clients.builder(old.endpoints(), "old")
                         .deadline(Duration.ofMinutes(5))
                         .build()) {
             client.put("kept", "1");

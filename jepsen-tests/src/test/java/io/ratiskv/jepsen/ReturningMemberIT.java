@@ -57,7 +57,7 @@ class ReturningMemberIT {
     }
 
     @Test
-    void a_member_with_an_older_copy_of_its_disk_does_not_use_it_and_is_filled_anew_by_itself() {
+    void a_member_with_an_older_copy_of_its_disk_does_not_use_it_and_is_refilled_automatically() {
         client.put("before", "1");
         Member member = cluster.follower();
         Map<String, String> before = MembershipIT.incarnations(member);

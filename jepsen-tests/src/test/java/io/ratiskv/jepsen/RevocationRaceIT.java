@@ -114,7 +114,10 @@ class RevocationRaceIT {
         assertThat(denied).hasPositiveValue();
     }
 
-    /** What she does again and again, each by itself: who may no longer write would not come to see what a watch still brings. */
+    /**
+     * What she does again and again, each by itself: who may no longer write would not come to see what a watch still
+     * brings.
+     */
     private interface Work {
         void once(KvClient ann) throws InterruptedException;
     }

@@ -22,7 +22,7 @@ class RollingRestartIT {
     @Tag("alone")
     void repeated_rolling_restarts_fail_no_request_of_clients_with_default_settings() throws InterruptedException {
         restartUnderLoad(
-                ClusterSpec.named("rolling-restarts").inEarnest("512m"),
+                ClusterSpec.named("rolling-restarts").productionJvm("512m"),
                 Integer.getInteger("rolling.rounds", 5),
                 400,
                 600,

@@ -89,7 +89,10 @@ public final class RunsInMemory implements LauncherSessionListener {
         }
     }
 
-    /** The same for each JVM of this checkout's tests, so that the next build finds what this one leaves if it is killed. */
+    /**
+     * The same for each JVM of this checkout's tests, so that the next build finds what this one leaves if it is
+     * killed.
+     */
     private static String name() {
         byte[] checkout = Path.of("").toAbsolutePath().toString().getBytes(UTF_8);
         return "ratiskv-runs-" + UUID.nameUUIDFromBytes(checkout) + "-" + System.getProperty("jepsen.fork", "0");

@@ -71,17 +71,17 @@ class SecuredLoadIT {
     private static final double PROBE_SECONDS_MAX = 5;
 
     /**
-     * A third of them say nothing at all, a third the first byte of a handshake, and a third its whole first message, for which
-     * a member has to sign, in turns with either of its TLS libraries. There are far more than members have places for:
-     * who comes from elsewhere finds one all the same.
+     * A third of them say nothing at all, a third the first byte of a handshake, and a third its whole first message,
+     * for which a member has to sign, in turns with either of its TLS libraries. There are far more than members have
+     * places for: who comes from elsewhere finds one all the same.
      */
     @Test
-    void silent_connections_hold_up_nobody_who_is_known() throws Exception {
+    void silent_connections_do_not_delay_authenticated_clients() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(2);
         int probes = FreePorts.free();
         ClusterSpec spec = ClusterSpec.named("strangers")
                 .secured()
-                .inEarnest("1g")
+                .productionJvm("1g")
                 .setting("n1", "http.listen", "127.0.0.1:" + probes);
         try (LocalCluster cluster = LocalCluster.start(spec);
                 KvClient client = client(cluster)) {
@@ -145,7 +145,7 @@ class SecuredLoadIT {
                 .build();
         ClusterSpec spec = ClusterSpec.named("returning")
                 .secured()
-                .inEarnest("1g")
+                .productionJvm("1g")
                 .setting("limits.max-connections", Integer.toString(RETURNING + 100));
         try (LocalCluster cluster = LocalCluster.start(spec)) {
             Member leader = cluster.awaitLeader(SOON);

@@ -76,7 +76,7 @@ class SpaceIT {
 
     @Test
     @Tag("soak")
-    void a_follower_whose_disk_runs_full_stops_growth_by_name_instead_of_dying_and_nobody_waits_for_one_that_is_gone()
+    void a_follower_whose_disk_runs_full_is_named_in_rejections_stays_alive_and_blocks_no_write_once_it_is_down()
             throws IOException {
         try (SmallDisk disk = disk("space-follower")) {
             ClusterSpec spec = spec("space-follower");
@@ -84,7 +84,7 @@ class SpaceIT {
             spec.setting("n3", "storage.critical-free-bytes", "24MiB");
             spec.dataDirectory("n3", disk.path().resolve("data"));
             try (LocalCluster cluster = LocalCluster.start(spec);
-                    KvClient client = patient(cluster)) {
+                    KvClient client = open(cluster)) {
                 Member leader = cluster.awaitLeader(TIMEOUT);
                 if (leader.id().equals("n3")) {
                     leader.kill();
@@ -125,7 +125,7 @@ class SpaceIT {
                 .setting("snapshot.every-log-bytes", "8MiB")
                 .setting("compaction.retain-revisions", "100");
         try (LocalCluster cluster = LocalCluster.start(spec);
-                KvClient client = patient(cluster)) {
+                KvClient client = open(cluster)) {
             Member gone = cluster.follower();
             client.put("before", "1");
             gone.kill();
@@ -155,7 +155,7 @@ class SpaceIT {
     /** Writes until the cluster rejects writes, deletes most keys, and expects writes to succeed again. */
     private static void fillAndRecover(ClusterSpec spec) {
         try (LocalCluster cluster = LocalCluster.start(spec);
-                KvClient client = patient(cluster)) {
+                KvClient client = open(cluster)) {
             Set<Long> stored = fillUntilRejected(client);
             assertThat(cluster.awaitLeader(TIMEOUT).status().orElseThrow().getAlarmsCount())
                     .isPositive();
@@ -238,8 +238,8 @@ class SpaceIT {
     }
 
     /** Elections on a busy machine are no matter here. */
-    private static KvClient patient(LocalCluster cluster) {
-        return Clients.patient(cluster.endpoints(), "space")
+    private static KvClient open(LocalCluster cluster) {
+        return Clients.builder(cluster.endpoints(), "space")
                 .deadline(TIMEOUT)
                 .attemptTimeout(Duration.ofSeconds(5))
                 .build();

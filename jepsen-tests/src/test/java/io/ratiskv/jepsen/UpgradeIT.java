@@ -29,9 +29,9 @@ import org.junit.jupiter.api.Test;
 /**
  * Upgrades three members under load, with a rollback in between. Each build leads the other and sends it a snapshot.
  *
- * <p>The old build is {@code -Dold.build=DIRECTORY}, or by default this build. The new members run as {@link
- * ServerCommand#NEXT_MAIN}, for which {@code protect} is a command of a new log format. The cluster must reject it while
- * an old member remains and accept it afterwards. From then on, the old build must refuse to start.
+ * <p>The old build is {@code -Dold.build=DIRECTORY}, or by default this build. The new members run as
+ * {@link ServerCommand#NEXT_MAIN}, for which {@code protect} is a command of a new log format. The cluster must reject
+ * it while an old member remains and accept it afterwards. From then on, the old build must refuse to start.
  */
 @Tag("soak")
 @Tag("alone")
@@ -61,7 +61,7 @@ class UpgradeIT {
     }
 
     private void upgrade(ClusterSpec spec, List<String> argumentsOfFirst) throws IOException, InterruptedException {
-        spec.inEarnest("512m").setting("raft.log-segment-bytes", "8MiB").setting("raft.log-preserved-entries", "0");
+        spec.productionJvm("512m").setting("raft.log-segment-bytes", "8MiB").setting("raft.log-preserved-entries", "0");
         try (LocalCluster cluster = LocalCluster.prepare(spec)) {
             for (Member member : cluster.members()) {
                 ServerCommand own = member.command();

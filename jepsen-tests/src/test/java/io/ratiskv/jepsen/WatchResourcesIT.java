@@ -48,7 +48,7 @@ class WatchResourcesIT {
     void watchers_that_never_read_use_bounded_heap_and_the_others_miss_no_event() throws IOException {
         List<WireConnection> stalled = new ArrayList<>();
         try (LocalCluster cluster =
-                        LocalCluster.start(ClusterSpec.named("stalled-watchers").inEarnest("512m"));
+                        LocalCluster.start(ClusterSpec.named("stalled-watchers").productionJvm("512m"));
                 KvClient writer = Clients.open(cluster.endpoints(), "writer");
                 KvClient reader = Clients.open(cluster.member("n1").endpoint(), "reader")) {
             Member member = cluster.member("n1");
@@ -90,7 +90,7 @@ class WatchResourcesIT {
     void a_client_that_is_disconnected_repeatedly_misses_no_event_and_nothing_leaks() {
         ClusterSpec spec = ClusterSpec.named("watch-disconnects")
                 .proxied(1)
-                .inEarnest("512m")
+                .productionJvm("512m")
                 .setting("raft.log-segment-bytes", "8MiB")
                 .setting("snapshot.every-entries", "5000");
         try (LocalCluster cluster = LocalCluster.start(spec);

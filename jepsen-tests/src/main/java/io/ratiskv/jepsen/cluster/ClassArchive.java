@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The members' loaded classes, kept from one start to the next by Java's class-data sharing: a start costs less than half
- * the CPU, which matters where members are killed every few seconds. Java checks by itself that an archive fits its jars and
- * goes on without it if not.
+ * The members' loaded classes, kept from one start to the next by Java's class-data sharing: a start costs less than
+ * half the CPU, which matters where members are killed every few seconds. Java checks by itself that an archive fits
+ * its jars and goes on without it if not.
  */
 final class ClassArchive {
     private static final Duration MAKE_TIMEOUT = Duration.ofSeconds(60);
@@ -52,7 +52,10 @@ final class ClassArchive {
                 : classPath;
     }
 
-    /** Flags that make use of the archive of this class path; made by a member with certificates that leads, follows and stops if there is none. */
+    /**
+     * Flags that make use of the archive of this class path; made by a member with certificates that leads, follows and
+     * stops if there is none.
+     */
     static synchronized List<String> flags(ServerCommand typical) {
         String place = ClusterSpec.classArchives();
         if (place.equals(NONE)

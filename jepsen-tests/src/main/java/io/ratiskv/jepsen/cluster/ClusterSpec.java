@@ -63,7 +63,9 @@ public final class ClusterSpec {
         return RUNS;
     }
 
-    /** The directory for archives of the members' classes, which JVMs with runs of their own can share; or {@code none}. */
+    /**
+     * The directory for archives of the members' classes, which JVMs with runs of their own can share; or {@code none}.
+     */
     public static String classArchives() {
         return System.getProperty("jepsen.class-archives", RUNS.toString());
     }
@@ -103,7 +105,8 @@ public final class ClusterSpec {
     /**
      * Three members, no proxies, the product's own main class.
      *
-     * @param name of the run's directory below {@code target/jepsen-runs}; an older run of that name is deleted at the start
+     * @param name of the run's directory below {@code target/jepsen-runs}; an older run of that name is deleted at the
+     *     start
      */
     public static ClusterSpec named(String name) {
         return new ClusterSpec(name);
@@ -215,7 +218,7 @@ public final class ClusterSpec {
     }
 
     /** Uses the production JVM options with this heap size, for measurements. */
-    public ClusterSpec inEarnest(String heap) {
+    public ClusterSpec productionJvm(String heap) {
         jvmFlags.clear();
         jvmFlags.add("-Xmx" + heap);
         jvmFlags.add("-XX:+UseParallelGC");

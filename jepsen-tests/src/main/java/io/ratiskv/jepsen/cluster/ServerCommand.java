@@ -74,7 +74,10 @@ public record ServerCommand(String mainClass, List<String> jvmFlags, List<String
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /** Where this class is on the class path, with a separator behind it: for processes that have everything else of another build. */
+    /**
+     * Where this class is on the class path, with a separator behind it: for processes that have everything else of
+     * another build.
+     */
     public static String classesOf(Class<?> type) {
         return Path.of(URI.create(
                         type.getProtectionDomain().getCodeSource().getLocation().toString()))

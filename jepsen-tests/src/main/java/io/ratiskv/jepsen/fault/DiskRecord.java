@@ -50,7 +50,10 @@ public final class DiskRecord {
         /** Every directory has the names that it had at the end, as with file systems that write them soon. */
         Survival ALL = path -> true;
 
-        /** Whether this directory keeps what was created, renamed and deleted in it; path below the data directory, "" is that itself. */
+        /**
+         * Whether this directory keeps what was created, renamed and deleted in it; path below the data directory, ""
+         * is that itself.
+         */
         boolean keeps(String path);
     }
 

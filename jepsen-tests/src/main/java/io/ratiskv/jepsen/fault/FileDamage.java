@@ -35,8 +35,8 @@ public final class FileDamage {
     }
 
     /**
-     * Zeroes the last written bytes and keeps the length: what a power cut leaves of a preallocated log segment whose last
-     * record reached the disk only in part. Written bytes end where only zeros follow.
+     * Zeroes the last written bytes and keeps the length: what a power cut leaves of a preallocated log segment whose
+     * last record reached the disk only in part. Written bytes end where only zeros follow.
      */
     public static Damage zeroTail(Path file, int bytes) {
         try (RandomAccessFile access = new RandomAccessFile(file.toFile(), "rw")) {
@@ -52,7 +52,9 @@ public final class FileDamage {
         }
     }
 
-    /** Cuts the file in the middle of its last written bytes, as a crash of a file system without preallocation does. */
+    /**
+     * Cuts the file in the middle of its last written bytes, as a crash of a file system without preallocation does.
+     */
     public static Damage truncateTail(Path file, int bytes) {
         try (RandomAccessFile access = new RandomAccessFile(file.toFile(), "rw")) {
             long end = writtenLength(access);

@@ -131,8 +131,8 @@ public final class HistoryRecorder {
         }
 
         /**
-         * The compare-and-set did not write: at this store revision the key held something else, written at that one (null
-         * and 0: no key).
+         * The compare-and-set did not write: at this store revision the key held something else, written at that one
+         * (null and 0: no key).
          */
         public void refused(@Nullable String instead, long atRevision, long writtenAt) {
             synchronized (HistoryRecorder.this) {

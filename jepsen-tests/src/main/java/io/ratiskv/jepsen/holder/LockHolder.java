@@ -123,7 +123,7 @@ public final class LockHolder implements Runnable {
             return;
         }
         if (fence.isEmpty()) {
-            events.end(acquire, "fail", "patience");
+            events.end(acquire, "fail", "timeout");
             return;
         }
         long mine = fence.getAsLong();

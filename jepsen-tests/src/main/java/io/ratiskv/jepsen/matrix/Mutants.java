@@ -106,7 +106,10 @@ final class Mutants {
                         .seenBy("run/faults"));
     }
 
-    /** Snapshots write the live store to disk: without one, a killed member starts from nothing and replays the whole log. */
+    /**
+     * Snapshots write the live store to disk: without one, a killed member starts from nothing and replays the whole
+     * log.
+     */
     private static Mutant restored(String name, String breaks) {
         return Mutant.of(name, breaks, "register", "counter")
                 .under("kill-one")

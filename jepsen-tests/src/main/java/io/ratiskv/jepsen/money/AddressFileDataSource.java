@@ -8,7 +8,9 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Opens each connection at the current address of a {@link ReplicatedDatabase}, whatever the role of that server is. */
+/**
+ * Opens each connection at the current address of a {@link ReplicatedDatabase}, whatever the role of that server is.
+ */
 final class AddressFileDataSource extends PGSimpleDataSource {
     private static final long serialVersionUID = 1;
 

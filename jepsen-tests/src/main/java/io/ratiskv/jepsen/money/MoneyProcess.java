@@ -21,8 +21,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Runs one service, and restarts it whenever it has halted itself. Each process halts at another step, and every second one has a
- * pool with auto-commit off.
+ * Runs one service, and restarts it whenever it has halted itself. Each process halts at another step, and every second
+ * one has a pool with auto-commit off.
  */
 final class MoneyProcess implements AutoCloseable {
     /** How often a step is passed before the process halts there, at most. */

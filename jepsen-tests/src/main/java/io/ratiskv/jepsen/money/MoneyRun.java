@@ -36,8 +36,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Moves money between two services and a cluster while the services halt at named steps, databases and leaders are killed, and
- * databases switch over to their replicas. The services then get time to finish, and {@link MoneyChecks} examines the result.
+ * Moves money between two services and a cluster while the services halt at named steps, databases and leaders are
+ * killed, and databases switch over to their replicas. The services then get time to finish, and {@link MoneyChecks}
+ * examines the result.
  */
 public final class MoneyRun implements AutoCloseable {
     /** The maximum time for which a branch may stay prepared after the last fault, once all processes are up. */

@@ -15,7 +15,10 @@ public record Movement(String place, String transfer, String step, long amount) 
 
     static final String CANCEL = "cancel";
 
-    /** Steps that write to the store. A saga records {@code CHECK}, without an amount, just before it waits for its signal. */
+    /**
+     * Steps that write to the store. A saga records {@code CHECK}, without an amount, just before it waits for its
+     * signal.
+     */
     static final String FEE = "fee";
 
     static final String CHECK = "check";

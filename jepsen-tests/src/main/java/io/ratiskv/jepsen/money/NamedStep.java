@@ -53,8 +53,8 @@ final class NamedStep {
     private static final Set<String> REACHED = ConcurrentHashMap.newKeySet();
 
     /**
-     * Steps count only after the process has worked for as long as it took to reach its first step. Otherwise, on a slow machine,
-     * the services would spend nearly the whole run starting.
+     * Steps count only after the process has worked for as long as it took to reach its first step. Otherwise, on a
+     * slow machine, the services would spend nearly the whole run starting.
      */
     private static final long ARMED_AT_UPTIME_MILLIS = 2 * uptimeMillis();
 

@@ -91,8 +91,8 @@ final class Participant {
     }
 
     /**
-     * Runs within a transaction of {@link Transactions}. Some payments never call {@code commit}. With a pool that has auto-commit
-     * off, they must fail the whole transfer instead of being dropped from it.
+     * Runs within a transaction of {@link Transactions}. Some payments never call {@code commit}. With a pool that has
+     * auto-commit off, they must fail the whole transfer instead of being dropped from it.
      */
     void pay(String transfer, long gain) throws SQLException {
         try (Connection connection = database.getConnection()) {

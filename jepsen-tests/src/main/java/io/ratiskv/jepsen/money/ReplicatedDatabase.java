@@ -10,8 +10,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /**
- * Runs a PostgreSQL primary and its replica. Services find the primary through an address file, which acts as a DNS name: after a
- * switchover it points to the old primary, now a standby, until {@link #updateAddressIfDue} changes it.
+ * Runs a PostgreSQL primary and its replica. Services find the primary through an address file, which acts as a DNS
+ * name: after a switchover it points to the old primary, now a standby, until {@link #updateAddressIfDue} changes it.
  */
 final class ReplicatedDatabase implements AutoCloseable {
     private static final int PREPARED_MAX = 200;

@@ -54,7 +54,10 @@ final class Teller {
     /** Within the range of the delays of inputs, so that signals race with their timeout. */
     private static final Duration SIGNAL_TIMEOUT = Duration.ofMillis(300);
 
-    /** An input is delayed by up to 2^n ms, with a random n up to this, so that it can meet any step on a fast or a slow machine. */
+    /**
+     * An input is delayed by up to 2^n ms, with a random n up to this, so that it can meet any step on a fast or a slow
+     * machine.
+     */
     private static final int INPUT_DELAY_EXPONENT_MAX = 11;
 
     /** One saga in this many is sent a compensate command. */

@@ -195,8 +195,8 @@ public final class Nemeses {
     }
 
     /**
-     * Ends every fault, resumes and starts every member, opens the network and the proxies. Does all of it, then throws the
-     * first failure.
+     * Ends every fault, resumes and starts every member, opens the network and the proxies. Does all of it, then throws
+     * the first failure.
      */
     public void heal() {
         List<RuntimeException> failures = new ArrayList<>();

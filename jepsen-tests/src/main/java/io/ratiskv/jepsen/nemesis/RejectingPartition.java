@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * A firewall that refuses connections between members instead of dropping their packets, so that a running member looks like a
- * crashed one. Clients reach all members. Evidence: rejected packets.
+ * A firewall that refuses connections between members instead of dropping their packets, so that a running member looks
+ * like a crashed one. Clients reach all members. Evidence: rejected packets.
  */
 final class RejectingPartition implements Nemesis {
     /** Connections from an address that a host refuses. */

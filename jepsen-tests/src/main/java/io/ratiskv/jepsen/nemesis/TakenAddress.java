@@ -77,7 +77,7 @@ final class TakenAddress implements Nemesis {
                 .subList(2, followers.size())
                 .forEach(member -> member.process().pause());
         try (KvClient client =
-                Clients.patient(cluster.endpoints(), "operator").deadline(WRITE).build()) {
+                Clients.builder(cluster.endpoints(), "operator").deadline(WRITE).build()) {
             client.put("nemesis/taken-address", "on two disks");
             throw new GuaranteeViolationException("a write was acknowledged that only " + leader.id() + " and "
                     + twice.id() + " of five can have: the latter responded for " + gone.id());

@@ -240,12 +240,12 @@ public final class Runner {
 
     private void openClients(LocalCluster cluster) {
         for (int i = 0; i < CLIENTS; i++) {
-            clients.add(Clients.patient(cluster.endpoints(), "jepsen-" + i)
+            clients.add(Clients.builder(cluster.endpoints(), "jepsen-" + i)
                     .deadline(CALL_DEADLINE)
                     .build());
         }
         for (Member member : cluster.members()) {
-            pinned.add(Clients.patient(member.endpoint(), "jepsen-" + member.id())
+            pinned.add(Clients.builder(member.endpoint(), "jepsen-" + member.id())
                     .deadline(CALL_DEADLINE)
                     .build());
         }

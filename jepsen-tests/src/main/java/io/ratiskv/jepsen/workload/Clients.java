@@ -16,7 +16,7 @@ public final class Clients {
      *
      * @param endpoints comma-separated {@code host:port} pairs
      */
-    public static KvClientBuilder patient(String endpoints, String name) {
+    public static KvClientBuilder builder(String endpoints, String name) {
         return Identity.of(KvClient.builder())
                 .endpoints(List.of(endpoints.split(",")))
                 .name(name)
@@ -24,8 +24,8 @@ public final class Clients {
                 .attemptTimeout(Duration.ofMillis(250));
     }
 
-    /** {@link #patient}, built. */
+    /** Opens a client with the settings of {@link #builder}. */
     public static KvClient open(String endpoints, String name) {
-        return patient(endpoints, name).build();
+        return builder(endpoints, name).build();
     }
 }

@@ -65,7 +65,9 @@ public final class CounterWorkload {
         return increments.acknowledged();
     }
 
-    /** Makes so many increments, spread evenly, resolves what is unknown, and reads the counter through the last client. */
+    /**
+     * Makes so many increments, spread evenly, resolves what is unknown, and reads the counter through the last client.
+     */
     public Result run(long count) {
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < clients.size(); i++) {

@@ -38,7 +38,8 @@ public final class LedgerWorkload {
     }
 
     /**
-     * Starts threads that share the clients in turn and write as fast as they can. Clients must live until {@link #verify}.
+     * Starts threads that share the clients in turn and write as fast as they can. Clients must live until
+     * {@link #verify}.
      *
      * @param prefix of the keys, not used before
      * @param onAcknowledged called after each acknowledged write, by the thread that got it

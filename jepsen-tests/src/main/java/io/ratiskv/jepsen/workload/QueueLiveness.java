@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 
 /**
  * The liveness part of the queue workload. Healthy messages share two queues with poison messages, messages whose
- * handler hangs, and messages whose handler sends to a full queue. All arrive through pattern bindings. Once faults have
- * stopped, every healthy message must be handled within a bound, once in each queue whose pattern matches, while
+ * handler hangs, and messages whose handler sends to a full queue. All arrive through pattern bindings. Once faults
+ * have stopped, every healthy message must be handled within a bound, once in each queue whose pattern matches, while
  * the others are still there. Those that waited for the full queue must follow when it has room.
  *
  * <p>Thread: any for {@link #send}; one for the rest.

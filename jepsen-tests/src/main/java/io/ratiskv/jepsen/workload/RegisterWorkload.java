@@ -78,7 +78,10 @@ public final class RegisterWorkload {
         return new RegisterWorkload(setup, new KeyPool(setup.prefix(), keys, Integer.MAX_VALUE));
     }
 
-    /** As part of a run: half of the reads through clients of one member, and on to new registers before old ones get long. */
+    /**
+     * As part of a run: half of the reads through clients of one member, and on to new registers before old ones get
+     * long.
+     */
     static RegisterWorkload start(WorkloadSetup setup, int keys) {
         return new RegisterWorkload(setup, new KeyPool(setup.prefix(), keys, KeyPool.CALLS_PER_KEY_MAX));
     }

@@ -44,7 +44,9 @@ public final class TransactWorkload {
         return applied.get();
     }
 
-    /** Runs of bodies so far of increments that were acknowledged; more than {@link #applied} if there were conflicts. */
+    /**
+     * Runs of bodies so far of increments that were acknowledged; more than {@link #applied} if there were conflicts.
+     */
     public long attempts() {
         return attempts.get();
     }

@@ -195,7 +195,7 @@ class LeaseChecksTest {
     }
 
     @Test
-    void leases_that_nobody_saw_end_are_not_known_to_be_good() {
+    void leases_without_an_observed_expiry_give_an_unknown_verdict() {
         grant(0, 7, 1_000);
         assertThat(verdicts()).allMatch(verdict -> verdict.result() == Result.UNKNOWN);
     }

@@ -172,7 +172,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void hundreds_of_unknown_writes_that_nobody_saw_cost_nothing() {
+    void hundreds_of_unobserved_unknown_writes_cost_nothing() {
         for (int i = 0; i < 1_000; i++) {
             recorder.begin(recorder.newProcess(), "write", new RegisterRequest.Write("k", "lost" + i))
                     .unknown("timeout");

@@ -97,7 +97,7 @@ class LockChecksTest {
     }
 
     @Test
-    void locks_that_nobody_took_are_not_known_to_be_good() {
+    void locks_that_were_never_acquired_give_an_unknown_verdict() {
         assertThat(LockChecks.verdicts(List.of())).allMatch(verdict -> verdict.result() == Result.UNKNOWN);
     }
 

@@ -40,7 +40,7 @@ class PredicateChecksTest {
     }
 
     @Test
-    void a_set_that_nobody_read_is_not_known_to_be_good() {
+    void a_set_that_was_never_read_gives_an_unknown_verdict() {
         set.begin(0, "add", new SetRequest.Add(1)).ok(List.of());
         assertThat(SetCheck.verdict(set.calls()).result()).isEqualTo(Result.UNKNOWN);
     }

@@ -221,7 +221,7 @@ class QueueChecksTest {
     }
 
     @Test
-    void from_nowhere_a_message_that_nobody_sent_or_whose_commit_failed() {
+    void from_nowhere_a_message_that_was_never_sent_or_whose_commit_failed() {
         story.receive("1", 1, 1, 0)
                 .refused("QueueFullException: full", message("2"))
                 .receive("2", 2, 2, 0);
@@ -231,7 +231,7 @@ class QueueChecksTest {
     }
 
     @Test
-    void from_nowhere_an_id_that_is_known_though_nobody_sent_it() {
+    void from_nowhere_an_id_that_is_known_although_it_was_never_sent() {
         story.refused("DuplicateMessageException: known", message("1").messageId("x"));
         assertOnly(FROM_NOWHERE, "id q x was refused as known", story.end());
     }

@@ -164,7 +164,7 @@ class TransactionCyclesTest {
     }
 
     @Test
-    void an_acknowledged_append_that_nobody_ever_found_is_reported_with_who_read_after_it() {
+    void an_acknowledged_append_that_was_never_found_is_reported_with_the_later_read() {
         txn(0, new Append("x", 1));
         txn(0, new Append("x", 2));
         txn(1, new ReadList("x", List.of(1L)));
@@ -233,7 +233,7 @@ class TransactionCyclesTest {
     }
 
     @Test
-    void given_versions_order_registers_that_nobody_read() {
+    void given_versions_order_registers_that_were_never_read() {
         txn(0, new Write("a", 1), new Write("b", 1));
         txn(1, new Write("a", 2), new Write("b", 2));
         assertThat(kinds(Isolation.SERIALIZABLE)).isEmpty();

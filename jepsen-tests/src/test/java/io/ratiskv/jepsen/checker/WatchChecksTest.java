@@ -88,7 +88,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void a_state_that_begins_anew_after_its_first_part_voids_that_part_and_says_what_is_gone_of_it() {
+    void a_state_that_restarts_after_its_first_part_voids_that_part_and_says_what_is_gone_of_it() {
         ReceivedItem part = ReceivedItem.reset(fourth, story.state().subList(0, 1), false, List.of(), true, third);
         long fifth = story.write(delete("a"));
         story.watcher(ALL.at(first))
@@ -99,7 +99,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void ordered_a_state_that_begins_anew_at_an_older_revision() {
+    void ordered_a_state_that_restarts_at_an_older_revision() {
         story.watcher(ALL.snapshot())
                 .delivers(ReceivedItem.snapshot(fourth, story.state().subList(0, 1), false), 0)
                 .delivers(ReceivedItem.snapshot(
@@ -109,7 +109,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void reliable_a_state_that_begins_anew_without_saying_that_a_key_of_the_void_part_is_gone() {
+    void reliable_a_state_that_restarts_without_saying_that_a_key_of_the_void_part_is_gone() {
         ReceivedItem part = ReceivedItem.reset(fourth, story.state().subList(2, 3), false, List.of(), true, third);
         long fifth = story.write(delete("d"));
         story.watcher(ALL.at(first))
@@ -121,7 +121,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void writes_that_ended_unknown_count_once_somebody_has_received_them_or_they_were_resolved() {
+    void writes_that_ended_unknown_count_once_they_are_received_or_resolved() {
         long fifth = story.unknown(put("a", "5a"), delete("d"));
         story.watcher(ALL.at(fourth).withPrevious()).right(fourth, fifth);
         story.unknown(delete("c"));
@@ -319,7 +319,7 @@ class WatchChecksTest {
     }
 
     @Test
-    void from_nowhere_what_nobody_wrote_what_was_refused_and_what_was_not_yet_written() {
+    void from_nowhere_what_was_never_written_what_was_refused_and_what_was_not_yet_written() {
         story.failed(put("f", "refused"));
         WatchHistoryBuilder.Watcher watcher = story.watcher(ALL.at(fourth + 1));
         long fifth = fourth + 1;

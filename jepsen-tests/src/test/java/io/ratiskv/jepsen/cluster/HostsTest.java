@@ -39,7 +39,7 @@ class HostsTest {
     }
 
     @Test
-    void frames_are_late_or_come_twice_while_somebody_wants_it() {
+    void frames_are_late_or_come_twice_while_that_is_requested() {
         Links.unavailable().ifPresent(why -> assumeTrue(false, why));
         try (Hosts hosts = Hosts.up(2, false)) {
             Host one = hosts.all().get(0);

@@ -16,7 +16,7 @@ class NameServiceTest {
     Path directory;
 
     @Test
-    void a_pod_that_moves_is_found_at_its_new_address_by_everybody() throws IOException {
+    void a_member_that_moves_is_found_at_its_new_address_by_all_members() throws IOException {
         try (NameService names = new NameService(directory, Duration.ZERO)) {
             Path first = names.hostsFileOf("kv-0");
             Path second = names.hostsFileOf("kv-1");
@@ -31,7 +31,7 @@ class NameServiceTest {
     }
 
     @Test
-    void a_pod_that_came_back_before_the_old_one_was_forgotten_keeps_its_name() {
+    void unregistering_an_old_address_keeps_the_new_one() {
         try (NameService names = new NameService(directory, Duration.ZERO)) {
             Path view = names.hostsFileOf("kv-0");
             names.register("kv-1.shop", "127.1.1.2");
@@ -43,7 +43,7 @@ class NameServiceTest {
     }
 
     @Test
-    void slow_look_ups_find_what_is_so_by_then() throws IOException {
+    void a_slow_lookup_returns_the_address_at_its_completion() throws IOException {
         try (NameService names = new NameService(directory, Duration.ZERO)) {
             Path view = names.hostsFileOf("kv-0");
             names.register("kv-1.shop", "127.1.1.1");
@@ -57,7 +57,7 @@ class NameServiceTest {
 
             names.register("kv-1.shop", "127.1.1.2");
             await().untilAsserted(() -> assertThat(Files.readString(view))
-                    .as("a look-up, slow as it is, of a pod that has moved meanwhile")
+                    .as("a slow lookup of a member that has moved")
                     .contains("127.1.1.2 kv-1.shop")
                     .doesNotContain("127.1.1.1"));
 

@@ -99,7 +99,7 @@ interface ExactlyOnceContract extends ContractFixture {
     }
 
     @Test
-    default void one_that_nobody_wants_to_know_about_is_abandoned() {
+    default void one_that_is_never_resolved_is_abandoned() {
         KvClient dead = named();
         dead.put(key("a"), "1");
         drop(dead);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("soak")
 final class DecisionRunIT {
     @Test
-    void whoever_leads_and_whether_anybody_does_all_places_have_what_was_reported() throws Exception {
+    void all_participants_match_the_reported_outcome_despite_failovers_and_an_outage() throws Exception {
         ClusterSpec spec = ClusterSpec.named("decisions").setting("storage.min-free-bytes", "0");
         try (DecisionRun run = new DecisionRun(spec, 8)) {
             int kills = Integer.getInteger("decisions.kills", 10);

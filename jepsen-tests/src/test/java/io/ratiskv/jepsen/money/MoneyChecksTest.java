@@ -119,7 +119,7 @@ final class MoneyChecksTest {
     }
 
     @Test
-    void damage_that_is_reported_and_that_nobody_has_done_is_found() {
+    void a_false_report_of_damage_is_found() {
         transfer("1", Protocol.TWO_PHASE, Report.DONE);
         move(A, "1", "pay", -10);
         move(B, "1", "pay", 9);

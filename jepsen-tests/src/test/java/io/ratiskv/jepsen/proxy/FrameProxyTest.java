@@ -146,7 +146,7 @@ class FrameProxyTest {
     }
 
     @Test
-    void a_second_copy_on_its_own_connection_reaches_the_member_and_its_answer_nobody() throws IOException {
+    void a_second_copy_on_its_own_connection_reaches_the_member_and_its_response_is_discarded() throws IOException {
         proxy.setFaults(ProxyFaults.lossy(0, 1));
         try (WireConnection connection = WireConnection.open(proxy.port(), TIMEOUT)) {
             connection.put("k", "v");

@@ -45,7 +45,7 @@ class LogCheckTest {
     }
 
     @Test
-    void an_error_that_nobody_expects_is_reported_with_its_member() throws IOException {
+    void an_unexpected_error_is_reported_with_its_member() throws IOException {
         assertThat(verdict(Set.of("rolling-restart"), "05:37:09.489 ERROR propose  i.r.s.p.WriteBatcher Lost")
                         .violations())
                 .extracting(Violation::reason)

@@ -98,7 +98,7 @@ public final class BenchCluster implements AutoCloseable {
         Duration attempt = Duration.ofMillis(ATTEMPT_MILLIS + data.valueSize() / BYTES_PER_MILLI);
         List<KvClient> clients = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            KvClientBuilder builder = Clients.patient(cluster.endpoints(), "bench-" + i)
+            KvClientBuilder builder = Clients.builder(cluster.endpoints(), "bench-" + i)
                     .attemptTimeout(attempt)
                     // Callbacks run on the network thread, as in the comparison with other stores.
                     .executor(Runnable::run);

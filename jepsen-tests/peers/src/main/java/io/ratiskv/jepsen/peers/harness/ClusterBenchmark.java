@@ -75,7 +75,7 @@ public abstract class ClusterBenchmark extends Benchmark {
     protected final BenchCluster start(String name, ClusterSize size, UnaryOperator<ClusterSpec> customizer) {
         ClusterSpec spec = ClusterSpec.named(name).root(directory()).members(size.members());
         if (!quick) {
-            spec.inEarnest(heap);
+            spec.productionJvm(heap);
         }
         return new BenchCluster(LocalCluster.start(customizer.apply(spec)), size, timing());
     }

@@ -62,7 +62,7 @@ final class RatisKvCluster implements StoreCluster {
     public Target connect(Data data, Access access) {
         List<KvClient> clients = new ArrayList<>();
         for (int i = 0; i < Access.CONNECTIONS; i++) {
-            clients.add(Clients.patient(cluster.endpoints(), "peers-" + i)
+            clients.add(Clients.builder(cluster.endpoints(), "peers-" + i)
                     .inFlightMax(IN_FLIGHT_MAX)
                     .attemptTimeout(ATTEMPT_TIMEOUT)
                     // As with the other stores, callbacks run on the network thread.

@@ -70,7 +70,7 @@ public final class RatisKvStore implements Store {
     public StoreCluster start(Path directory) {
         ClusterSpec spec = ClusterSpec.named(directory.getFileName().toString())
                 .root(directory.resolveSibling(""))
-                .inEarnest(heap);
+                .productionJvm(heap);
         if (limit) {
             spec.sabotage(EMPTY_STATE);
         }

@@ -95,7 +95,7 @@ public final class TransfersCommand extends Benchmark {
     @Override
     protected List<Table> measure() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
-                ClusterSpec.named("transfers").root(directory()).inEarnest(MEMBER_HEAP))) {
+                ClusterSpec.named("transfers").root(directory()).productionJvm(MEMBER_HEAP))) {
             for (String manager : managers) {
                 measure(manager, manager.equals(OURS) ? cluster.endpoints() : "", cluster.directory());
             }
