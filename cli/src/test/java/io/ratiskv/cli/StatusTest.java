@@ -102,7 +102,7 @@ final class StatusTest {
         status("", FakeMembers.REFUSED, FakeMembers.LATE, CANDIDATE);
         assertThat(notes())
                 .contains("1 of 3 members respond and know of no leader")
-                .doesNotContain("wait");
+                .doesNotContain("blocked");
         status("", FOLLOWER, FOLLOWER, CANDIDATE);
         assertThat(notes()).contains("blocked until one is elected").doesNotContain("are blocked until 2");
         status("n1", FakeMembers.REFUSED, FOLLOWER, FOLLOWER);
