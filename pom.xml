@@ -120,7 +120,7 @@
         <!-- Two Kubernetes models, because each detects errors in manifests that the other accepts. -->
         <fabric8.version>7.6.1</fabric8.version>
         <kubernetes-client-api.version>25.0.0</kubernetes-client-api.version>
-        <jackson-yaml.version>2.21.1</jackson-yaml.version>
+        <jackson.version>2.21.1</jackson.version>
 
         <!-- Static checks. 2.42.0 is the last Error Prone that runs on JDK 17; newer JDKs: profile below. -->
         <errorprone.version>2.42.0</errorprone.version>
@@ -213,7 +213,7 @@
             <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><version>${fabric8.version}</version></dependency>
             <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><version>${fabric8.version}</version></dependency>
             <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><version>${kubernetes-client-api.version}</version></dependency>
-            <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><version>${jackson-yaml.version}</version></dependency>
+            <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><version>${jackson.version}</version></dependency>
             <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy-java.version}</version></dependency>
         </dependencies>
     </dependencyManagement>

@@ -51,6 +51,8 @@
         <!-- The console's HTTP. -->
         <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+        <!-- Files to load, and the console's requests. -->
+        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
         <!-- Settings to load. -->
         <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
         <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>

@@ -14,7 +14,7 @@
     <dependencyManagement>
         <dependencies>
             <!-- Else Kubernetes' types bring annotations that are older than what reads them. -->
-            <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson-yaml.version}</version><type>pom</type><scope>import</scope></dependency>
+            <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
         </dependencies>
     </dependencyManagement>
     <dependencies>

@@ -37,7 +37,7 @@ public final class Dump {
     }
 
     /** Reads a dump. Fails at the end if keys are missing. */
-    static RowSource rows(Reader in) {
+    static RowSource rows(Reader in) throws IOException {
         return new Rows(in);
     }
 
@@ -47,7 +47,7 @@ public final class Dump {
         private long keys;
         private boolean done;
 
-        Rows(Reader in) {
+        Rows(Reader in) throws IOException {
             this.in = in;
             this.json = new JsonReader(in);
         }
@@ -57,11 +57,12 @@ public final class Dump {
             if (done) {
                 return Optional.empty();
             }
-            json.peek();
             long line = json.line();
-            JsonValue value = json.next()
-                    .orElseThrow(() -> new BadRowException(
-                            line, "the dump is truncated: its last line, which holds the key count, is missing"));
+            if (json.atEnd()) {
+                throw new BadRowException(
+                        line, "the dump is truncated: its last line, which holds the key count, is missing");
+            }
+            JsonValue value = json.value();
             if (!(value instanceof JsonValue.Document row)) {
                 throw new BadRowException(line, "not a line of a dump");
             }

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.bulk;
 
+import com.fasterxml.jackson.core.JsonToken;
 import io.ratiskv.cli.text.JsonReader;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -26,7 +27,6 @@ final class JsonRows implements RowSource {
     /** Number of objects that enclose the rows. */
     private final int depth;
 
-    private boolean first = true;
     private boolean done;
     private long leftOut;
 
@@ -41,7 +41,7 @@ final class JsonRows implements RowSource {
     /** Reads a sequence of objects. An array of objects is also accepted. */
     static RowSource lines(Reader in, RowMapper mapping) throws IOException {
         JsonReader json = new JsonReader(in);
-        return new JsonRows(in, json, mapping, json.take('[') ? Shape.ARRAY : Shape.LINES, 0);
+        return new JsonRows(in, json, mapping, json.take(JsonToken.START_ARRAY) ? Shape.ARRAY : Shape.LINES, 0);
     }
 
     /**
@@ -58,9 +58,9 @@ final class JsonRows implements RowSource {
         for (String name : names) {
             enter(json, name);
         }
-        boolean array = json.take('[');
+        boolean array = json.take(JsonToken.START_ARRAY);
         if (!array) {
-            json.expect('{');
+            json.expect(JsonToken.START_OBJECT);
         }
         return new JsonRows(in, json, mapping, array ? Shape.ARRAY : Shape.OBJECT, names.size());
     }
@@ -68,12 +68,7 @@ final class JsonRows implements RowSource {
     @Override
     public Optional<SourceRow> next() throws IOException {
         while (!done && !atEnd()) {
-            Optional<String> name = Optional.empty();
-            if (shape == Shape.OBJECT) {
-                name = Optional.of(json.text());
-                json.expect(':');
-            }
-            json.peek();
+            Optional<String> name = shape == Shape.OBJECT ? json.nextField() : Optional.empty();
             long line = json.line();
             Optional<SourceRow> row = mapping.map(json.value(), name, line);
             if (row.isPresent()) {
@@ -99,17 +94,12 @@ final class JsonRows implements RowSource {
 
     private boolean atEnd() throws IOException {
         if (shape == Shape.LINES) {
-            return json.peek() < 0;
+            return json.atEnd();
         }
-        char closing = shape == Shape.ARRAY ? ']' : '}';
-        if (json.take(closing)) {
+        if (json.take(shape == Shape.ARRAY ? JsonToken.END_ARRAY : JsonToken.END_OBJECT)) {
             leave();
             return true;
         }
-        if (!first) {
-            json.expect(',');
-        }
-        first = false;
         return false;
     }
 
@@ -118,7 +108,7 @@ final class JsonRows implements RowSource {
         JsonReader json = new JsonReader(new StringReader(CsvHeader.preview(in)));
         try {
             json.skip();
-            return json.peek() == '{';
+            return json.peek() == JsonToken.START_OBJECT;
         } catch (JsonReader.MalformedJsonException longerThanThePreview) {
             return false;
         }
@@ -126,16 +116,12 @@ final class JsonRows implements RowSource {
 
     /** Advances to the value of the given field of the next object, skipping the fields before it. */
     private static void enter(JsonReader json, String wanted) throws IOException {
-        json.expect('{');
-        if (json.peek() == '"') {
-            do {
-                String name = json.text();
-                json.expect(':');
-                if (name.equals(wanted)) {
-                    return;
-                }
-                json.skip();
-            } while (json.take(','));
+        json.expect(JsonToken.START_OBJECT);
+        while (json.peek() == JsonToken.FIELD_NAME) {
+            if (json.nextField().orElseThrow().equals(wanted)) {
+                return;
+            }
+            json.skip();
         }
         throw new BadRowException(json.line(), "there is no '" + wanted + "' in the JSON object (--at)");
     }
@@ -143,12 +129,9 @@ final class JsonRows implements RowSource {
     /** Reads to the end of the file, so that a second array or a truncated file is detected. */
     private void leave() throws IOException {
         for (int i = 0; i < depth; i++) {
-            while (json.take(',')) {
-                json.text();
-                json.expect(':');
+            while (json.nextField().isPresent()) {
                 json.skip();
             }
-            json.expect('}');
         }
         json.expectEnd();
     }

@@ -1,48 +1,61 @@
 package io.ratiskv.cli.text;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import java.io.IOException;
 import java.io.Reader;
+import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
- * Reads JSON (RFC 8259) from a stream, one value at a time, so that a file of any length needs memory for one row only.
- *
- * <p>Thread: its owner's.
+ * Reads {@link JsonValue}s from Jackson's streaming parser, one at a time, so that a file of any length needs memory
+ * for only one row. It limits the size of a value, rejects duplicate field names, and reports errors with their line.
+ * The caller closes the input. Not thread-safe.
  */
 public final class JsonReader {
-    /** Deeper nesting is refused: each level costs a stack frame. */
-    static final int DEPTH_MAX = 200;
-
-    /** Longest string or number, in characters: no row can be stored whose parts are longer than a request. */
-    static final int TOKEN_CHARS_MAX = 16 * 1024 * 1024;
-
+    /** Each level of a value costs a stack frame. */
+    private static final int DEPTH_MAX = 200;
+    /** Longest string, name or number, in characters. No request could hold a longer one. */
+    private static final int TOKEN_CHARS_MAX = 16 * 1024 * 1024;
     /**
-     * What one value may cost in memory, in characters and {@link #PART_COST} for each of its parts: a value of many small
-     * parts needs many times the memory of its text.
+     * Memory limit of one value, counted as its characters plus {@link #PART_COST} per element or field. A value with
+     * many small parts needs many times the memory of its text.
      */
     private static final int VALUE_COST_MAX = 80 * 1024 * 1024;
 
     private static final int PART_COST = 80;
-    private static final int END = -1;
-    private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
 
-    private final Reader in;
-    private final char[] buffer = new char[1 << 13];
-    private int at;
-    private int end;
-    private long line = 1;
+    private static final JsonFactory JACKSON = JsonFactory.builder()
+            // An object of rows has millions of different names, which the symbol table would retain.
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(TOKEN_CHARS_MAX)
+                    .maxNameLength(TOKEN_CHARS_MAX)
+                    .maxNumberLength(TOKEN_CHARS_MAX)
+                    .build())
+            .build();
+
+    private final JsonParser parser;
+    /** Whether the parser's current token has been peeked but not consumed. */
+    private boolean peeked;
+
     private long cost;
 
-    public JsonReader(Reader in) {
-        this.in = in;
+    public JsonReader(Reader in) throws IOException {
+        this.parser = JACKSON.createParser(in);
     }
 
-    /** What the text is not JSON for, with the line. */
+    /** Thrown when the input is not valid JSON or exceeds a limit. The message gives the line. */
     public static final class MalformedJsonException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -51,226 +64,146 @@ public final class JsonReader {
         }
     }
 
-    /** Line of the input that is read next, from 1. */
-    public long line() {
-        return line;
-    }
-
-    /** The one value that a text holds. */
+    /** Parses a text that holds exactly one value. */
     public static JsonValue parse(String text) throws IOException {
-        JsonReader reader = new JsonReader(new java.io.StringReader(text));
+        JsonReader reader = new JsonReader(new StringReader(text));
         JsonValue value = reader.value();
         reader.expectEnd();
         return value;
     }
 
-    /** The next value, or empty at the end of the input. */
-    public Optional<JsonValue> next() throws IOException {
-        return peek() == END ? Optional.empty() : Optional.of(value());
-    }
-
-    /** The next value, which must be there. */
-    public JsonValue value() throws IOException {
-        return value(0);
-    }
-
-    /** Passes over the next value, which may be of any size. */
-    public void skip() throws IOException {
-        int depth = 0;
-        do {
-            int c = peek();
-            if (c == '"') {
-                text();
-            } else if (c == '{' || c == '[') {
-                read();
-                depth++;
-            } else if (depth > 0 && (c == '}' || c == ']')) {
-                read();
-                depth--;
-            } else if (depth > 0 && (c == ',' || c == ':')) {
-                read();
-            } else {
-                scalar(c);
+    /** Returns the next token without consuming it, or {@link JsonToken#NOT_AVAILABLE} at the end of the input. */
+    public JsonToken peek() throws IOException {
+        if (!peeked) {
+            try {
+                parser.nextToken();
+            } catch (JsonProcessingException e) {
+                throw malformed(e);
             }
-        } while (depth > 0);
+            peeked = true;
+        }
+        return parser.hasCurrentToken() ? parser.currentToken() : JsonToken.NOT_AVAILABLE;
     }
 
-    /** Skips white space and looks at the next character without taking it; -1 at the end. */
-    public int peek() throws IOException {
-        int c = read();
-        while (c == ' ' || c == '\t' || c == '\r' || c == '\n') {
-            c = read();
-        }
-        unread(c);
-        return c;
+    /** Returns the line on which the next token starts, counting from 1. */
+    public long line() throws IOException {
+        return (atEnd() ? parser.currentLocation() : parser.currentTokenLocation()).getLineNr();
     }
 
-    /** Takes the character, which must come next. */
-    public void expect(char wanted) throws IOException {
-        int c = peek();
-        if (c != wanted) {
-            throw malformed("expected '" + wanted + "' but found " + name(c));
-        }
-        read();
+    public boolean atEnd() throws IOException {
+        return peek() == JsonToken.NOT_AVAILABLE;
     }
 
-    /** Takes the character if it comes next. */
-    public boolean take(char wanted) throws IOException {
-        if (peek() != wanted) {
-            return false;
-        }
-        read();
-        return true;
+    /** Consumes the next token if it is the given one. */
+    public boolean take(JsonToken wanted) throws IOException {
+        peeked = peek() != wanted;
+        return !peeked;
     }
 
-    /** A string, which must come next. */
-    public String text() throws IOException {
-        expect('"');
-        StringBuilder out = new StringBuilder();
-        for (int c = read(); c != '"'; c = read()) {
-            if (c == END || c < 0x20) {
-                throw malformed("a string is not closed on its line");
-            }
-            out.append(c == '\\' ? escape() : (char) c);
-            bound(out);
+    /** Consumes the next token, which must be the given bracket. */
+    public void expect(JsonToken bracket) throws IOException {
+        if (!take(bracket)) {
+            throw unexpected("'" + bracket.asString() + "'");
         }
-        cost += out.length();
-        return out.toString();
     }
 
     public void expectEnd() throws IOException {
-        int c = peek();
-        if (c != END) {
-            throw malformed("nothing more was expected, but found " + name(c));
+        if (!atEnd()) {
+            throw unexpected("the end of the input");
         }
     }
 
-    public MalformedJsonException malformed(String problem) {
-        return new MalformedJsonException(line, problem);
+    /** Within an object, consumes the next field name. At the end of the object, consumes it and returns empty. */
+    public Optional<String> nextField() throws IOException {
+        if (take(JsonToken.FIELD_NAME)) {
+            return Optional.of(text());
+        }
+        expect(JsonToken.END_OBJECT);
+        return Optional.empty();
+    }
+
+    /** Skips the next value, which may be of any size. */
+    public void skip() throws IOException {
+        take(peek());
+        try {
+            parser.skipChildren();
+        } catch (JsonProcessingException e) {
+            throw malformed(e);
+        }
+    }
+
+    /** Reads the next value, which must exist. */
+    public JsonValue value() throws IOException {
+        cost = 0;
+        return value(0);
     }
 
     private JsonValue value(int depth) throws IOException {
         if (depth > DEPTH_MAX) {
-            throw malformed("nested deeper than " + DEPTH_MAX + " levels");
+            throw new MalformedJsonException(line(), "nested deeper than " + DEPTH_MAX + " levels");
         }
-        cost = depth == 0 ? 0 : cost + PART_COST;
+        cost += PART_COST;
         if (cost > VALUE_COST_MAX) {
-            throw malformed("a row has more than " + VALUE_COST_MAX / PART_COST
-                    + " parts, or texts of as much: no member accepts that");
+            throw new MalformedJsonException(
+                    line(),
+                    "a row has more than " + VALUE_COST_MAX / PART_COST
+                            + " parts, or an equivalent amount of text, which no member accepts");
         }
-        int c = peek();
-        return switch (c) {
-            case '{' -> document(depth);
-            case '[' -> array(depth);
-            case '"' -> new JsonValue.Text(text());
-            default -> scalar(c);
-        };
+        if (take(JsonToken.START_OBJECT)) {
+            return document(depth);
+        }
+        if (take(JsonToken.START_ARRAY)) {
+            List<JsonValue> elements = new ArrayList<>();
+            while (!take(JsonToken.END_ARRAY)) {
+                elements.add(value(depth + 1));
+            }
+            return new JsonValue.Array(elements);
+        }
+        JsonToken scalar = peek();
+        if (!scalar.isScalarValue()) {
+            throw unexpected("a value");
+        }
+        take(scalar);
+        if (scalar == JsonToken.VALUE_STRING) {
+            return new JsonValue.Text(text());
+        }
+        return scalar.isNumeric() ? new JsonValue.Numeral(text()) : new JsonValue.Word(text());
     }
 
     private JsonValue document(int depth) throws IOException {
-        expect('{');
         Map<String, JsonValue> fields = new LinkedHashMap<>();
-        if (!take('}')) {
-            do {
-                peek();
-                String name = text();
-                expect(':');
-                if (fields.put(name, value(depth + 1)) != null) {
-                    throw malformed("an object names '" + name + "' twice: which one counts?");
-                }
-            } while (take(','));
-            expect('}');
+        for (Optional<String> name = nextField(); name.isPresent(); name = nextField()) {
+            if (fields.containsKey(name.get())) {
+                throw new MalformedJsonException(line(), "an object has the field '" + name.get() + "' twice");
+            }
+            fields.put(name.get(), value(depth + 1));
         }
         return new JsonValue.Document(fields);
     }
 
-    private JsonValue array(int depth) throws IOException {
-        expect('[');
-        List<JsonValue> elements = new ArrayList<>();
-        if (!take(']')) {
-            do {
-                elements.add(value(depth + 1));
-            } while (take(','));
-            expect(']');
-        }
-        return new JsonValue.Array(elements);
-    }
-
-    private JsonValue scalar(int first) throws IOException {
-        StringBuilder word = new StringBuilder();
-        int c = read();
-        while (c != END && (Character.isLetterOrDigit(c) || c == '-' || c == '+' || c == '.')) {
-            word.append((char) c);
-            bound(word);
-            c = read();
-        }
-        unread(c);
-        String text = word.toString();
-        if (text.equals("true") || text.equals("false") || text.equals("null")) {
-            return new JsonValue.Word(text);
-        }
-        if (NUMBER.matcher(text).matches()) {
-            return new JsonValue.Numeral(text);
-        }
-        throw malformed("expected a value but found " + (text.isEmpty() ? name(first) : "'" + text + "'"));
-    }
-
-    private char escape() throws IOException {
-        int c = read();
-        return switch (c) {
-            case '"', '\\', '/' -> (char) c;
-            case 'b' -> '\b';
-            case 'f' -> '\f';
-            case 'n' -> '\n';
-            case 'r' -> '\r';
-            case 't' -> '\t';
-            case 'u' -> unicode();
-            default -> throw malformed("unknown escape \\" + name(c));
-        };
-    }
-
-    private char unicode() throws IOException {
-        int value = 0;
-        for (int i = 0; i < 4; i++) {
-            int digit = Character.digit(read(), 16);
-            if (digit < 0) {
-                throw malformed("\\u wants four hexadecimal digits");
-            }
-            value = value * 16 + digit;
-        }
-        return (char) value;
-    }
-
-    private int read() throws IOException {
-        if (at == end) {
-            at = 0;
-            end = Math.max(0, in.read(buffer, 0, buffer.length));
-            if (end == 0) {
-                return END;
-            }
-        }
-        char c = buffer[at++];
-        if (c == '\n') {
-            line++;
-        }
-        return c;
-    }
-
-    /** Gives back what {@link #read} gave last. */
-    private void unread(int c) {
-        if (c != END) {
-            at--;
-            line -= c == '\n' ? 1 : 0;
+    /** Returns the text of the token that was just consumed. For a number, these are its original digits. */
+    private String text() throws IOException {
+        try {
+            String text = parser.getText();
+            cost += text.length();
+            return text;
+        } catch (JsonProcessingException e) {
+            throw malformed(e);
         }
     }
 
-    private void bound(StringBuilder token) throws IOException {
-        if (token.length() > TOKEN_CHARS_MAX) {
-            throw malformed("a string or number is longer than " + TOKEN_CHARS_MAX + " characters");
-        }
+    private MalformedJsonException unexpected(String wanted) throws IOException {
+        String found =
+                atEnd() ? "the end of the input" : peek() == JsonToken.VALUE_STRING ? "a string" : "'" + text() + "'";
+        return new MalformedJsonException(line(), "expected " + wanted + " but found " + found);
     }
 
-    private static String name(int c) {
-        return c == END ? "the end" : "'" + (char) c + "'";
+    /** Removes the references to Jackson's own API from its message, since users cannot act on them. */
+    private MalformedJsonException malformed(JsonProcessingException e) {
+        JsonLocation at = e.getLocation() == null ? parser.currentLocation() : e.getLocation();
+        String problem = String.valueOf(e.getOriginalMessage())
+                .replaceAll("\\[Source: [^;]*; line: (\\d+)[^]]*]", "line $1")
+                .replaceAll(", from `StreamRead[^`]*`|: enable `Json.*| \\(not recognized as one since Feature .*", "");
+        return new MalformedJsonException(at.getLineNr(), problem);
     }
 }

@@ -242,7 +242,7 @@ final class RowsTest {
                 SourceFormat.ETCD,
                 "{\"header\":{\"revision\":7}}",
                 "line 1: this is not the output of 'etcdctl get --prefix KEY -w json', or that command found no keys");
-        refused(SourceFormat.ETCD, etcd + etcd, "line 1: nothing more was expected, but found '{'");
+        refused(SourceFormat.ETCD, etcd + etcd, "line 1: expected the end of the input but found '{'");
     }
 
     @Test
@@ -290,14 +290,17 @@ final class RowsTest {
         refused(
                 SourceFormat.JSON,
                 "[{\"code\":\"CH\"}]\n[{\"code\":\"LI\"}]",
-                "line 2: nothing more was expected, but found '['");
+                "line 2: expected the end of the input but found '['");
         refused(
                 SourceFormat.JSON,
                 "{\"code\":\"CH\"}",
                 "line 1: 'code' is \"CH\", not a row with named fields; is the whole object one row (--format jsonl), or"
                         + " are these settings (--format map)?");
-        refused(SourceFormat.MAP, "{\"a\":1,\n\"a\":2}", "line 2: an object names 'a' twice: which one counts?");
-        refused(SourceFormat.JSON, "[{\"code\":\"CH\"}\n{}]", "line 2: expected ',' but found '{'");
+        refused(SourceFormat.MAP, "{\"a\":1,\n\"a\":2}", "line 2: an object has the field 'a' twice");
+        refused(
+                SourceFormat.JSON,
+                "[{\"code\":\"CH\"}\n{}]",
+                "line 2: Unexpected character ('{' (code 123)): was expecting comma to separate Array entries");
     }
 
     @Property(tries = 200)

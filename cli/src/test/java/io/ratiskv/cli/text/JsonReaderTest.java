@@ -3,7 +3,11 @@ package io.ratiskv.cli.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.FilterReader;
 import java.io.IOException;
+import java.io.Reader;
+import java.io.StringReader;
+import java.util.Arrays;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -27,27 +31,66 @@ final class JsonReaderTest {
 
     @Test
     void malformed_text_is_refused_with_its_line() {
-        refused("{\"a\":\n1,\n}", "line 3: expected '\"' but found '}'");
-        refused("[1 2]", "line 1: expected ']' but found '2'");
-        refused("\"a", "line 1: a string is not closed on its line");
-        refused("[01]", "line 1: expected a value but found '01'");
-        refused("[nul]", "line 1: expected a value but found 'nul'");
-        refused("\"\\x\"", "line 1: unknown escape \\'x'");
-        refused("1 2", "line 1: nothing more was expected, but found '2'");
-        refused("", "line 1: expected a value but found the end");
+        refused("{\"a\":\n1,\n}", "line 3: Unexpected character ('}'");
+        refused("[1 2]", "line 1: Unexpected character ('2'");
+        refused("\n\"a", "line 2: Unexpected end-of-input");
+        refused("[\n[1,\n2", "line 3: Unexpected end-of-input");
+        refused("[1,\n2}", "line 2: Unexpected close marker '}'");
+        refused("[01]", "line 1: Invalid numeric value");
+        refused("[nul]", "line 1: Unrecognized token 'nul'");
+        refused("[NaN]", "line 1: Non-standard token 'NaN'");
+        refused("[+1]", "line 1: Unexpected character ('+'");
+        refused("// remark\n1", "line 1: Unexpected character ('/'");
+        refused("\"\\x\"", "line 1: Unrecognized character escape 'x'");
+        refused("1\n2", "line 2: expected the end of the input but found '2'");
+        refused("", "line 1: expected a value but found the end of the input");
         refused("[".repeat(10_000), "line 1: nested deeper than 200 levels");
     }
 
     @Test
-    void one_value_after_the_other_is_read_until_the_end() throws IOException {
-        JsonReader reader = new JsonReader(new java.io.StringReader("{\"a\":1}\n\n[2]\n"));
-        assertThat(reader.next().orElseThrow().compact()).isEqualTo("{\"a\":1}");
-        assertThat(reader.next().orElseThrow().compact()).isEqualTo("[2]");
-        assertThat(reader.next()).isEmpty();
+    void numbers_keep_their_digits_however_many_there_are() throws IOException {
+        String numbers = "[-0,0.10,1E400," + "7".repeat(5_000) + "]";
+        assertThat(JsonReader.parse(numbers).compact()).isEqualTo(numbers);
     }
 
+    @Test
+    void an_endless_string_name_or_number_is_rejected_before_it_fills_the_memory() {
+        for (String start : List.of("\n\"", "\n{\"", "\n1")) {
+            assertThatThrownBy(() -> new JsonReader(followedByEndlessDigits(start)).value())
+                    .hasMessageStartingWith("line 2: ")
+                    .hasMessageContaining("exceeds the maximum")
+                    .hasMessageNotContaining("`");
+        }
+    }
+
+    @Test
+    void one_value_after_the_other_is_read_until_the_end() throws IOException {
+        JsonReader reader = new JsonReader(new StringReader("{\"a\":1}\n\n[2]\n"));
+        assertThat(reader.value().compact()).isEqualTo("{\"a\":1}");
+        assertThat(reader.line()).isEqualTo(3);
+        assertThat(reader.value().compact()).isEqualTo("[2]");
+        assertThat(reader.atEnd()).isTrue();
+    }
+
+    private static Reader followedByEndlessDigits(String start) {
+        return new FilterReader(new StringReader(start)) {
+            @Override
+            public int read(char[] buffer, int offset, int length) throws IOException {
+                int count = super.read(buffer, offset, length);
+                if (count >= 0) {
+                    return count;
+                }
+                Arrays.fill(buffer, offset, offset + length, '1');
+                return length;
+            }
+        };
+    }
+
+    /** No message may refer to Jackson's API. */
     private static void refused(String text, String problem) {
-        assertThatThrownBy(() -> JsonReader.parse(text)).hasMessage(problem);
+        assertThatThrownBy(() -> JsonReader.parse(text))
+                .hasMessageStartingWith(problem)
+                .hasMessageNotContainingAny("`", "Source", "Feature");
     }
 
     @Provide
