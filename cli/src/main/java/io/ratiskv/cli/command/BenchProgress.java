@@ -4,43 +4,28 @@ import io.ratiskv.cli.bench.load.Progress;
 import io.ratiskv.cli.session.Console;
 import java.util.Locale;
 
-/**
- * Shows on standard error how a benchmark goes: on a terminal a line that is drawn over, else a line for each phase.
- *
- * <p>Thread: the run's.
- */
+/** Reports the progress of a benchmark. Not thread-safe. */
 final class BenchProgress implements Progress {
-    private final Console console;
+    private final ProgressLine display;
     private String name = "";
-    private String lastPhase = "";
 
     BenchProgress(Console console) {
-        this.console = console;
+        this.display = new ProgressLine(console);
     }
 
-    /** What comes now. */
+    /** Names the workload that the following reports are about. */
     void begin(String newName) {
         name = newName;
-        lastPhase = "";
     }
 
     @Override
     public void at(Moment moment) {
-        String phase = spoken(moment.phase());
-        if (console.errIsTerminal()) {
-            console.err().print("\r\033[K" + line(phase, moment));
-            console.err().flush();
-        } else if (!phase.equals(lastPhase)) {
-            console.note(name + ": " + phase);
-        }
-        lastPhase = phase;
+        String phase = describe(moment.phase());
+        display.step(name + ": " + phase, line(phase, moment));
     }
 
     void end() {
-        if (console.errIsTerminal()) {
-            console.err().print("\r\033[K");
-            console.err().flush();
-        }
+        display.close();
     }
 
     private String line(String phase, Moment moment) {
@@ -55,7 +40,7 @@ final class BenchProgress implements Progress {
         return moment.errors() == 0 ? line : line + String.format(Locale.ROOT, ", %,d errors", moment.errors());
     }
 
-    private static String spoken(Progress.Phase phase) {
+    private static String describe(Progress.Phase phase) {
         return switch (phase) {
             case LOADING -> "loading";
             case WARMING_UP -> "warming up";

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -58,8 +59,24 @@ final class LoadCommand implements Callable<Integer> {
     @Mixin
     private SourceOptions options = new SourceOptions();
 
-    @Mixin
-    private LoadTuning tuning = new LoadTuning();
+    @Option(
+            names = "--lanes",
+            paramLabel = "N",
+            description = "Number of concurrent transactions, 1 to 256. A resumed load keeps its original number."
+                    + " Default: 16.")
+    private int lanes = LoadPlan.LANES;
+
+    @Option(
+            names = "--batch",
+            paramLabel = "N",
+            description = "Maximum number of rows per transaction. Default: 127, the members' limit.")
+    private int batch = LoadPlan.BATCH_ROWS;
+
+    @Option(
+            names = "--patience",
+            paramLabel = "TIME",
+            description = "How long to keep retrying while the cluster is unavailable. Default: 2m.")
+    private Duration patience = Duration.ofMinutes(2);
 
     @Parameters(
             index = "0",
@@ -183,7 +200,20 @@ final class LoadCommand implements Callable<Integer> {
             throw new UsageException(
                     "--load-id: '" + name + "' is not valid; use up to 64 letters, digits, '.', '_' and '-'");
         });
-        return tuning.plan(id.orElseGet(tuning::randomId), fingerprint);
+        if (lanes < 1 || lanes > 256) {
+            throw new UsageException("--lanes must be 1 to 256, is " + lanes);
+        }
+        if (batch < 1 || batch > 10_000) {
+            throw new UsageException("--batch must be 1 to 10000, is " + batch);
+        }
+        // Standard input without --load-id cannot be resumed, so any unique ID will do.
+        return new LoadPlan(
+                id.orElseGet(() -> "once-" + UUID.randomUUID()),
+                fingerprint,
+                lanes,
+                batch,
+                LoadPlan.BATCH_BYTES,
+                patience);
     }
 
     private Loader.Report load(Loader loader, SourceFile source, SourceOptions.Reading reading)

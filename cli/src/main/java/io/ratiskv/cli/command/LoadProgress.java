@@ -7,16 +7,11 @@ import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Shows on standard error how far a load is: on a terminal a line that is drawn over, else a line now and then.
- *
- * <p>Thread: one of its own, until closed.
- */
+/** Reports the progress of a load from its own thread, until it is closed. */
 final class LoadProgress implements AutoCloseable {
-    private static final long TERMINAL_MILLIS = 200;
-    private static final long PLAIN_MILLIS = 5_000;
+    private static final long REFRESH_MILLIS = 200;
 
-    private final Console console;
+    private final ProgressLine display;
     private final SourceFile source;
     private final LoadCounters counters;
     private final CountDownLatch done = new CountDownLatch(1);
@@ -25,7 +20,7 @@ final class LoadProgress implements AutoCloseable {
     private volatile boolean checked;
 
     LoadProgress(Console console, SourceFile source, LoadCounters counters) {
-        this.console = console;
+        this.display = new ProgressLine(console);
         this.source = source;
         this.counters = counters;
         this.thread = new Thread(this::draw, "load-progress");
@@ -36,7 +31,7 @@ final class LoadProgress implements AutoCloseable {
         thread.start();
     }
 
-    /** From now on rows are written. */
+    /** Marks the end of validation and the start of writing. */
     void checked() {
         checked = true;
     }
@@ -49,21 +44,13 @@ final class LoadProgress implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        if (console.errIsTerminal()) {
-            console.err().print("\r\033[K");
-            console.err().flush();
-        }
+        display.close();
     }
 
     private void draw() {
         try {
-            while (!done.await(console.errIsTerminal() ? TERMINAL_MILLIS : PLAIN_MILLIS, TimeUnit.MILLISECONDS)) {
-                if (console.errIsTerminal()) {
-                    console.err().print("\r\033[K" + line());
-                    console.err().flush();
-                } else {
-                    console.note(line());
-                }
+            while (!done.await(REFRESH_MILLIS, TimeUnit.MILLISECONDS)) {
+                display.update("", line());
             }
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();

@@ -27,11 +27,12 @@ final class MemberChange {
 
     private final Session session;
     private final Duration patience;
-    private String shown = "";
+    private final ProgressLine display;
 
     private MemberChange(Session session, Duration patience) {
         this.session = session;
         this.patience = patience;
+        this.display = new ProgressLine(session.console());
     }
 
     /**
@@ -56,7 +57,7 @@ final class MemberChange {
         try (KvClient db = session.connect()) {
             boolean wasSo = isSo(db, change);
             boolean changed = change(db, change);
-            clearLine();
+            display.close();
             String name = change.member().id();
             Row row = new Row().text("member", name).flag("changed", changed);
             session.output(Format.SIMPLE)
@@ -114,7 +115,7 @@ final class MemberChange {
             } catch (MembershipException refused) {
                 if (refused.reason() != MembershipException.Reason.UNREACHABLE
                         || System.nanoTime() - begun >= patience.toNanos()) {
-                    clearLine();
+                    display.close();
                     throw refused;
                 }
                 show("waiting up to " + Units.time(patience) + ": " + refused.getMessage());
@@ -130,23 +131,7 @@ final class MemberChange {
     }
 
     private void show(String line) {
-        if (line.equals(shown)) {
-            return;
-        }
-        shown = line;
-        if (session.console().errIsTerminal()) {
-            session.console().err().print("\r\033[K" + line);
-            session.console().err().flush();
-        } else {
-            session.console().note(line);
-        }
-    }
-
-    private void clearLine() {
-        if (session.console().errIsTerminal() && !shown.isEmpty()) {
-            session.console().err().print("\r\033[K");
-            session.console().err().flush();
-        }
+        display.step(line, line);
     }
 
     private static String line(MembershipProgress progress) {

@@ -3,7 +3,6 @@ package io.ratiskv.cli.command;
 import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.output.Output;
 import io.ratiskv.cli.output.Row;
-import io.ratiskv.cli.output.RowSink;
 import io.ratiskv.cli.output.Units;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.Session;
@@ -12,6 +11,7 @@ import io.ratiskv.client.QueuedMessage;
 import io.ratiskv.client.Queues;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,20 +48,24 @@ final class QueuePeekCommand extends QueueCommand.OfOne {
             throw new UsageException("--limit must be positive, and --after must not be negative");
         }
         Output output = session.output(Format.TABLE);
-        RowSink rows = output.rows("messages");
-        int left = limit;
-        long last = after;
-        while (left > 0) {
-            List<QueuedMessage> page = queues.peek(name, last, Math.min(PAGE, left));
-            if (page.isEmpty()) {
-                break;
-            }
-            page.forEach(message -> rows.row(row(message, output.format())));
-            left -= page.size();
-            last = page.get(page.size() - 1).id();
-        }
-        rows.end(new Row());
+        output.pages(
+                "messages",
+                Stream.generate(() -> nextPage(queues))
+                        .takeWhile(page -> !page.isEmpty())
+                        .iterator(),
+                page -> page.stream().map(message -> row(message, output.format())),
+                last -> new Row());
         return ExitCode.OK;
+    }
+
+    /** Fetches the next page and advances {@link #after} and {@link #limit} past it. */
+    private List<QueuedMessage> nextPage(Queues queues) {
+        List<QueuedMessage> page = limit > 0 ? queues.peek(name, after, Math.min(PAGE, limit)) : List.of();
+        if (!page.isEmpty()) {
+            limit -= page.size();
+            after = page.get(page.size() - 1).id();
+        }
+        return page;
     }
 
     private Row row(QueuedMessage message, Format format) {

@@ -3,7 +3,6 @@ package io.ratiskv.cli.command;
 import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.output.Output;
 import io.ratiskv.cli.output.Row;
-import io.ratiskv.cli.output.RowSink;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.Session;
 import io.ratiskv.cli.session.UsageException;
@@ -12,6 +11,7 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -139,23 +139,21 @@ final class RangeCommand implements Callable<Integer> {
 
     private void show(Iterator<RangeResult> pages) {
         Output output = session.output(Format.SIMPLE);
-        RowSink rows = output.rows("kvs");
-        RangeResult last = null;
-        // Stop when the output is closed, for example by 'head'.
-        while (pages.hasNext() && !session.console().out().checkError()) {
-            last = pages.next();
-            last.entries()
-                    .forEach(entry -> rows.row(KvRows.row(entry, encoding.encoding(), output.format(), !keysOnly)));
+        Optional<RangeResult> last = output.pages(
+                "kvs",
+                pages,
+                page -> page.entries().stream()
+                        .map(entry -> KvRows.row(entry, encoding.encoding(), output.format(), !keysOnly)),
+                this::summary);
+        if (output.format() != Format.JSON) {
+            last.filter(RangeResult::more).ifPresent(this::noteMore);
         }
-        Row about = new Row();
-        if (last != null) {
-            about.number("revision", last.revision()).flag("more", last.more());
-            last.nextKey().ifPresent(next -> about.bytes("nextKey", next, encoding.encoding()));
-        }
-        rows.end(about);
-        if (last != null && last.more() && output.format() != Format.JSON) {
-            noteMore(last);
-        }
+    }
+
+    private Row summary(RangeResult last) {
+        Row row = new Row().number("revision", last.revision()).flag("more", last.more());
+        last.nextKey().ifPresent(next -> row.bytes("nextKey", next, encoding.encoding()));
+        return row;
     }
 
     private void noteMore(RangeResult last) {

@@ -4,25 +4,18 @@ import io.ratiskv.cli.output.Units;
 import io.ratiskv.cli.session.Console;
 import io.ratiskv.client.BackupProgress;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 
-/**
- * How far work with a backup is, on standard error: on a terminal a line that is drawn over, else a line now and then.
- *
- * <p>Thread: the command's.
- */
+/** Reports the progress of saving, verifying or restoring a backup. Not thread-safe. */
 final class WorkProgress implements AutoCloseable {
-    private static final long PLAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long BYTES_MIN = 1 << 16;
 
-    private final Console console;
+    private final ProgressLine display;
     private String what = "";
     private long begunNanos = System.nanoTime();
     private long begunBytes;
-    private long shownNanos;
 
     WorkProgress(Console console) {
-        this.console = console;
+        this.display = new ProgressLine(console);
     }
 
     void show(BackupProgress progress) {
@@ -31,20 +24,12 @@ final class WorkProgress implements AutoCloseable {
 
     void at(String doing, long bytes, long total) {
         long now = System.nanoTime();
-        boolean another = !doing.equals(what);
-        if (another) {
+        if (!doing.equals(what)) {
             what = doing;
             begunNanos = now;
             begunBytes = bytes;
         }
-        String line = total < BYTES_MIN ? doing : line(bytes, total, now);
-        if (console.errIsTerminal()) {
-            console.err().print("\r\033[K" + line);
-            console.err().flush();
-        } else if (another || now - shownNanos > PLAIN_NANOS) {
-            shownNanos = now;
-            console.note(line);
-        }
+        display.update(doing, total < BYTES_MIN ? doing : line(bytes, total, now));
     }
 
     private String line(long bytes, long total, long now) {
@@ -61,9 +46,6 @@ final class WorkProgress implements AutoCloseable {
 
     @Override
     public void close() {
-        if (console.errIsTerminal()) {
-            console.err().print("\r\033[K");
-            console.err().flush();
-        }
+        display.close();
     }
 }

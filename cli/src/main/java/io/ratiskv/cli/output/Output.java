@@ -2,7 +2,11 @@ package io.ratiskv.cli.output;
 
 import io.ratiskv.cli.text.JsonValue;
 import java.io.PrintStream;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Writes the result of a command to standard output in the selected format. Not thread-safe. */
 public final class Output {
@@ -36,7 +40,7 @@ public final class Output {
      *
      * @param jsonName the field of the JSON document that holds the rows
      */
-    public RowSink rows(String jsonName) {
+    private RowSink rows(String jsonName) {
         return switch (format) {
             case TABLE -> new TableSink(out);
             case JSON -> new JsonSink(out, jsonName);
@@ -66,6 +70,26 @@ public final class Output {
                 rows.end(about);
             }
         };
+    }
+
+    /**
+     * Prints a list page by page, so that only one page is in memory. Fetches no further page once the output is
+     * closed, for example by {@code head}.
+     *
+     * @param about creates the summary fields from the last page
+     * @return the last page that was printed
+     */
+    public <P> Optional<P> pages(
+            String jsonName, Iterator<P> pages, Function<P, Stream<Row>> rows, Function<P, Row> about) {
+        RowSink sink = rows(jsonName);
+        Optional<P> last = Optional.empty();
+        while (!out.checkError() && pages.hasNext()) {
+            P page = pages.next();
+            rows.apply(page).forEachOrdered(sink::row);
+            last = Optional.of(page);
+        }
+        sink.end(last.map(about).orElseGet(Row::new));
+        return last;
     }
 
     /** Prints a complete list of rows. */

@@ -6,6 +6,7 @@ import io.ratiskv.client.Delete;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Op;
 import io.ratiskv.client.Put;
+import io.ratiskv.client.Range;
 import io.ratiskv.client.Txn;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,7 +147,7 @@ public final class TxnParser {
         return switch (what.text()) {
             case "put" -> put();
             case "touch" -> touch();
-            case "get" -> RangeOptions.read(this, keys());
+            case "get" -> get(keys());
             case "del" -> delete();
             default -> throw expected(what, "'put', 'touch', 'get', 'del' or 'if'");
         };
@@ -160,6 +161,47 @@ public final class TxnParser {
     private Put touch() throws TxnSyntaxException {
         Put put = Put.touch(word("a key"));
         return take("prev") ? put.returningPrevious() : put;
+    }
+
+    /** Parses the options that follow the keys of a {@code get}. */
+    private Range get(KeyRange keys) throws TxnSyntaxException {
+        Range range = Range.of(keys);
+        while (true) {
+            if (take("limit")) {
+                range = range.limit(number());
+            } else if (take("rev")) {
+                range = range.atRevision(number());
+            } else if (take("order")) {
+                range = range.order(order());
+            } else if (take("keys-only")) {
+                range = range.withKeysOnly();
+            } else if (take("count-only")) {
+                range = range.withCountOnly();
+            } else if (take("count")) {
+                range = range.withCount();
+            } else if (take("modified")) {
+                range = range.modifiedBetween(number(), number());
+            } else if (take("created")) {
+                range = range.createdBetween(number(), number());
+            } else {
+                return range;
+            }
+        }
+    }
+
+    private Range.Order order() throws TxnSyntaxException {
+        boolean descending = take("desc");
+        Token by = next();
+        return new Range.Order(
+                switch (by.text()) {
+                    case "key" -> Range.SortBy.KEY;
+                    case "version" -> Range.SortBy.VERSION;
+                    case "create" -> Range.SortBy.CREATE_REVISION;
+                    case "mod" -> Range.SortBy.MOD_REVISION;
+                    case "value" -> Range.SortBy.VALUE;
+                    default -> throw expected(by, "'key', 'version', 'create', 'mod' or 'value'");
+                },
+                descending);
     }
 
     private Delete delete() throws TxnSyntaxException {
@@ -221,7 +263,7 @@ public final class TxnParser {
         return token.bytes();
     }
 
-    long number() throws TxnSyntaxException {
+    private long number() throws TxnSyntaxException {
         Token token = next();
         try {
             return Long.parseLong(token.text());
@@ -231,7 +273,7 @@ public final class TxnParser {
     }
 
     /** Takes the keyword if it comes next. */
-    boolean take(String keyword) {
+    private boolean take(String keyword) {
         boolean found = peek().is(keyword);
         if (found) {
             at++;
@@ -239,7 +281,7 @@ public final class TxnParser {
         return found;
     }
 
-    Token next() {
+    private Token next() {
         Token token = tokens.get(at);
         if (token.kind() != Token.Kind.END) {
             at++;
@@ -247,7 +289,7 @@ public final class TxnParser {
         return token;
     }
 
-    static TxnSyntaxException expected(Token found, String wanted) {
+    private static TxnSyntaxException expected(Token found, String wanted) {
         return new TxnSyntaxException(found.line(), "expected " + wanted + " but found " + found.shown());
     }
 
