@@ -2,6 +2,7 @@ package io.ratiskv.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ratiskv.cli.command.common.FileEncoding;
 import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.session.CommandRunner;
 import io.ratiskv.cli.session.Console;

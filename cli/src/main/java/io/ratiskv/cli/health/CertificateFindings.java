@@ -26,7 +26,7 @@ final class CertificateFindings {
     private CertificateFindings() {}
 
     /** Returns a finding if the member is running but cannot be examined because its certificate is rejected. */
-    static Optional<Finding> ofRefused(Exam exam) {
+    static Optional<Finding> ofRefused(MemberReport exam) {
         int start = exam.problem().indexOf(REFUSED);
         return start < 0
                 ? Optional.empty()

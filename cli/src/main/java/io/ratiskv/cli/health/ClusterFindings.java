@@ -19,19 +19,19 @@ final class ClusterFindings {
     /** The first log format that bounds the work of applying one entry. */
     private static final int BOUNDED_APPLY_FORMAT = 5;
 
-    private final List<Exam> exams;
+    private final List<MemberReport> exams;
     private final List<String> voters;
     private final List<Finding> findings = new ArrayList<>();
 
-    private ClusterFindings(List<Exam> exams) {
+    private ClusterFindings(List<MemberReport> exams) {
         this.exams = exams;
         this.voters = exams.stream()
-                .map(Exam::voters)
+                .map(MemberReport::voters)
                 .max(Comparator.comparingInt(List::size))
                 .orElse(List.of());
     }
 
-    static List<Finding> of(List<Exam> exams) {
+    static List<Finding> of(List<MemberReport> exams) {
         ClusterFindings cluster = new ClusterFindings(exams);
         cluster.leader();
         cluster.majority();
@@ -48,15 +48,15 @@ final class ClusterFindings {
     }
 
     private boolean isAnyLate() {
-        return exams.stream().anyMatch(Exam::isLate);
+        return exams.stream().anyMatch(MemberReport::isLate);
     }
 
     private void leader() {
-        if (exams.stream().anyMatch(Exam::leads)) {
+        if (exams.stream().anyMatch(MemberReport::leads)) {
             return;
         }
-        Optional<Exam> lateLeader = exams.stream()
-                .filter(Exam::isLate)
+        Optional<MemberReport> lateLeader = exams.stream()
+                .filter(MemberReport::isLate)
                 .filter(late -> exams.stream().anyMatch(exam -> exam.leaderId().equals(late.member())))
                 .findFirst();
         if (lateLeader.isPresent()) {
@@ -111,7 +111,7 @@ final class ClusterFindings {
 
     private void configuration() {
         String versions = exams.stream()
-                .map(Exam::version)
+                .map(MemberReport::version)
                 .filter(version -> !version.isEmpty())
                 .collect(Collectors.toCollection(TreeSet::new))
                 .stream()
@@ -120,7 +120,7 @@ final class ClusterFindings {
             found(Severity.WARNING, "", "members run different versions: " + versions, "finish the upgrade");
         }
         if (exams.stream()
-                        .map(Exam::voters)
+                        .map(MemberReport::voters)
                         .filter(known -> !known.isEmpty())
                         .distinct()
                         .count()
@@ -171,15 +171,15 @@ final class ClusterFindings {
     }
 
     private void clocks() {
-        List<Exam> reporting = exams.stream()
+        List<MemberReport> reporting = exams.stream()
                 .filter(exam -> !Double.isNaN(exam.clockAheadSeconds()))
-                .sorted(Comparator.comparingDouble(Exam::clockAheadSeconds))
+                .sorted(Comparator.comparingDouble(MemberReport::clockAheadSeconds))
                 .toList();
         if (reporting.size() < 2) {
             return;
         }
-        Exam behind = reporting.get(0);
-        Exam ahead = reporting.get(reporting.size() - 1);
+        MemberReport behind = reporting.get(0);
+        MemberReport ahead = reporting.get(reporting.size() - 1);
         double apart = ahead.clockAheadSeconds() - behind.clockAheadSeconds();
         double error = ahead.clockErrorSeconds() + behind.clockErrorSeconds();
         if (apart - error > CLOCK_SKEW_SECONDS) {

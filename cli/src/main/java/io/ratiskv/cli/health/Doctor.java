@@ -19,15 +19,15 @@ public final class Doctor {
     /** Matches the alert RatisKvSnapshotTooOld. */
     static final double UNSNAPSHOTTED_ENTRIES = 2_000_000;
 
-    private final List<Exam> exams;
+    private final List<MemberReport> exams;
     private final List<Finding> findings = new ArrayList<>();
 
-    private Doctor(List<Exam> exams) {
+    private Doctor(List<MemberReport> exams) {
         this.exams = exams;
     }
 
     /** Returns the findings, most severe first. */
-    public static List<Finding> diagnose(List<Exam> exams) {
+    public static List<Finding> diagnose(List<MemberReport> exams) {
         Doctor doctor = new Doctor(exams);
         doctor.findings.addAll(ClusterFindings.of(exams));
         exams.forEach(doctor::member);
@@ -35,7 +35,7 @@ public final class Doctor {
         return doctor.findings;
     }
 
-    private void member(Exam exam) {
+    private void member(MemberReport exam) {
         Optional<Finding> refused = CertificateFindings.ofRefused(exam);
         if (refused.isPresent()) {
             findings.add(refused.get());
@@ -83,7 +83,7 @@ public final class Doctor {
         findings.addAll(CertificateFindings.of(exam.member(), exam.metrics().get()));
     }
 
-    private void disk(Exam exam, MetricsText metrics) {
+    private void disk(MemberReport exam, MetricsText metrics) {
         double free = metrics.value("ratiskv_storage_free_disk_bytes").orElse(Double.NaN);
         double total = metrics.value("ratiskv_storage_total_disk_bytes").orElse(Double.NaN);
         double required = metrics.value("ratiskv_storage_required_disk_bytes").orElse(Double.NaN);
@@ -139,7 +139,7 @@ public final class Doctor {
         }
     }
 
-    private void quota(Exam exam, MetricsText metrics) {
+    private void quota(MemberReport exam, MetricsText metrics) {
         double quota = metrics.value("ratiskv_storage_quota_bytes").orElse(0);
         double used = metrics.value("ratiskv_storage_used_bytes").orElse(0);
         // A reached quota is already reported as an alarm.
@@ -154,7 +154,7 @@ public final class Doctor {
         }
     }
 
-    private void rest(Exam exam, MetricsText metrics) {
+    private void rest(MemberReport exam, MetricsText metrics) {
         double lag = metrics.value("ratiskv_raft_apply_lag_entries").orElse(0);
         if (lag > LAG_ENTRIES) {
             found(

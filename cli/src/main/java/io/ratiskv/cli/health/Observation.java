@@ -30,7 +30,7 @@ public final class Observation {
      *
      * @param host the host part of its address
      */
-    public record Observed(String member, String host, Pulse pulse) {
+    public record Observed(String member, String host, ScrapeInterval pulse) {
         private boolean leads() {
             return pulse.level("ratiskv_raft_ready_leader_state").orElse(0) > 0;
         }

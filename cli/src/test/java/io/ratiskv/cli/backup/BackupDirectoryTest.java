@@ -82,7 +82,7 @@ class BackupDirectoryTest {
     @Test
     void figures_count_good_and_failed_ones() throws IOException {
         Path file = directory.resolve("kv.prom");
-        BackupFigures figures = new BackupFigures(file);
+        BackupMetrics figures = new BackupMetrics(file);
         figures.succeeded(Instant.ofEpochSecond(100), Duration.ofMillis(1_500), 42, 3);
         assertThat(file).content().contains("ratiskv_backup_last_success_timestamp_seconds 100");
 

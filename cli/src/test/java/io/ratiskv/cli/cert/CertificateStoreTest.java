@@ -98,7 +98,10 @@ class CertificateStoreTest {
         X509Certificate ann = CertificateStore.read(file);
         Files.writeString(file, Files.readString(store.path().resolve("clients-ca.crt")) + Files.readString(file));
 
-        assertThat(new CertificateExam(Clock.systemUTC()).examine(file).get(0).problems())
+        assertThat(new CertificateChecker(Clock.systemUTC())
+                        .examine(file)
+                        .get(0)
+                        .problems())
                 .singleElement()
                 .asString()
                 .contains("is in the wrong order");
@@ -108,7 +111,7 @@ class CertificateStoreTest {
     @Test
     void a_certificate_that_names_no_user_is_reported() throws IOException {
         Path file = store.issueUser("ann", YEAR, false).resolve("tls.crt");
-        CertificateExam exam = new CertificateExam(Clock.systemUTC(), UserNames.parse("UID"), Optional.empty());
+        CertificateChecker exam = new CertificateChecker(Clock.systemUTC(), UserNames.parse("UID"), Optional.empty());
 
         assertThat(exam.examine(file).get(0).problems())
                 .singleElement()
@@ -134,7 +137,7 @@ class CertificateStoreTest {
     }
 
     private List<FoundCertificate> examineAll(Instant now) throws IOException {
-        CertificateExam exam = new CertificateExam(Clock.fixed(now, ZoneOffset.UTC));
+        CertificateChecker exam = new CertificateChecker(Clock.fixed(now, ZoneOffset.UTC));
         return store.certificates().stream()
                 .flatMap(file -> exam.examine(file).stream())
                 .toList();

@@ -46,25 +46,25 @@ final class ClusterFindingsTest {
                 .containsExactly("only 2 of 3 members respond: one more failure stops the cluster");
     }
 
-    private static List<String> findings(Exam... exams) {
+    private static List<String> findings(MemberReport... exams) {
         return ClusterFindings.of(List.of(exams)).stream().map(Finding::what).toList();
     }
 
-    private static Exam up(String id, boolean leads) {
+    private static MemberReport up(String id, boolean leads) {
         return exam(id, true, false, leads, "n1", THREE);
     }
 
-    private static Exam late(String id) {
+    private static MemberReport late(String id) {
         return exam(id, false, true, false, "", List.of());
     }
 
-    private static Exam gone(String id) {
+    private static MemberReport gone(String id) {
         return exam(id, false, false, false, "", List.of());
     }
 
-    private static Exam exam(
+    private static MemberReport exam(
             String id, boolean answers, boolean late, boolean leads, String leaderId, List<String> voters) {
-        return new Exam(
+        return new MemberReport(
                 id,
                 "h:1",
                 answers,

@@ -33,7 +33,7 @@ class DoctorTest {
 
     @Test
     void a_member_that_does_not_answer_is_named_and_so_is_what_its_loss_means() {
-        Exam gone = silent("connection refused", false);
+        MemberReport gone = silent("connection refused", false);
         List<Finding> findings = Doctor.diagnose(List.of(member("n1", true), member("n2", false), gone));
         assertThat(sentences(findings))
                 .containsExactly(
@@ -43,7 +43,7 @@ class DoctorTest {
 
     @Test
     void a_member_whose_certificate_has_expired_is_not_reported_as_stopped() {
-        Exam refused = silent("h:7103 shows a certificate that has expired", false);
+        MemberReport refused = silent("h:7103 shows a certificate that has expired", false);
         assertThat(sentences(Doctor.diagnose(List.of(member("n1", true), member("n2", false), refused))))
                 .contains("CRITICAL n3: is running at h:7103, but shows a certificate that has expired");
     }
@@ -117,7 +117,8 @@ class DoctorTest {
 
     @Test
     void a_follower_with_a_full_disk_refuses_nothing() {
-        Exam full = exam("n2", false, THREE, worse("ratiskv_storage_free_disk_bytes " + GIB / 2), List.of(), 0, 0);
+        MemberReport full =
+                exam("n2", false, THREE, worse("ratiskv_storage_free_disk_bytes " + GIB / 2), List.of(), 0, 0);
         assertThat(sentences(Doctor.diagnose(List.of(member("n1", true), full, member("n3", false)))))
                 .singleElement()
                 .asString()
@@ -126,7 +127,8 @@ class DoctorTest {
 
     @Test
     void an_old_snapshot_is_named_with_the_command_that_takes_a_new_one() {
-        Exam old = exam("n2", false, THREE, worse("ratiskv_raft_unsnapshotted_entries 3000000"), List.of(), 0, 0);
+        MemberReport old =
+                exam("n2", false, THREE, worse("ratiskv_raft_unsnapshotted_entries 3000000"), List.of(), 0, 0);
         assertThat(Doctor.diagnose(List.of(member("n1", true), old, member("n3", false))))
                 .singleElement()
                 .satisfies(finding -> {
@@ -137,7 +139,7 @@ class DoctorTest {
 
     @Test
     void a_member_that_is_late_is_not_reported_to_have_ended() {
-        Exam late = silent("no answer within the deadline", true);
+        MemberReport late = silent("no answer within the deadline", true);
         assertThat(Doctor.diagnose(List.of(member("n1", true), member("n2", false), late)))
                 .last()
                 .satisfies(finding -> {
@@ -165,7 +167,7 @@ class DoctorTest {
 
     @Test
     void mixed_versions_are_noticed() {
-        Exam other = new Exam(
+        MemberReport other = new MemberReport(
                 "n2",
                 "h:7102",
                 true,
@@ -198,14 +200,14 @@ class DoctorTest {
 
     @Test
     void why_a_member_is_not_ready_is_passed_on() {
-        Exam unready = exam("n1", true, THREE, HEALTHY, List.of("apply-lag: 5000 entries behind"), 0, 0);
+        MemberReport unready = exam("n1", true, THREE, HEALTHY, List.of("apply-lag: 5000 entries behind"), 0, 0);
         assertThat(sentences(Doctor.diagnose(List.of(unready, member("n2", false), member("n3", false)))))
                 .containsExactly("WARNING n1: is not ready: apply-lag: 5000 entries behind");
     }
 
     @Test
     void a_member_without_metrics_is_only_noted() {
-        Exam dark = new Exam(
+        MemberReport dark = new MemberReport(
                 "n1",
                 "h:7101",
                 true,
@@ -230,7 +232,7 @@ class DoctorTest {
 
     @Test
     void every_finding_says_what_to_do_and_the_worst_comes_first() {
-        Exam bad = exam(
+        MemberReport bad = exam(
                 "n1",
                 false,
                 List.of("n1", "n2", "n3", "n4"),
@@ -249,7 +251,7 @@ class DoctorTest {
     }
 
     private static List<String> findingsWith(String... lines) {
-        Exam exam = exam("n1", true, THREE, worse(lines), List.of(), 0, 0);
+        MemberReport exam = exam("n1", true, THREE, worse(lines), List.of(), 0, 0);
         return sentences(Doctor.diagnose(List.of(exam, member("n2", false), member("n3", false))));
     }
 
@@ -283,19 +285,19 @@ class DoctorTest {
                 .isEmpty();
     }
 
-    private static Exam formats(String id, int used, int supported) {
+    private static MemberReport formats(String id, int used, int supported) {
         String metrics =
                 HEALTHY + "ratiskv_raft_used_log_format " + used + "\nratiskv_raft_supported_log_format " + supported;
         return exam(id, id.equals("n1"), THREE, metrics, List.of(), 0, 0.01);
     }
 
-    private static Exam member(String id, boolean leads) {
+    private static MemberReport member(String id, boolean leads) {
         return exam(id, leads, THREE, HEALTHY, List.of(), 0, 0.01);
     }
 
     /** A third member that does not answer. */
-    private static Exam silent(String why, boolean isLate) {
-        return new Exam(
+    private static MemberReport silent(String why, boolean isLate) {
+        return new MemberReport(
                 "n3",
                 "h:7103",
                 false,
@@ -313,11 +315,11 @@ class DoctorTest {
                 0);
     }
 
-    private static Exam clock(String id, boolean leads, double ahead, double error) {
+    private static MemberReport clock(String id, boolean leads, double ahead, double error) {
         return exam(id, leads, THREE, HEALTHY, List.of(), ahead, error);
     }
 
-    private static Exam exam(
+    private static MemberReport exam(
             String id,
             boolean leads,
             List<String> voters,
@@ -325,7 +327,7 @@ class DoctorTest {
             List<String> unready,
             double ahead,
             double error) {
-        return new Exam(
+        return new MemberReport(
                 id,
                 "h:1",
                 true,

@@ -153,8 +153,8 @@ final class MetricsInUseIT {
         }
         List<MetricsText> after = scrapeAll();
         Situation seen = Observation.of(IntStream.range(0, 3)
-                        .mapToObj(i ->
-                                new Observation.Observed("n" + i, "here", new Pulse(before.get(i), after.get(i), 2)))
+                        .mapToObj(i -> new Observation.Observed(
+                                "n" + i, "here", new ScrapeInterval(before.get(i), after.get(i), 2)))
                         .toList())
                 .orElseThrow();
         assertThat(seen.load().writesPerSecond()).isEqualTo(10);

@@ -43,7 +43,7 @@ class ObservationTest {
 
     private static Observation.Observed member(String name, String host, String levels, String grown) {
         return new Observation.Observed(
-                name, host, new Pulse(MetricsText.parse(levels), MetricsText.parse(levels + grown), 10));
+                name, host, new ScrapeInterval(MetricsText.parse(levels), MetricsText.parse(levels + grown), 10));
     }
 
     @Test

@@ -101,7 +101,7 @@ public final class BenchRun {
 
     private Result plain(Operation operation) throws InterruptedException {
         Phases phases = new Phases();
-        Offering offering = offering(operation, phases);
+        LoadGenerator offering = offering(operation, phases);
         Measurement measurement = new Measurement(settings, offering, phases, phases, progress);
         measurement.run();
         awaitIdle(offering, phases);
@@ -121,7 +121,7 @@ public final class BenchRun {
         Phases events = new Phases();
         try (WatchLoad load = new WatchLoad(target, settings.data(), events)) {
             load.open(settings.mix().watchers());
-            Offering offering = offering(load, puts);
+            LoadGenerator offering = offering(load, puts);
             Measurement measurement = new Measurement(settings, offering, puts, events, progress);
             measurement.run();
             awaitIdle(offering, puts);
@@ -136,7 +136,7 @@ public final class BenchRun {
         }
     }
 
-    private Offering offering(Operation operation, Phases phases) {
+    private LoadGenerator offering(Operation operation, Phases phases) {
         int lanes = lanes(workload, settings.mix());
         Work work = new Work(target, operation, phases);
         return workload.offer() instanceof Workload.Open open
@@ -144,7 +144,7 @@ public final class BenchRun {
                 : new ClosedLoop(work, lanes, settings.seed());
     }
 
-    private void awaitIdle(Offering offering, Phases phases) throws InterruptedException {
+    private void awaitIdle(LoadGenerator offering, Phases phases) throws InterruptedException {
         long lost = offering.awaitIdle(settings.window().drain());
         if (lost > 0) {
             phases.window()

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Threads: the run's thread calls {@link #start} and {@link #stop}; everything else runs on the threads that
  * complete operations.
  */
-final class ClosedLoop implements Offering, Lane.Loop {
+final class ClosedLoop implements LoadGenerator, Lane.Loop {
     /**
      * Pause after a failed operation. Without it, a store that rejects requests immediately would cause a flood of
      * errors.

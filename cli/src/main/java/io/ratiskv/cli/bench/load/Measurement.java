@@ -18,7 +18,7 @@ final class Measurement {
     private static final Duration SLICE_MAX = Duration.ofSeconds(1);
 
     private final Settings settings;
-    private final Offering offering;
+    private final LoadGenerator offering;
     /** The operations that are issued. */
     private final Phases operations;
     /** The reported measurements: the operations, or the watch events they cause. */
@@ -31,7 +31,7 @@ final class Measurement {
     private double seconds;
     private Result.Usage usage = Result.Usage.UNKNOWN;
 
-    Measurement(Settings settings, Offering offering, Phases operations, Phases reported, Progress progress) {
+    Measurement(Settings settings, LoadGenerator offering, Phases operations, Phases reported, Progress progress) {
         this.settings = settings;
         this.offering = offering;
         this.operations = operations;

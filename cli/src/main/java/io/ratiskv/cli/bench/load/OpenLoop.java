@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: a dedicated thread issues operations; the target's threads complete them.
  */
-final class OpenLoop implements Offering, Lane.Loop {
+final class OpenLoop implements LoadGenerator, Lane.Loop {
     /** How late after the window's end an operation that was due in it is still sent. */
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 

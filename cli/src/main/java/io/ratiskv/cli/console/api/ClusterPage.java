@@ -2,7 +2,7 @@ package io.ratiskv.cli.console.api;
 
 import io.ratiskv.cli.health.Finding;
 import io.ratiskv.cli.health.MemberView;
-import io.ratiskv.cli.health.Pulse;
+import io.ratiskv.cli.health.ScrapeInterval;
 import io.ratiskv.cli.text.JsonValue;
 import io.ratiskv.client.MemberSpace;
 import io.ratiskv.client.MemberStatus;
@@ -79,7 +79,7 @@ final class ClusterPage {
                 .done();
     }
 
-    private static JsonValue member(MemberView view, Optional<Pulse> pulse, long committed) {
+    private static JsonValue member(MemberView view, Optional<ScrapeInterval> pulse, long committed) {
         Json json = new Json()
                 .text("id", view.id())
                 .text("address", view.endpoint())
@@ -119,7 +119,7 @@ final class ClusterPage {
                 .done();
     }
 
-    private static JsonValue load(Pulse pulse) {
+    private static JsonValue load(ScrapeInterval pulse) {
         return new Json()
                 .decimal("writesPerSecond", OptionalDouble.of(pulse.perSecond("write")))
                 .decimal("readsPerSecond", OptionalDouble.of(pulse.perSecond("read")))
@@ -129,7 +129,7 @@ final class ClusterPage {
                 .done();
     }
 
-    private static JsonValue writePath(String member, Pulse pulse) {
+    private static JsonValue writePath(String member, ScrapeInterval pulse) {
         return new Json()
                 .text("member", member)
                 .number("windowMs", Math.round(pulse.seconds() * 1_000))
@@ -146,7 +146,7 @@ final class ClusterPage {
                 .done();
     }
 
-    private static OptionalDouble millis(Pulse pulse, double quantile, Step step) {
+    private static OptionalDouble millis(ScrapeInterval pulse, double quantile, Step step) {
         OptionalDouble seconds = pulse.after()
                 .quantileSince(
                         pulse.before(),

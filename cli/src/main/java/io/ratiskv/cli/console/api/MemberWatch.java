@@ -1,11 +1,11 @@
 package io.ratiskv.cli.console.api;
 
 import io.ratiskv.cli.health.Doctor;
-import io.ratiskv.cli.health.Exam;
 import io.ratiskv.cli.health.Finding;
+import io.ratiskv.cli.health.MemberReport;
 import io.ratiskv.cli.health.MemberView;
-import io.ratiskv.cli.health.Pulse;
 import io.ratiskv.cli.health.Scrape;
+import io.ratiskv.cli.health.ScrapeInterval;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.MemberFigures;
 import io.ratiskv.client.PermissionDeniedException;
@@ -45,7 +45,7 @@ public final class MemberWatch {
      */
     record Look(
             List<MemberView> members,
-            Map<String, Pulse> pulses,
+            Map<String, ScrapeInterval> pulses,
             Map<String, Scrape> scrapes,
             List<Finding> findings,
             List<Elections.Election> elections) {
@@ -53,7 +53,7 @@ public final class MemberWatch {
             return MemberView.leader(members);
         }
 
-        Optional<Pulse> pulse(MemberView member) {
+        Optional<ScrapeInterval> pulse(MemberView member) {
             return Optional.ofNullable(pulses.get(member.endpoint()));
         }
     }
@@ -103,19 +103,19 @@ public final class MemberWatch {
                 .flatMap(MemberView::status)
                 .ifPresent(now -> elections.leads(now.memberId(), now.term()));
         Map<String, Scrape> scrapes = new LinkedHashMap<>();
-        Map<String, Pulse> pulses = new LinkedHashMap<>();
-        List<Exam> exams = new ArrayList<>();
+        Map<String, ScrapeInterval> pulses = new LinkedHashMap<>();
+        List<MemberReport> exams = new ArrayList<>();
         for (MemberView view : views) {
             Timed now = newest.get(view.endpoint());
             Scrape scrape = now == null ? Scrape.NONE : now.scrape();
             scrapes.put(view.endpoint(), scrape);
             pulse(before.get(view.endpoint()), now).ifPresent(pulse -> pulses.put(view.endpoint(), pulse));
-            exams.add(Exam.of(view, "", scrape));
+            exams.add(MemberReport.of(view, "", scrape));
         }
         return new Look(views, pulses, scrapes, findings(exams), elections.newestFirst());
     }
 
-    private List<Finding> findings(List<Exam> exams) {
+    private List<Finding> findings(List<MemberReport> exams) {
         List<Finding> findings = new ArrayList<>(Doctor.diagnose(exams));
         if (isDenied) {
             findings.add(new Finding(
@@ -127,13 +127,13 @@ public final class MemberWatch {
         return findings;
     }
 
-    private static Optional<Pulse> pulse(@Nullable Timed before, @Nullable Timed now) {
+    private static Optional<ScrapeInterval> pulse(@Nullable Timed before, @Nullable Timed now) {
         return before == null
                         || now == null
                         || before.scrape().metrics().isEmpty()
                         || now.scrape().metrics().isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Pulse(
+                : Optional.of(new ScrapeInterval(
                         before.scrape().metrics().get(),
                         now.scrape().metrics().get(),
                         (now.nanos() - before.nanos()) / 1e9));

@@ -1,0 +1,66 @@
+package io.ratiskv.cli.command.access;
+
+import io.ratiskv.cli.cert.AuthorityRotation;
+import io.ratiskv.cli.cert.FoundCertificate.Kind;
+import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.Session;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "rotate",
+        description = {
+            "Replaces a CA without downtime. Rotation has three steps, and each run performs the next" + " one.",
+            "After each step, copy the directories to their members and users, and wait ten seconds"
+                    + " for the files to be reloaded. A member or user that misses a step may be rejected in"
+                    + " the next one. 'kvctl cert show --members' shows which CA signed each member's"
+                    + " certificate."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  kvctl cert rotate members", "  kvctl cert rotate users"})
+final class CertRotateCommand implements Callable<Integer> {
+    /** The CA to replace. */
+    enum Of {
+        MEMBERS,
+        USERS
+    }
+
+    private final Session session;
+
+    @Parameters(index = "0", paramLabel = "members|users", description = "The CA to replace.")
+    private Of of = Of.MEMBERS;
+
+    @Mixin
+    private CertCommand.Store store = new CertCommand.Store();
+
+    @Option(
+            names = "--days",
+            paramLabel = "N",
+            description = "Validity period of the new CA in days. Default: ${DEFAULT-VALUE}.")
+    private int days = 3_650;
+
+    CertRotateCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        Kind signs = of == Of.MEMBERS ? Kind.MEMBER : Kind.USER;
+        AuthorityRotation rotation = new AuthorityRotation(store.in(session), Clock.systemUTC(), signs);
+        String done = switch (rotation.advance(CertCommand.validity(days))) {
+            case BOTH_TRUSTED -> "1 of 3: both the old CA and a new CA are trusted";
+            case NEW_CERTIFICATES -> "2 of 3: the new CA has signed all certificates";
+            case OLD_REMOVED -> "3 of 3: the old CA is no longer trusted";
+        };
+        session.console().out().println(done);
+        session.console()
+                .note("next: copy the directories of all members and users"
+                        + (done.startsWith("3") ? "" : ", wait ten seconds, and run this command again"));
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,274 @@
+package io.ratiskv.cli.command.access;
+
+import io.ratiskv.cli.command.common.CommandGroup;
+import io.ratiskv.cli.command.common.ConnectedCommand;
+import io.ratiskv.cli.output.Format;
+import io.ratiskv.cli.output.Row;
+import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.Session;
+import io.ratiskv.cli.session.UsageException;
+import io.ratiskv.client.AccessControl;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.UserInfo;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "user",
+        description = {
+            "Manages the users of a secured cluster. A user's roles define what the user may do.",
+            "Users authenticate with a certificate that contains their name, with a password, or both."
+        },
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  kvctl user add ann --role orders                     then 'kvctl cert issue user ann'",
+            "  kvctl user add shop --role orders --ask-password",
+            "  kvctl user disable ann                               also closes the user's connections",
+            "  kvctl user list"
+        })
+public final class UserCommand extends CommandGroup {
+    private UserCommand() {}
+
+    /** Creates the command with its subcommands. */
+    public static CommandLine of(Session session) {
+        return new CommandLine(new UserCommand())
+                .addSubcommand(new Add(session))
+                .addSubcommand(new Remove(session))
+                .addSubcommand(new Disable(session))
+                .addSubcommand(new Enable(session))
+                .addSubcommand(new Password(session))
+                .addSubcommand(new GrantRole(session))
+                .addSubcommand(new RevokeRole(session))
+                .addSubcommand(new ListAll(session))
+                .addSubcommand(new Show(session));
+    }
+
+    /** Base class of the commands that change one user. */
+    abstract static class OfOne extends ConnectedCommand {
+        @Parameters(index = "0", paramLabel = "NAME", description = "The user.")
+        String name = "";
+
+        OfOne(Session session) {
+            super(session);
+        }
+
+        /** Makes the change and returns the confirmation to print. */
+        abstract String change(AccessControl access) throws IOException;
+
+        @Override
+        protected final int run(KvClient db) throws IOException {
+            String done = change(db.accessControl());
+            session.output(Format.SIMPLE).one(new Row().text("user", name), done);
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "add",
+            description = "Adds a user. A user without a password needs a certificate: 'kvctl cert issue user NAME'.",
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  kvctl user add ann --role orders,reports",
+                "  kvctl user add shop --role orders --password-file shop.password"
+            })
+    static final class Add extends OfOne {
+        @Option(
+                names = "--role",
+                split = ",",
+                paramLabel = "ROLE",
+                description = "Roles of the user. Their permissions are combined.")
+        private List<String> roles = List.of();
+
+        @Option(names = "--ask-password", description = "Prompt for the user's password.")
+        private boolean ask;
+
+        @Mixin
+        private PasswordOptions password = new PasswordOptions();
+
+        Add(Session session) {
+            super(session);
+        }
+
+        @Override
+        String change(AccessControl access) throws IOException {
+            if (ask || password.isGiven()) {
+                access.addUser(name, roles, password.password(session, name));
+            } else {
+                access.addUser(name, roles);
+            }
+            return "added " + name;
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = {
+                "Removes a user.",
+                "Certificates for this name stay valid: revoke them with 'kvctl cert revoke', or never"
+                        + " reuse the name."
+            })
+    static final class Remove extends OfOne {
+        Remove(Session session) {
+            super(session);
+        }
+
+        @Override
+        String change(AccessControl access) {
+            access.removeUser(name);
+            return "removed " + name;
+        }
+    }
+
+    @Command(
+            name = "disable",
+            description = "Closes a user's connections and rejects new ones until the user is enabled again.")
+    static final class Disable extends OfOne {
+        Disable(Session session) {
+            super(session);
+        }
+
+        @Override
+        String change(AccessControl access) {
+            access.disableUser(name);
+            return "disabled " + name;
+        }
+    }
+
+    @Command(name = "enable", description = "Enables a disabled user.")
+    static final class Enable extends OfOne {
+        Enable(Session session) {
+            super(session);
+        }
+
+        @Override
+        String change(AccessControl access) {
+            access.enableUser(name);
+            return "enabled " + name;
+        }
+    }
+
+    @Command(
+            name = "password",
+            description = "Changes the password of a user. Open connections are not affected.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  kvctl user password shop", "  kvctl user password shop --password-file shop.password"})
+    static final class Password extends OfOne {
+        @Option(names = "--remove", description = "Remove the password, so that the user needs a certificate.")
+        private boolean remove;
+
+        @Mixin
+        private PasswordOptions password = new PasswordOptions();
+
+        Password(Session session) {
+            super(session);
+        }
+
+        @Override
+        String change(AccessControl access) throws IOException {
+            if (remove && password.isGiven()) {
+                throw new UsageException("--remove and --password-file are mutually exclusive");
+            }
+            if (remove) {
+                access.removePassword(name);
+                return "removed the password of " + name;
+            }
+            access.setPassword(name, password.password(session, name));
+            return "changed the password of " + name;
+        }
+    }
+
+    /** Base class of the commands that change the roles of a user. */
+    abstract static class OfRoles extends OfOne {
+        @Parameters(index = "1..*", arity = "1..*", paramLabel = "ROLE", description = "One or more roles.")
+        List<String> roles = List.of();
+
+        OfRoles(Session session) {
+            super(session);
+        }
+    }
+
+    @Command(name = "grant-role", description = "Assigns roles to a user.")
+    static final class GrantRole extends OfRoles {
+        GrantRole(Session session) {
+            super(session);
+        }
+
+        @Override
+        String change(AccessControl access) {
+            access.addRoles(name, roles);
+            return name + " has " + String.join(", ", roles);
+        }
+    }
+
+    @Command(
+            name = "revoke-role",
+            description = "Removes roles from a user. This takes effect immediately, including on open watches.")
+    static final class RevokeRole extends OfRoles {
+        RevokeRole(Session session) {
+            super(session);
+        }
+
+        @Override
+        String change(AccessControl access) {
+            access.removeRoles(name, roles);
+            return name + " no longer has " + String.join(", ", roles);
+        }
+    }
+
+    @Command(name = "list", description = "Lists all users with their roles.")
+    static final class ListAll extends ConnectedCommand {
+        ListAll(Session session) {
+            super(session);
+        }
+
+        @Override
+        protected int run(KvClient db) {
+            List<Row> rows = db.accessControl().users().stream().map(Show::row).toList();
+            list(session, "users", rows, "there are no users; 'kvctl user add' adds one");
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "show",
+            description = "Shows the given users, or all users, with their roles. Exits with 1 if a user does not"
+                    + " exist.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  kvctl user show", "  kvctl user show ann -o json"})
+    static final class Show implements Callable<Integer> {
+        private final Session session;
+
+        @Parameters(arity = "0..*", paramLabel = "NAME", description = "Users to show. Default: all.")
+        private List<String> names = List.of();
+
+        Show(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            try (KvClient db = session.connect()) {
+                List<UserInfo> users = db.accessControl().users().stream()
+                        .filter(user -> names.isEmpty() || names.contains(user.name()))
+                        .toList();
+                list(session, "users", users.stream().map(Show::row).toList(), "there is no such user");
+                return users.size() < names.size() ? ExitCode.NO : ExitCode.OK;
+            }
+        }
+
+        private static Row row(UserInfo user) {
+            return new Row()
+                    .text("user", user.name())
+                    .text("roles", String.join(",", user.roles()))
+                    .flag("enabled", user.enabled())
+                    .flag("password", user.hasPassword());
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.ratiskv.cli.command.backup;
+
+import io.ratiskv.cli.backup.BackupDirectory;
+import io.ratiskv.cli.backup.BackupMetrics;
+import io.ratiskv.cli.command.common.ShutdownSignal;
+import io.ratiskv.cli.local.RestoreException;
+import io.ratiskv.cli.local.RestoreTool;
+import io.ratiskv.cli.local.ServerJvm;
+import io.ratiskv.cli.output.Format;
+import io.ratiskv.cli.output.RowSink;
+import io.ratiskv.cli.output.Units;
+import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.Session;
+import io.ratiskv.cli.session.UsageException;
+import io.ratiskv.client.Backup;
+import io.ratiskv.client.BackupFileException;
+import io.ratiskv.client.BackupFiles;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.KvException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "schedule",
+        description = {
+            "Periodically saves a backup into a directory, verifies it, and then deletes the oldest"
+                    + " backups beyond --keep. Never deletes the newest valid backup, and deletes nothing after"
+                    + " a failure.",
+            "Runs until interrupted. With --once, saves one backup and exits, which suits cron and" + " Kubernetes."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  kvctl snapshot schedule --every 1h --keep 24 --directory /backups",
+            "  kvctl snapshot schedule --once --keep 24 --directory /backups     exit with 0 if the"
+                    + " backup is valid",
+            "  kvctl snapshot schedule --every 1h --directory /backups --metrics /var/lib/node_exporter/kv.prom"
+        })
+final class SnapshotScheduleCommand implements Callable<Integer> {
+    private static final Duration EVERY_MIN = Duration.ofSeconds(1);
+    private static final Duration EVERY_MAX = Duration.ofDays(365);
+
+    /** Delay after a failed backup, unless the next one is due earlier. */
+    private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
+
+    private final Session session;
+
+    @Option(
+            names = "--directory",
+            required = true,
+            paramLabel = "DIRECTORY",
+            description = "Directory for the backups, preferably on another machine's disk.")
+    private Path directory = Path.of("");
+
+    @Option(
+            names = "--every",
+            paramLabel = "TIME",
+            description = "Interval between the starts of two backups. Default: 1h.")
+    private Duration every = Duration.ofHours(1);
+
+    @Option(names = "--keep", paramLabel = "N", description = "Number of backups of this cluster to keep. Default: 24.")
+    private int keep = 24;
+
+    @Option(names = "--once", description = "Save one backup and exit, with code 0 if it is valid.")
+    private boolean once;
+
+    @Option(
+            names = "--from",
+            paramLabel = "HOST:PORT",
+            description = "Client address of the member to copy from. Default: a follower.")
+    private String from = "";
+
+    @Option(
+            names = "--checksums-only",
+            description = "Verify only the checksums, without opening the backup as a store.")
+    private boolean checksumsOnly;
+
+    @Option(
+            names = "--metrics",
+            paramLabel = "FILE",
+            description = "Write the backup status to this file, in the Prometheus text format.")
+    private @Nullable Path metrics;
+
+    SnapshotScheduleCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (keep < 1) {
+            throw new UsageException("--keep must be at least 1, is " + keep);
+        }
+        if (every.compareTo(EVERY_MIN) < 0 || every.compareTo(EVERY_MAX) > 0) {
+            throw new UsageException("--every must be 1s to 365d");
+        }
+        BackupDirectory backups = new BackupDirectory(session.resolve(directory));
+        BackupMetrics figures = metrics == null ? null : new BackupMetrics(session.resolve(metrics));
+        RowSink rows = session.output(Format.SIMPLE).live();
+        try (Closeable alone = backups.prepare()) {
+            if (once) {
+                attempt(backups, figures, rows);
+                return ExitCode.OK;
+            }
+            CountDownLatch stop = new CountDownLatch(1);
+            Thread working = Thread.currentThread();
+            try (ShutdownSignal interruption = new ShutdownSignal(() -> {
+                stop.countDown();
+                working.interrupt();
+            })) {
+                repeat(backups, figures, rows, stop);
+                return interruption.endsWith(ExitCode.OK);
+            }
+        }
+    }
+
+    private void repeat(BackupDirectory backups, @Nullable BackupMetrics figures, RowSink rows, CountDownLatch stop) {
+        long dueNanos = System.nanoTime();
+        try {
+            while (!stop.await(Math.max(0, dueNanos - System.nanoTime()), TimeUnit.NANOSECONDS)) {
+                long begunNanos = System.nanoTime();
+                boolean good = tried(backups, figures, rows);
+                Duration pause = good || every.compareTo(RETRY_AFTER) < 0 ? every : RETRY_AFTER;
+                dueNanos = begunNanos + pause.toNanos();
+            }
+        } catch (InterruptedException askedToEnd) {
+            // The partial file is kept so that the next run can resume it.
+            session.console().note("stopped");
+        }
+    }
+
+    private boolean tried(BackupDirectory backups, @Nullable BackupMetrics figures, RowSink rows)
+            throws InterruptedException {
+        try {
+            attempt(backups, figures, rows);
+            return true;
+        } catch (IOException | KvException | RestoreException failure) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            session.console()
+                    .note("kvctl: the backup at " + Instant.now() + " failed: " + failure.getMessage()
+                            + "; older backups are kept, and it will be retried");
+            return false;
+        }
+    }
+
+    private void attempt(BackupDirectory backups, @Nullable BackupMetrics figures, RowSink rows)
+            throws IOException, InterruptedException {
+        long begun = System.nanoTime();
+        try {
+            Backup backup = save(backups.draft());
+            verify(backups);
+            Path file = backups.accept(backup);
+            int deleted = backups.prune(file, keep).size();
+            int kept = backups.like(file).size();
+            Duration took = Duration.ofNanos(System.nanoTime() - begun);
+            note(figures, f -> f.succeeded(Instant.now(), took, Files.size(file), kept));
+            rows.row(BackupRows.row(file.getFileName(), backup)
+                    .number("tookMillis", took.toMillis(), Units.time(took))
+                    .number("kept", kept)
+                    .number("deleted", deleted));
+        } catch (IOException | KvException | RestoreException failure) {
+            note(figures, f -> f.failed(Instant.now()));
+            throw failure;
+        }
+    }
+
+    private interface Noting {
+        void in(BackupMetrics figures) throws IOException;
+    }
+
+    /**
+     * Updates the metrics file. An error is only reported, so that it neither fails a valid backup nor hides a failure.
+     */
+    private void note(@Nullable BackupMetrics figures, Noting noting) {
+        if (figures == null) {
+            return;
+        }
+        try {
+            noting.in(figures);
+        } catch (IOException e) {
+            session.console().note("kvctl: cannot write the --metrics file " + metrics + ": " + e);
+        }
+    }
+
+    private Backup save(Path draft) throws IOException {
+        if (Files.exists(draft)) {
+            // An earlier run completed this file but exited before verifying it, so it may be outdated.
+            Files.delete(draft);
+        }
+        try (KvClient db = session.connect();
+                TransferProgress progress = new TransferProgress(session.console())) {
+            return db.admin().backup(draft, from, progress::show);
+        }
+    }
+
+    /** Verifies the new backup, and deletes it if it is invalid so that it cannot be mistaken for a valid one. */
+    private void verify(BackupDirectory backups) throws IOException, InterruptedException {
+        Path draft = backups.draft();
+        try (TransferProgress progress = new TransferProgress(session.console())) {
+            if (checksumsOnly) {
+                BackupFiles.verify(draft, progress::show);
+            } else {
+                new RestoreTool(ServerJvm.ofProcess(ServerJvm.HEAP, List.of()), progress::at)
+                        .verify(draft, backups.unpacked());
+            }
+        } catch (BackupFileException | RestoreException bad) {
+            Files.deleteIfExists(draft);
+            throw bad;
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.ratiskv.cli.command.bench;
+
+import io.ratiskv.cli.command.common.HttpOptions;
+import io.ratiskv.cli.health.MemberPages;
+import io.ratiskv.cli.health.MemberView;
+import io.ratiskv.cli.health.MetricsText;
+import io.ratiskv.cli.health.Observation;
+import io.ratiskv.cli.health.ScrapeInterval;
+import io.ratiskv.cli.output.Format;
+import io.ratiskv.cli.output.Output;
+import io.ratiskv.cli.output.Row;
+import io.ratiskv.cli.plan.Plan;
+import io.ratiskv.cli.plan.Situation;
+import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.Session;
+import io.ratiskv.cli.session.UsageException;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.UnavailableException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "plan",
+        description = {
+            "Predicts latency, maximum throughput and its bottleneck, memory and disk usage, and"
+                    + " downtime after failures. Omitted options default to typical values or, with --measure,"
+                    + " to those of the running cluster. Exits with 1 if the load exceeds the capacity.",
+            "",
+            "See docs/planning.md for the formulas."
+        },
+        sortOptions = false,
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  kvctl plan --writes 20000 --reads 100000 --cores 8",
+            "  kvctl plan --round-trip 0.3ms,12ms --fsync 2ms --fsync-p99 20ms",
+            "  kvctl plan --measure                     the running cluster",
+            "  kvctl plan --measure --members 5         the running cluster, but with five members",
+            "  kvctl plan --value-size 4096 -o json | jq .writeP99Ms"
+        })
+public final class PlanCommand implements Callable<Integer> {
+    private static final Duration WINDOW_MAX = Duration.ofHours(1);
+
+    private final Session session;
+
+    @Option(names = "--measure", description = "Take the inputs from the metrics of the running cluster.")
+    private boolean measure;
+
+    @Option(names = "--for", paramLabel = "TIME", description = "How long to measure. Default: 5s.")
+    private Duration window = Duration.ofSeconds(5);
+
+    @Mixin
+    private PlanOptions options = new PlanOptions();
+
+    @Option(
+            names = "--availability",
+            paramLabel = "PERCENT",
+            description = "Percentage of the time that a machine and its members are up. Default: 99.9.")
+    private double availability = 99.9;
+
+    @Mixin
+    private HttpOptions http = new HttpOptions();
+
+    public PlanCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (!(availability >= 0 && availability <= 100)) {
+            throw new UsageException("--availability must be 0 to 100 percent, is " + availability);
+        }
+        if (window.isZero() || window.compareTo(WINDOW_MAX) > 0) {
+            throw new UsageException("--for must be 1ms to 1h");
+        }
+        options.situation(Situation.USUAL); // Rejects invalid options before measuring.
+        Situation situation = options.situation(measure ? measured() : Situation.USUAL);
+        PlanReport answer = new PlanReport(situation, new Plan(situation), availability / 100);
+        Output output = session.output(Format.TABLE);
+        if (output.format() == Format.JSON) {
+            output.one(answer.document(), "");
+        } else {
+            output.all("figures", answer.rows(), new Row());
+            session.console().note(answer.assumptions());
+        }
+        return answer.isTooMuch() ? ExitCode.NO : ExitCode.OK;
+    }
+
+    private Situation measured() throws IOException, InterruptedException {
+        List<String> endpoints = session.endpoints();
+        MemberPages pages = MemberPages.of(session.timeout(), session.access().certificates());
+        List<MemberView> views;
+        try (KvClient db = session.connect()) {
+            views = MemberView.ask(db, endpoints);
+        }
+        List<String> addresses = http.of(views);
+        List<MetricsText> before = scrape(pages, addresses);
+        report(addresses, before);
+        long began = System.nanoTime();
+        Thread.sleep(window.toMillis());
+        double seconds = (System.nanoTime() - began) / 1e9;
+        List<MetricsText> after = scrape(pages, addresses);
+        List<Observation.Observed> members = new ArrayList<>();
+        for (int i = 0; i < views.size(); i++) {
+            String endpoint = views.get(i).endpoint();
+            members.add(new Observation.Observed(
+                    views.get(i).id(),
+                    endpoint.substring(0, endpoint.lastIndexOf(':')),
+                    new ScrapeInterval(before.get(i), after.get(i), seconds)));
+        }
+        return Observation.of(members)
+                .orElseThrow(() -> new UnavailableException(
+                        String.format(
+                                Locale.ROOT, "none of the %d members is the leader; see 'kvctl status'", views.size()),
+                        List.of(),
+                        null));
+    }
+
+    /** Reports the members without metrics. They still count as members, with typical values. */
+    private void report(List<String> addresses, List<MetricsText> scraped) {
+        List<String> silent = new ArrayList<>();
+        for (int i = 0; i < addresses.size(); i++) {
+            if (scraped.get(i).isEmpty()) {
+                silent.add(addresses.get(i));
+            }
+        }
+        if (silent.size() == addresses.size()) {
+            throw new UnavailableException(
+                    "no member serves metrics at " + String.join(", ", silent)
+                            + "; if http.listen is set to other addresses, specify them with --http",
+                    List.of(),
+                    null);
+        }
+        silent.forEach(address ->
+                session.console().note("no metrics at " + address + ": using typical values for this member"));
+    }
+
+    private static List<MetricsText> scrape(MemberPages pages, List<String> addresses) {
+        List<MetricsText> all = new ArrayList<>();
+        for (String address : addresses) {
+            all.add(scrape(pages, address));
+        }
+        return all;
+    }
+
+    private static MetricsText scrape(MemberPages pages, String address) {
+        try {
+            return MetricsText.parse(pages.get(address, "/metrics"));
+        } catch (IOException nobody) {
+            return MetricsText.parse("");
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.ratiskv.cli.command.cluster;
+
+import io.ratiskv.cli.command.common.HttpOptions;
+import io.ratiskv.cli.health.Doctor;
+import io.ratiskv.cli.health.Finding;
+import io.ratiskv.cli.health.MemberPages;
+import io.ratiskv.cli.health.MemberReport;
+import io.ratiskv.cli.health.MemberView;
+import io.ratiskv.cli.health.Scrape;
+import io.ratiskv.cli.health.TransactionFindings;
+import io.ratiskv.cli.output.Format;
+import io.ratiskv.cli.output.Output;
+import io.ratiskv.cli.output.Row;
+import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.Session;
+import io.ratiskv.client.KvClient;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+        name = "doctor",
+        description = "Diagnoses the cluster and recommends a fix for each problem: unresponsive members, no"
+                + " leader, full or slow disks, clock skew, mixed versions, unsuitable settings, and"
+                + " transactions or sagas that need an operator. Exits with 1 if a finding requires action.",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  kvctl doctor",
+            "  kvctl doctor --http kv-0:7300,kv-1:7300,kv-2:7300",
+            "  kvctl doctor -o json | jq '.findings[] | select(.severity==\"critical\")'"
+        })
+public final class DoctorCommand implements Callable<Integer> {
+    private final Session session;
+
+    @Mixin
+    private HttpOptions http = new HttpOptions();
+
+    public DoctorCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        MemberPages members = MemberPages.of(session.timeout(), session.access().certificates());
+        List<String> endpoints = session.endpoints();
+        List<MemberReport> exams = new ArrayList<>();
+        List<Finding> waiting = new ArrayList<>();
+        try (KvClient db = session.connect()) {
+            List<MemberView> views = MemberView.ask(db, endpoints);
+            List<String> pages = http.of(views);
+            for (int i = 0; i < views.size(); i++) {
+                String page = pages.get(i);
+                exams.add(MemberReport.of(views.get(i), members.url(page, "/metrics"), scrape(page, members)));
+            }
+            if (exams.stream().anyMatch(MemberReport::leads)) {
+                waiting.addAll(TransactionFindings.ask(db));
+            }
+        }
+        List<Finding> findings = new ArrayList<>(Doctor.diagnose(exams));
+        findings.addAll(waiting);
+        findings.sort(Comparator.comparing(Finding::severity));
+        boolean healthy = findings.stream().allMatch(finding -> finding.severity() == Finding.Severity.NOTE);
+        show(findings, exams.size(), healthy);
+        return healthy ? ExitCode.OK : ExitCode.NO;
+    }
+
+    private static Scrape scrape(String page, MemberPages pages) {
+        try {
+            long asked = System.nanoTime();
+            double before = System.currentTimeMillis() / 1000.0;
+            String metrics = pages.get(page, "/metrics");
+            double took = (System.nanoTime() - asked) / 1e9;
+            return Scrape.of(metrics, unready(pages.get(page, "/readyz")), before, took);
+        } catch (IOException nobody) {
+            // The diagnosis reports the missing metrics.
+            return Scrape.NONE;
+        }
+    }
+
+    private static List<String> unready(String page) {
+        return page.lines()
+                .filter(line -> line.startsWith("[-] "))
+                .map(line -> line.substring("[-] ".length()))
+                .toList();
+    }
+
+    private void show(List<Finding> findings, int members, boolean healthy) {
+        Output output = session.output(Format.TABLE);
+        List<Row> rows = findings.stream()
+                .map(finding -> new Row()
+                        .text("severity", finding.severity().name().toLowerCase(Locale.ROOT))
+                        .text("member", finding.member().isEmpty() ? "cluster" : finding.member())
+                        .text("what", finding.what())
+                        .text("do", finding.advice()))
+                .toList();
+        if (!rows.isEmpty() || output.format() == Format.JSON) {
+            output.all("findings", rows, new Row().flag("healthy", healthy).number("members", members));
+        }
+        if (findings.isEmpty()) {
+            session.console().note(members + (members == 1 ? " member" : " members") + " examined: no problems found");
+        }
+    }
+}

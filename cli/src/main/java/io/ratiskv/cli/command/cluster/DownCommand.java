@@ -1,0 +1,65 @@
+package io.ratiskv.cli.command.cluster;
+
+import io.ratiskv.cli.command.common.ClusterOptions;
+import io.ratiskv.cli.local.ClusterProcesses;
+import io.ratiskv.cli.local.LocalMember;
+import io.ratiskv.cli.session.Console;
+import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.Session;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "down",
+        description = "Stops the members of a local cluster. The data is kept, and 'kvctl up' restarts the"
+                + " cluster with it.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  kvctl down", "  kvctl down --wipe                   also delete its data permanently"})
+public final class DownCommand implements Callable<Integer> {
+    /**
+     * Longer than the 30 s after which a member aborts its shutdown and logs the cause, so that it is not killed before
+     * it has logged it.
+     */
+    static final Duration GRACE = Duration.ofSeconds(40);
+
+    private final Session session;
+
+    @Mixin
+    private ClusterOptions where = new ClusterOptions();
+
+    @Option(
+            names = "--grace",
+            paramLabel = "TIME",
+            description = "How long to wait for a clean shutdown before killing the members. Default: 40s.")
+    private Duration grace = GRACE;
+
+    @Option(names = "--wipe", description = "Delete the cluster and all its data. This cannot be undone.")
+    private boolean wipe;
+
+    public DownCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        ClusterProcesses cluster = where.cluster(session);
+        Console console = session.console();
+        Map<LocalMember, Boolean> ended = cluster.stopAll(grace);
+        ended.forEach((member, byItself) -> console.out()
+                .println(member.id()
+                        + (byItself ? " stopped" : " killed: it did not stop within " + grace.toSeconds() + " s")));
+        if (ended.isEmpty()) {
+            console.out().println("no member of " + cluster.directory().path() + " is running");
+        }
+        if (wipe) {
+            cluster.wipe();
+            console.out()
+                    .println("deleted the cluster in " + cluster.directory().path());
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,132 @@
+package io.ratiskv.cli.command.cluster;
+
+import io.ratiskv.cli.health.MemberView;
+import io.ratiskv.cli.local.ClusterProcesses;
+import io.ratiskv.cli.local.LocalClusterException;
+import io.ratiskv.cli.local.LocalMember;
+import io.ratiskv.cli.session.Session;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.KvException;
+import io.ratiskv.client.MemberStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Waits until a newly started cluster is ready: every member responds, there is a leader, and a linearizable read
+ * succeeds.
+ */
+final class ReadinessCheck {
+    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration ATTEMPT = Duration.ofSeconds(1);
+    private static final Duration NOTE_EVERY = Duration.ofSeconds(3);
+
+    private final Session session;
+    private final ClusterProcesses cluster;
+
+    ReadinessCheck(Session session, ClusterProcesses cluster) {
+        this.session = session;
+        this.cluster = cluster;
+    }
+
+    /**
+     * Returns when the cluster is ready.
+     *
+     * @throws LocalClusterException if a member exits or the timeout expires; the message says what was missing
+     */
+    void await(Duration patience) throws InterruptedException {
+        List<String> endpoints = cluster.layout().endpoints();
+        long begun = System.nanoTime();
+        long noted = begun;
+        try (KvClient db = session.connect(cluster, ATTEMPT)) {
+            while (true) {
+                requireAlive();
+                Optional<String> missing = missing(db, endpoints);
+                if (missing.isEmpty()) {
+                    return;
+                }
+                long now = System.nanoTime();
+                if (now - begun > patience.toNanos()) {
+                    throw new LocalClusterException("the cluster is not ready after " + patience.toSeconds() + " s: "
+                            + missing.get() + "; see the logs in "
+                            + cluster.directory().path() + "/*/server.log, or try a longer --wait");
+                }
+                if (now - noted > NOTE_EVERY.toNanos()) {
+                    session.console().note("waiting (" + (now - begun) / 1_000_000_000 + " s): " + missing.get());
+                    noted = now;
+                }
+                Thread.sleep(PAUSE.toMillis());
+            }
+        }
+    }
+
+    private void requireAlive() {
+        List<LocalMember> ended = cluster.notRunning();
+        if (ended.isEmpty()) {
+            return;
+        }
+        LocalMember first = ended.stream()
+                .filter(LocalMember::hasRefusedItsSettings)
+                .findFirst()
+                .orElse(ended.get(0));
+        boolean refused = first.hasRefusedItsSettings();
+        if (refused) {
+            // The other members were started with the same invalid settings.
+            cluster.stopStarted(DownCommand.GRACE);
+        }
+        List<String> ids = cluster.notRunning().stream().map(LocalMember::id).toList();
+        List<String> running = cluster.members().stream()
+                .map(LocalMember::id)
+                .filter(id -> !ids.contains(id))
+                .toList();
+        throw new LocalClusterException("member " + first.id() + " has exited; its log " + first.log()
+                + " ends with:\n  " + String.join("\n  ", first.lastLogLines(10)) + "\n"
+                + (refused
+                        ? "correct the setting and run 'kvctl up' again; see docs/configuration.md for all settings"
+                        : next(ids, running)));
+    }
+
+    /**
+     * Returns advice for when some members have exited. It mentions only those other members that are still running.
+     */
+    static String next(List<String> ended, List<String> running) {
+        String again = "'kvctl up' starts " + (ended.size() == 1 ? "it" : String.join(", ", ended)) + " again";
+        return running.isEmpty()
+                ? "no member is running; " + again
+                : String.join(", ", running) + " still " + (running.size() == 1 ? "runs" : "run") + "; " + again
+                        + ", 'kvctl down' stops all";
+    }
+
+    /** Describes why the cluster is not ready, or returns empty if it is. */
+    private static Optional<String> missing(KvClient db, List<String> endpoints) {
+        List<MemberView> views = MemberView.ask(db, endpoints);
+        for (MemberView view : views) {
+            if (view.status().isEmpty()) {
+                return Optional.of("no response from " + view.endpoint() + " yet");
+            }
+        }
+        if (MemberView.leader(views).isEmpty()) {
+            return Optional.of("no leader yet (" + roles(views) + ")");
+        }
+        try {
+            db.get("_kvctl/ready");
+            return Optional.empty();
+        } catch (KvException notYet) {
+            return Optional.of("reads are not served yet: " + notYet.getMessage());
+        }
+    }
+
+    private static String roles(List<MemberView> views) {
+        return String.join(
+                ", ",
+                views.stream()
+                        .map(view -> view.id() + " "
+                                + view.status()
+                                        .map(MemberStatus::role)
+                                        .map(Enum::name)
+                                        .orElse("?"))
+                        .map(text -> text.toLowerCase(Locale.ROOT))
+                        .toList());
+    }
+}

@@ -1,0 +1,30 @@
+package io.ratiskv.cli.command.common;
+
+import io.ratiskv.cli.session.Session;
+import io.ratiskv.client.KvClient;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+
+/** Base class of a command that uses one client for the selected cluster. */
+public abstract class ConnectedCommand implements Callable<Integer> {
+    protected final Session session;
+
+    protected ConnectedCommand(Session session) {
+        this.session = session;
+    }
+
+    /**
+     * Runs the command.
+     *
+     * @param db the client, which the caller closes
+     * @return the exit code
+     */
+    protected abstract int run(KvClient db) throws IOException;
+
+    @Override
+    public final Integer call() throws IOException {
+        try (KvClient db = session.connect()) {
+            return run(db);
+        }
+    }
+}

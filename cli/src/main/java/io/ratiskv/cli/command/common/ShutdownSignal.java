@@ -1,0 +1,106 @@
+package io.ratiskv.cli.command.common;
+
+import io.ratiskv.cli.session.ExitCode;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Turns Ctrl-C and SIGTERM into a graceful shutdown. The command is notified and can finish its current step, print its
+ * result and choose the exit code. Otherwise the process would exit with the signal's code, possibly in the middle of a
+ * line.
+ */
+public final class ShutdownSignal implements AutoCloseable {
+    private static final long PATIENCE_SECONDS = 10;
+
+    private final Ending ending;
+    private final CountDownLatch done = new CountDownLatch(1);
+    private final Thread hook;
+    private volatile boolean asked;
+    private volatile int exitCode = ExitCode.NO;
+
+    /** The shutdown methods of {@link Runtime}, which tests replace. */
+    interface Ending {
+        void hook(Thread hook);
+
+        /**
+         * Removes a shutdown hook.
+         *
+         * @throws IllegalStateException if the process is already shutting down
+         */
+        void unhook(Thread hook);
+
+        void halt(int exitCode);
+    }
+
+    private static final class OfThisProcess implements Ending {
+        @Override
+        public void hook(Thread hook) {
+            Runtime.getRuntime().addShutdownHook(hook);
+        }
+
+        @Override
+        public void unhook(Thread hook) {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        }
+
+        @Override
+        public void halt(int exitCode) {
+            Runtime.getRuntime().halt(exitCode);
+        }
+    }
+
+    /**
+     * Installs the shutdown hook.
+     *
+     * @param stop stops the work in progress, which may already have finished
+     */
+    public ShutdownSignal(Runnable stop) {
+        this(stop, new OfThisProcess());
+    }
+
+    ShutdownSignal(Runnable stop, Ending ending) {
+        this.ending = ending;
+        hook = new Thread(
+                () -> {
+                    asked = true;
+                    stop.run();
+                    awaitDone();
+                },
+                "kvctl-stop");
+        ending.hook(hook);
+    }
+
+    public boolean isAsked() {
+        return asked;
+    }
+
+    /** Sets the exit code to use after a signal, and returns it. If it is not set in time, the process exits with 1. */
+    public int endsWith(int code) {
+        exitCode = code;
+        return code;
+    }
+
+    private void awaitDone() {
+        try {
+            boolean ended = done.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            // Only halt() lets a shutdown hook choose the exit code. No other hook matters here.
+            ending.halt(ended ? exitCode : ExitCode.NO);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        done.countDown();
+        if (asked) {
+            return;
+        }
+        try {
+            ending.unhook(hook);
+        } catch (IllegalStateException askedMeanwhile) {
+            // The hook is about to run, and its latch has been released.
+            return;
+        }
+    }
+}

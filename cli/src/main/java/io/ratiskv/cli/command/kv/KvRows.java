@@ -1,0 +1,26 @@
+package io.ratiskv.cli.command.kv;
+
+import io.ratiskv.cli.output.Format;
+import io.ratiskv.cli.output.Row;
+import io.ratiskv.cli.text.Encoding;
+import io.ratiskv.client.KeyValue;
+
+/** Converts key-value entries to output rows. */
+final class KvRows {
+    private KvRows() {}
+
+    /** Returns a row for the entry. The simple format omits the revisions. */
+    static Row row(KeyValue entry, Encoding encoding, Format format, boolean withValue) {
+        Row row = new Row().bytes("key", entry.key(), encoding);
+        if (withValue) {
+            row.bytes("value", entry.value(), encoding);
+        }
+        return format == Format.SIMPLE ? row : revisions(row, entry);
+    }
+
+    private static Row revisions(Row row, KeyValue entry) {
+        return row.number("modRevision", entry.modRevision())
+                .number("createRevision", entry.createRevision())
+                .number("version", entry.version());
+    }
+}

@@ -1,0 +1,224 @@
+package io.ratiskv.cli.command.queue;
+
+import io.ratiskv.cli.command.common.CommandGroup;
+import io.ratiskv.cli.command.common.ConnectedCommand;
+import io.ratiskv.cli.output.Format;
+import io.ratiskv.cli.output.Row;
+import io.ratiskv.cli.output.Units;
+import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.Session;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.QueueInfo;
+import io.ratiskv.client.Queues;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "queue",
+        description = "Manages queues, whose messages can be committed atomically with keys.",
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  kvctl queue define orders                    create it and its dead-letter queue" + " orders.dead",
+            "  kvctl queue send orders 'order 7'",
+            "  kvctl queue take orders --exec ./handle      run a command for each message",
+            "  kvctl queue list",
+            "  kvctl queue redrive orders.dead              return dead letters to their original queues"
+        })
+public final class QueueCommand extends CommandGroup {
+    private QueueCommand() {}
+
+    /** Creates the command with its subcommands. */
+    public static CommandLine of(Session session) {
+        return new CommandLine(new QueueCommand())
+                .addSubcommand(new QueueDefineCommand(session))
+                .addSubcommand(new ListAll(session))
+                .addSubcommand(new QueueShowCommand(session))
+                .addSubcommand(new QueuePeekCommand(session))
+                .addSubcommand(new QueueSendCommand(session))
+                .addSubcommand(new QueueTakeCommand(session))
+                .addSubcommand(new Pause(session))
+                .addSubcommand(new Resume(session))
+                .addSubcommand(new Purge(session))
+                .addSubcommand(new Redrive(session))
+                .addSubcommand(new DeleteIt(session));
+    }
+
+    static Row row(QueueInfo queue) {
+        return new Row()
+                .text("queue", queue.name())
+                .number("ready", queue.ready())
+                .number("delayed", queue.delayed())
+                .number("held", queue.held())
+                .number("consumers", queue.consumers())
+                .number("oldest", queue.oldestReady().toMillis(), Units.time(queue.oldestReady()))
+                .number("bytes", queue.bytes(), Units.bytes(queue.bytes()))
+                .flag("paused", queue.paused());
+    }
+
+    /** Base class of the commands that act on one queue. */
+    abstract static class OfOne extends ConnectedCommand {
+        @Parameters(index = "0", paramLabel = "NAME", description = "Name of the queue.")
+        String name = "";
+
+        OfOne(Session session) {
+            super(session);
+        }
+
+        abstract int run(Queues queues);
+
+        @Override
+        protected final int run(KvClient db) {
+            return run(db.queues());
+        }
+
+        /** Prints a confirmation. */
+        int did(String what) {
+            session.output(Format.SIMPLE).one(new Row().text("queue", name), what + " " + name);
+            return ExitCode.OK;
+        }
+
+        /** Prints the number of affected messages and returns exit code 1 if there were none. */
+        int did(String what, long messages) {
+            Row row = new Row().text("queue", name).number("messages", messages);
+            session.output(Format.SIMPLE).one(row, what + " " + messages + (messages == 1 ? " message" : " messages"));
+            return messages > 0 ? ExitCode.OK : ExitCode.NO;
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists all queues, ordered by name.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  kvctl queue list", "  kvctl queue list -o json"})
+    static final class ListAll implements Callable<Integer> {
+        private final Session session;
+
+        ListAll(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            try (KvClient db = session.connect()) {
+                List<QueueInfo> queues = db.queues().list();
+                list(session, "queues", queues.stream().map(QueueCommand::row).toList(), "there are no queues");
+                return ExitCode.OK;
+            }
+        }
+    }
+
+    @Command(
+            name = "pause",
+            description = "Pauses delivery until the queue is resumed. The queue still accepts messages.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  kvctl queue pause orders"})
+    static final class Pause extends OfOne {
+        Pause(Session session) {
+            super(session);
+        }
+
+        @Override
+        int run(Queues queues) {
+            queues.pause(name);
+            return did("paused");
+        }
+    }
+
+    @Command(
+            name = "resume",
+            description = "Resumes delivery from a paused queue.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  kvctl queue resume orders"})
+    static final class Resume extends OfOne {
+        Resume(Session session) {
+            super(session);
+        }
+
+        @Override
+        int run(Queues queues) {
+            queues.resume(name);
+            return did("resumed");
+        }
+    }
+
+    /** The option that selects a single message. */
+    static final class One {
+        @Option(
+                names = "--id",
+                paramLabel = "ID",
+                description = "Only the message with this ID, as shown by 'kvctl queue peek'.")
+        private @Nullable Long id;
+    }
+
+    @Command(
+            name = "purge",
+            description = "Deletes all messages that are not held by a consumer. Exits with 1 if there were none.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  kvctl queue purge orders.dead", "  kvctl queue purge orders.dead --id 17"})
+    static final class Purge extends OfOne {
+        @Mixin
+        private One one = new One();
+
+        Purge(Session session) {
+            super(session);
+        }
+
+        @Override
+        int run(Queues queues) {
+            return did("deleted", one.id == null ? queues.purge(name) : queues.purge(name, one.id) ? 1 : 0);
+        }
+    }
+
+    @Command(
+            name = "redrive",
+            description = "Returns dead letters to their original queues and positions, and resets their failure"
+                    + " counts. Exits with 1 if there were none.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  kvctl queue redrive orders.dead", "  kvctl queue redrive orders.dead --id 17"})
+    static final class Redrive extends OfOne {
+        @Mixin
+        private One one = new One();
+
+        Redrive(Session session) {
+            super(session);
+        }
+
+        @Override
+        int run(Queues queues) {
+            return did("sent back", one.id == null ? queues.redrive(name) : queues.redrive(name, one.id) ? 1 : 0);
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Deletes an empty queue. Its dead-letter queue is kept.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  kvctl queue delete orders", "  kvctl queue delete orders --with-messages"})
+    static final class DeleteIt extends OfOne {
+        @Option(
+                names = "--with-messages",
+                description = "Delete the queue even if it has messages, including those held by consumers.")
+        private boolean withMessages;
+
+        DeleteIt(Session session) {
+            super(session);
+        }
+
+        @Override
+        int run(Queues queues) {
+            if (withMessages) {
+                queues.deleteWithMessages(name);
+            } else {
+                queues.delete(name);
+            }
+            return did("deleted");
+        }
+    }
+}

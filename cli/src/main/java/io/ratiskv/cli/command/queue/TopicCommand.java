@@ -1,0 +1,146 @@
+package io.ratiskv.cli.command.queue;
+
+import io.ratiskv.cli.command.common.CommandGroup;
+import io.ratiskv.cli.output.Format;
+import io.ratiskv.cli.output.Row;
+import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.Session;
+import io.ratiskv.client.Binding;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Queues;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "topic",
+        description =
+                "Manages topics. Each queue that is bound to a topic receives a copy of the messages sent" + " to it.",
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  kvctl topic bind prices shop              queue shop receives new messages of topic prices",
+            "  kvctl topic bind events mail 'order.*'    only messages whose routing key matches",
+            "  kvctl queue send --topic prices '{\"sku\":7}'",
+            "  kvctl topic list"
+        })
+public final class TopicCommand extends CommandGroup {
+    private TopicCommand() {}
+
+    /** Creates the command with its subcommands. */
+    public static CommandLine of(Session session) {
+        return new CommandLine(new TopicCommand())
+                .addSubcommand(new Bind(session))
+                .addSubcommand(new Unbind(session))
+                .addSubcommand(new ListAll(session));
+    }
+
+    static Row row(Binding binding) {
+        return new Row()
+                .text("topic", binding.topic())
+                .text("queue", binding.queue())
+                .text("pattern", binding.pattern());
+    }
+
+    /** Base class of the commands that take a topic, a queue and an optional pattern. */
+    abstract static class OfTwo implements Callable<Integer> {
+        private final Session session;
+
+        @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
+        String topic = "";
+
+        @Parameters(index = "1", paramLabel = "QUEUE", description = "The queue.")
+        String queue = "";
+
+        @Parameters(
+                index = "2",
+                arity = "0..1",
+                paramLabel = "PATTERN",
+                description = "Routing key pattern: dot-separated words, where * matches one word and # any number of"
+                        + " words.")
+        @Nullable
+        String pattern;
+
+        OfTwo(Session session) {
+            this.session = session;
+        }
+
+        /** Runs the command and returns the words that precede the queue's name in the confirmation. */
+        abstract String run(Queues queues);
+
+        @Override
+        public final Integer call() {
+            try (KvClient db = session.connect()) {
+                String did = run(db.queues());
+                Row row = new Row().text("topic", topic).text("queue", queue);
+                session.output(Format.SIMPLE).one(row, did + " " + queue);
+                return ExitCode.OK;
+            }
+        }
+    }
+
+    @Command(
+            name = "bind",
+            description = "Binds a queue to a topic. The queue receives a copy of every new message, or of those"
+                    + " that match the pattern.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  kvctl topic bind prices shop", "  kvctl topic bind events mail 'order.#'"})
+    static final class Bind extends OfTwo {
+        Bind(Session session) {
+            super(session);
+        }
+
+        @Override
+        String run(Queues queues) {
+            boolean isNew = pattern == null ? queues.bind(topic, queue) : queues.bind(topic, queue, pattern);
+            return isNew ? "bound" : "already bound:";
+        }
+    }
+
+    @Command(
+            name = "unbind",
+            description = "Removes one binding of a queue to a topic, or all of them if no pattern is given.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  kvctl topic unbind prices shop"})
+    static final class Unbind extends OfTwo {
+        Unbind(Session session) {
+            super(session);
+        }
+
+        @Override
+        String run(Queues queues) {
+            if (pattern == null) {
+                queues.unbind(topic, queue);
+            } else {
+                queues.unbind(topic, queue, pattern);
+            }
+            return "unbound";
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists all topics with their queues and patterns.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  kvctl topic list"})
+    static final class ListAll implements Callable<Integer> {
+        private final Session session;
+
+        ListAll(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            try (KvClient db = session.connect()) {
+                List<Row> bindings =
+                        db.queues().bindings().stream().map(TopicCommand::row).toList();
+                list(session, "bindings", bindings, "there are no topics");
+                return ExitCode.OK;
+            }
+        }
+    }
+}

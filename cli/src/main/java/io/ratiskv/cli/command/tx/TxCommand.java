@@ -1,0 +1,201 @@
+package io.ratiskv.cli.command.tx;
+
+import io.ratiskv.cli.command.common.CommandGroup;
+import io.ratiskv.cli.command.common.ConnectedCommand;
+import io.ratiskv.cli.output.Format;
+import io.ratiskv.cli.output.Row;
+import io.ratiskv.cli.output.Units;
+import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.Session;
+import io.ratiskv.cli.text.JsonValue;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.transactions.TransactionAdmin;
+import io.ratiskv.transactions.TransactionAdmin.Details;
+import io.ratiskv.transactions.TransactionAdmin.Unfinished;
+import io.ratiskv.transactions.TransactionOutcome;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "tx",
+        description = "Inspects and recovers transactions that span several databases.",
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  kvctl tx list                      damaged ones first, then the oldest",
+            "  kvctl tx show 1f-000000002a",
+            "  kvctl tx settle 1f-000000002a      after repairing its damage",
+            "  kvctl tx recover --database 'orders=jdbc:postgresql://db/orders?user=shop'"
+        })
+public final class TxCommand extends CommandGroup {
+    private TxCommand() {}
+
+    /** Creates the command with its subcommands. */
+    public static CommandLine of(Session session) {
+        return new CommandLine(new TxCommand())
+                .addSubcommand(new ListAll(session))
+                .addSubcommand(new ShowOne(session))
+                .addSubcommand(new Settle(session))
+                .addSubcommand(new TxRecoverCommand(session));
+    }
+
+    private static Row row(Unfinished entry, NamespaceOption namespace) {
+        Duration age = Duration.between(entry.since(), Instant.now());
+        return new Row()
+                .text("transaction", entry.id())
+                .text("database", entry.database())
+                .text("state", entry.state().name().toLowerCase(Locale.ROOT).replace('_', ' '))
+                .number("age", age.toMillis(), Units.time(age))
+                .text("toDo", advice(entry, namespace));
+    }
+
+    private static String advice(Unfinished entry, NamespaceOption namespace) {
+        return switch (entry.state()) {
+            case DAMAGED ->
+                "a branch was manually completed against the decision: repair the data, then run 'kvctl" + " tx settle "
+                        + entry.id() + "" + namespace.suffix() + "'";
+            case COMMITTING, ROLLING_BACK ->
+                "waiting for database " + entry.database()
+                        + " and an instance of a service that uses it; or run 'kvctl tx recover" + namespace.suffix()
+                        + "'";
+        };
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists transactions that are decided but not yet finished in every database. Exits with 1"
+                    + " if one is damaged.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  kvctl tx list", "  kvctl tx list -o json"})
+    static final class ListAll implements Callable<Integer> {
+        private final Session session;
+
+        @Mixin
+        private NamespaceOption namespace = new NamespaceOption();
+
+        ListAll(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            try (KvClient db = session.connect()) {
+                List<Unfinished> all = TransactionAdmin.of(db, namespace.get()).unfinished();
+                list(
+                        session,
+                        "transactions",
+                        all.stream().map(entry -> row(entry, namespace)).toList(),
+                        "all decided transactions are finished");
+                boolean anyDamaged = all.stream().anyMatch(entry -> entry.state() == TransactionAdmin.State.DAMAGED);
+                return anyDamaged ? ExitCode.NO : ExitCode.OK;
+            }
+        }
+    }
+
+    /** Base class of the commands that act on one transaction. */
+    abstract static class OfOne extends ConnectedCommand {
+        @Parameters(
+                index = "0",
+                paramLabel = "ID",
+                description = "ID of the transaction, as it appears in logs and exceptions.")
+        String id = "";
+
+        @Mixin
+        NamespaceOption namespace = new NamespaceOption();
+
+        OfOne(Session session) {
+            super(session);
+        }
+
+        abstract int run(TransactionAdmin transactions);
+
+        @Override
+        protected final int run(KvClient db) {
+            return run(TransactionAdmin.of(db, namespace.get()));
+        }
+    }
+
+    @Command(
+            name = "show",
+            description = "Shows the outcome and branches of a transaction. Exits with 1 if it is undecided.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  kvctl tx show 1f-000000002a"})
+    static final class ShowOne extends OfOne {
+        ShowOne(Session session) {
+            super(session);
+        }
+
+        @Override
+        int run(TransactionAdmin transactions) {
+            Details found = transactions.details(id);
+            String outcome = switch (found.outcome()) {
+                case COMMITTED -> "committed";
+                case ROLLED_BACK -> "rolled back";
+                case UNDECIDED ->
+                    found.isRootAlive()
+                            ? "undecided: it is still running, or its record has expired"
+                            : "never decided, or its record has expired: branches that are still prepared will be"
+                                    + " rolled back";
+            };
+            StringBuilder lines = new StringBuilder(outcome);
+            if (!found.reason().isEmpty()) {
+                lines.append(": ").append(found.reason());
+            }
+            found.branches().forEach(branch -> lines.append("\nbranch ").append(branch));
+            found.unfinished()
+                    .forEach(entry -> lines.append("\nunfinished in ")
+                            .append(entry.database())
+                            .append(": ")
+                            .append(advice(entry, namespace)));
+            Row row = new Row()
+                    .text("transaction", id)
+                    .text("outcome", found.outcome().name().toLowerCase(Locale.ROOT))
+                    .text("reason", found.reason())
+                    .flag("rootAlive", found.isRootAlive())
+                    .json("branches", array(found.branches().stream().map(JsonValue.Text::new)))
+                    .json(
+                            "notOver",
+                            array(found.unfinished().stream()
+                                    .map(entry -> row(entry, namespace).toJson())));
+            session.output(Format.SIMPLE).one(row, lines.toString());
+            return found.outcome() == TransactionOutcome.UNDECIDED ? ExitCode.NO : ExitCode.OK;
+        }
+    }
+
+    private static JsonValue array(Stream<? extends JsonValue> elements) {
+        return new JsonValue.Array(elements.<JsonValue>map(element -> element).toList());
+    }
+
+    @Command(
+            name = "settle",
+            description = "Clears the damage record of a transaction after its data has been repaired. Exits with 1"
+                    + " if there is none.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  kvctl tx settle 1f-000000002a"})
+    static final class Settle extends OfOne {
+        Settle(Session session) {
+            super(session);
+        }
+
+        @Override
+        int run(TransactionAdmin transactions) {
+            TransactionAdmin.Settled settled = transactions.settle(id);
+            String did = switch (settled) {
+                case DAMAGE_FORGOTTEN -> "the damage is not listed any more";
+                case NOT_KNOWN ->
+                    "it was never decided, or forgotten after its time: databases roll back what is still prepared";
+                case NOTHING -> "it is decided and not damaged; its databases do the rest by themselves";
+            };
+            session.output(Format.SIMPLE).one(new Row().text("transaction", id).text("done", did), did);
+            return settled == TransactionAdmin.Settled.DAMAGE_FORGOTTEN ? ExitCode.OK : ExitCode.NO;
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.ratiskv.cli.health;
+
+import io.ratiskv.client.Member;
+import io.ratiskv.client.MemberRole;
+import io.ratiskv.client.MemberStatus;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The status and metrics that were collected from one member.
+ *
+ * @param answers whether it responds on its client port
+ * @param problem why it does not respond, if so
+ * @param isLate whether the request timed out, in which case the member may still be running
+ * @param leads whether it reports that it is the leader
+ * @param leaderId the leader it knows; empty if there is none or it does not respond
+ * @param version its version; empty if unknown
+ * @param voters the members in its configuration
+ * @param alarms the alarms it reports
+ * @param http the URL at which its metrics were requested; empty if they were requested on its client port
+ * @param metrics empty if unavailable
+ * @param unready the failed checks of its /readyz, as {@code name: detail}
+ * @param clockAheadSeconds how far its wall clock is ahead of ours; NaN if unknown
+ * @param clockErrorSeconds the uncertainty of that offset
+ */
+public record MemberReport(
+        String member,
+        String endpoint,
+        boolean answers,
+        String problem,
+        boolean isLate,
+        boolean leads,
+        String leaderId,
+        String version,
+        List<String> voters,
+        List<String> alarms,
+        String http,
+        Optional<MetricsText> metrics,
+        List<String> unready,
+        double clockAheadSeconds,
+        double clockErrorSeconds) {
+    /**
+     * Combines a member's status and scrape.
+     *
+     * @param http see {@link #http}
+     */
+    public static MemberReport of(MemberView view, String http, Scrape scrape) {
+        Optional<MemberStatus> status = view.status();
+        return new MemberReport(
+                view.id(),
+                view.endpoint(),
+                status.isPresent(),
+                view.problem(),
+                view.isLate(),
+                status.map(s -> s.role() == MemberRole.LEADER).orElse(false),
+                status.map(MemberStatus::leaderId).orElse(""),
+                status.map(MemberStatus::version).orElse(""),
+                status.map(s -> s.members().stream().map(Member::id).sorted().toList())
+                        .orElse(List.of()),
+                status.map(MemberStatus::alarms).orElse(List.of()),
+                http,
+                scrape.metrics(),
+                scrape.unready(),
+                scrape.clockAheadSeconds(),
+                scrape.clockErrorSeconds());
+    }
+}

@@ -1,0 +1,18 @@
+package io.ratiskv.cli.command.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class ReadinessCheckTest {
+    @Test
+    void of_the_others_only_those_that_run_are_reported_to_run() {
+        assertThat(ReadinessCheck.next(List.of("n1"), List.of("n2", "n3")))
+                .isEqualTo("n2, n3 still run; 'kvctl up' starts it again, 'kvctl down' stops all");
+        assertThat(ReadinessCheck.next(List.of("n1", "n2"), List.of("n3")))
+                .isEqualTo("n3 still runs; 'kvctl up' starts n1, n2 again, 'kvctl down' stops all");
+        assertThat(ReadinessCheck.next(List.of("n1"), List.of()))
+                .isEqualTo("no member is running; 'kvctl up' starts it again");
+    }
+}

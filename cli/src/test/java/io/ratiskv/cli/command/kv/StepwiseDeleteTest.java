@@ -1,0 +1,110 @@
+package io.ratiskv.cli.command.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ratiskv.cli.TestConsole;
+import io.ratiskv.cli.session.Console;
+import io.ratiskv.cli.session.PartlyDoneException;
+import io.ratiskv.client.Delete;
+import io.ratiskv.client.DeleteResult;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.TooLargeException;
+import io.ratiskv.client.UnavailableException;
+import io.ratiskv.client.memory.MemoryKv;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class StepwiseDeleteTest {
+    private final ByteArrayOutputStream notes = new ByteArrayOutputStream();
+    private final Console console = TestConsole.of(Path.of(""), new ByteArrayOutputStream(), notes);
+    private final MemoryKv db = new MemoryKv();
+
+    @BeforeEach
+    void a_hundred_keys_and_one_beside() {
+        for (int i = 0; i < 100; i++) {
+            db.put("job/" + i, "x");
+        }
+        db.put("other", "x");
+    }
+
+    @Test
+    void what_fits_goes_at_one_revision_without_a_word() {
+        assertThat(new StepwiseDelete(db, console).run(Delete.prefix("job/")).deleted())
+                .isEqualTo(100);
+        assertThat(notes.toString(StandardCharsets.UTF_8)).isEmpty();
+    }
+
+    @Test
+    void a_larger_range_goes_in_steps_and_the_user_is_informed() {
+        db.store().deletesAtMost(7);
+        assertThat(new StepwiseDelete(db, console).run(Delete.prefix("job/")).deleted())
+                .isEqualTo(100);
+        assertThat(db.get("job/0")).isEmpty();
+        assertThat(db.get("other")).isPresent();
+        assertThat(notes.toString(StandardCharsets.UTF_8)).contains("in steps");
+    }
+
+    @Test
+    void behind_large_values_the_steps_grow_again() {
+        int dense = 8;
+        int many = 3_000;
+        AtomicInteger steps = new AtomicInteger();
+        MemoryKv large = new MemoryKv() {
+            @Override
+            public synchronized DeleteResult delete(Delete delete) {
+                boolean touchesDense =
+                        get("a/0").isPresent() || get("a/" + (dense - 1)).isPresent();
+                store().deletesAtMost(touchesDense ? 1 : many / 2);
+                steps.incrementAndGet();
+                return super.delete(delete);
+            }
+        };
+        for (int i = 0; i < dense; i++) {
+            large.put("a/" + i, "x");
+        }
+        for (int i = 0; i < many; i++) {
+            large.put("b/" + i, "x");
+        }
+        assertThat(new StepwiseDelete(large, console)
+                        .run(Delete.of(KeyRange.all()))
+                        .deleted())
+                .isEqualTo(dense + many);
+        assertThat(steps).hasValueLessThan(100);
+    }
+
+    @Test
+    void a_failure_after_some_steps_does_not_say_that_nothing_was_done() {
+        AtomicInteger steps = new AtomicInteger();
+        MemoryKv failing = new MemoryKv() {
+            @Override
+            public synchronized DeleteResult delete(Delete delete) {
+                DeleteResult result = super.delete(delete);
+                if (steps.incrementAndGet() == 3) {
+                    throw new UnavailableException("no leader", List.of(), null);
+                }
+                return result;
+            }
+        };
+        for (int i = 0; i < 100; i++) {
+            failing.put("job/" + i, "x");
+        }
+        failing.store().deletesAtMost(7);
+        assertThatThrownBy(() -> new StepwiseDelete(failing, console).run(Delete.prefix("job/")))
+                .isInstanceOf(PartlyDoneException.class)
+                .hasMessageMatching("[1-9][0-9]* keys were deleted before this failed: no leader");
+    }
+
+    @Test
+    void what_was_deleted_is_not_answered_in_pieces() {
+        db.store().deletesAtMost(7);
+        Delete delete = Delete.prefix("job/").returningPrevious();
+        assertThatThrownBy(() -> new StepwiseDelete(db, console).run(delete)).isInstanceOf(TooLargeException.class);
+        assertThat(db.get("job/0")).isPresent();
+    }
+}

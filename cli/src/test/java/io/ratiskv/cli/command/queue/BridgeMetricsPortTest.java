@@ -1,0 +1,56 @@
+package io.ratiskv.cli.command.queue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ratiskv.cli.session.UsageException;
+import io.ratiskv.rabbitmq.OutboundRoute;
+import io.ratiskv.rabbitmq.RouteStatus;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class BridgeMetricsPortTest {
+    @Test
+    void a_stalled_route_is_visible_to_prometheus() throws IOException {
+        RouteStatus stalled = new RouteStatus(
+                OutboundRoute.from("a\"b").toQueue("c"),
+                RouteStatus.State.BLOCKED,
+                Optional.of("full"),
+                7,
+                0,
+                0,
+                0,
+                0,
+                Duration.ofMillis(1_500),
+                0);
+        try (BridgeMetricsPort port = new BridgeMetricsPort(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), () -> List.of(stalled));
+                InputStream page = URI.create("http://127.0.0.1:" + port.port() + "/metrics")
+                        .toURL()
+                        .openStream()) {
+            assertThat(new String(page.readAllBytes(), UTF_8).lines())
+                    .contains(
+                            "# TYPE ratiskv_bridge_carried_messages_total counter",
+                            "ratiskv_bridge_carried_messages_total{route=\"a\\\"b -> c at RabbitMQ\"} 7.0",
+                            "ratiskv_bridge_running_state{route=\"a\\\"b -> c at RabbitMQ\"} 0.0",
+                            "ratiskv_bridge_stalled_seconds{route=\"a\\\"b -> c at RabbitMQ\"} 1.5");
+        }
+    }
+
+    @Test
+    void a_port_without_a_host_is_for_this_machine_only() {
+        assertThat(BridgeMetricsPort.address("9464").getAddress().isLoopbackAddress())
+                .isTrue();
+        for (String wrong : List.of("", "0", "65536", ":9464", "127.0.0.1")) {
+            assertThatThrownBy(() -> BridgeMetricsPort.address(wrong)).isInstanceOf(UsageException.class);
+        }
+    }
+}
