@@ -1,5 +1,7 @@
 package io.ratiskv.cli;
 
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -102,6 +104,15 @@ final class PackageDependenciesTest {
                         "io.ratiskv.cli.bench.store..",
                         "io.ratiskv.cli.bench.report..",
                         "io.ratiskv.cli.output..")
+                .check(CLASSES);
+    }
+
+    @Test
+    void commands_of_different_subjects_share_only_the_common_package() {
+        slices().matching("io.ratiskv.cli.command.(*)..")
+                .should()
+                .notDependOnEachOther()
+                .ignoreDependency(alwaysTrue(), resideInAPackage("io.ratiskv.cli.command.common"))
                 .check(CLASSES);
     }
 
