@@ -18,13 +18,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Asks a console as its pages do. */
+/** Sends requests to a console the way its pages do. */
 record Browser(HttpClient client, String place, Optional<String> forwardedFor) {
     static Browser of(String member) {
         return of(member, HttpClient.newBuilder());
     }
 
-    /** @param authorities whom it trusts */
+    /**
+     * Creates a browser.
+     *
+     * @param authorities the CAs that it trusts
+     */
     static Browser of(String member, Path authorities) throws Exception {
         return of(
                 member,
@@ -69,7 +73,7 @@ record Browser(HttpClient client, String place, Optional<String> forwardedFor) {
 
     /** Server-sent events. */
     record Events(BufferedReader lines) implements AutoCloseable {
-        /** Waits for it; signs of life are passed over. */
+        /** Waits for the next event, skipping keep-alives. */
         String next() throws IOException {
             StringBuilder event = new StringBuilder();
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Members n1, n2 and so on at the ports from 7101, each with a role, or with a reason why it does not answer. */
+/** Fake members n1, n2 and so on, at ports from 7101. Each has a role, or a reason why it does not respond. */
 public final class FakeMembers extends MemoryKv {
     static final String REFUSED = "cannot connect: Connection refused";
     public static final String DENIED = "permission denied";
@@ -26,12 +26,14 @@ public final class FakeMembers extends MemoryKv {
     private final Map<String, String> silent = new TreeMap<>();
     private final List<Member> members = new ArrayList<>();
     private final String leader;
-    /** Who was asked for a snapshot. */
+    /** The members that were asked for a snapshot. */
     final List<String> snapshots = new ArrayList<>();
 
     /**
-     * @param leader whom the members take for their leader; empty = nobody
-     * @param states of each a role, or why it does not answer
+     * Creates the members.
+     *
+     * @param leader the leader that they report; empty for none
+     * @param states for each member, its role or the reason why it does not respond
      */
     public FakeMembers(String leader, Object... states) {
         this.leader = leader;

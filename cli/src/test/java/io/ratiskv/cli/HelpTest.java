@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What a user reads about a command. */
+/** Tests the help of commands. */
 final class HelpTest {
     @Test
     void a_command_shows_its_own_options_and_where_those_of_all_commands_are() {

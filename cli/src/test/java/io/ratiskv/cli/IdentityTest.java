@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** As whom kvctl speaks to a cluster. */
+/** Tests which credentials kvctl uses for a cluster. */
 final class IdentityTest {
     @TempDir
     Path directory;

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The image's {@code /app}, laid out from this build's jars in another place, and kvctl run from it as {@code kubectl exec} does:
- * native libraries are not in the jars there, and Java has the image's modules only.
+ * Lays out the image's {@code /app} from this build's jars and runs kvctl from it, as {@code kubectl exec} does. There,
+ * native libraries are outside the jars, and Java has only the image's modules.
  */
 class ImageFilesIT {
     private static final Path IMAGE = Path.of("..", "deploy", "src", "image");
@@ -79,7 +79,7 @@ class ImageFilesIT {
         assertOnlyKvctlHasBouncyCastleAndTheJdbcDriver();
     }
 
-    /** No test of its own: laying the files out takes long. */
+    /** Not a separate test, because laying out the files is slow. */
     private void assertOnlyKvctlHasBouncyCastleAndTheJdbcDriver() {
         assertThat(directory.resolve("root/app/kvctl")).content().contains("bcprov", "bcpkix", "bcutil", "postgresql");
         for (Path ofMembers : List.of(directory.resolve("root/app/class-path"), TARGET.resolve("member.classpath"))) {
@@ -93,7 +93,7 @@ class ImageFilesIT {
         return run(line);
     }
 
-    /** What it prints; it must end well. */
+    /** Runs a command that must succeed, and returns its output. */
     private String run(List<String> line) throws IOException, InterruptedException {
         Path output = Files.createTempFile(directory, "output", "");
         ProcessBuilder builder =

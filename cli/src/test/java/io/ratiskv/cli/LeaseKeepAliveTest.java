@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** 'kvctl lease keep-alive' while the cluster comes and goes. */
+/** Tests {@code kvctl lease keep-alive} during cluster outages. */
 final class LeaseKeepAliveTest {
     private final MemoryKv db = new MemoryKv();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();

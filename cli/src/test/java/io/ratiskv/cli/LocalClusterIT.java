@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The wrapper script, real member processes, real data. */
+/** Tests local clusters with the launcher script, real member processes and real data. */
 @Tag("slow")
 final class LocalClusterIT {
     private static final String ZONES = "/META-INF/resources/webjars/moment-timezone/0.6.0/data/meta/latest.json";
@@ -77,7 +77,7 @@ final class LocalClusterIT {
         assertThat(up("3").err()).contains("already running");
         assertThat(kvctl.here("up", "--nodes", "1").expect(2).err()).contains("has 3 members, not 1");
         kvctl.here("kill", "n2").expect(0);
-        // On a busy machine it may take a while to learn that nobody listens there: until then its answer is late.
+        // On a busy machine, a refused connection may take a while to be noticed. Until then the request times out.
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(
                         () -> assertThat(kvctl.here("status").expect(1).out()).contains("unreachable"));
@@ -104,7 +104,7 @@ final class LocalClusterIT {
                     .as("native code in the memory of %s", member)
                     .content()
                     .contains("/native-code/");
-            // Not every Java can keep any.
+            // Not every JVM supports class archives.
             Matcher classes = KEPT_CLASSES.matcher(Files.readString(process.resolve("cmdline")));
             if (classes.find()) {
                 assertThat(process.resolve("maps"))

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kvctl plan --measure} beside members that give metrics, or do not. */
+/** Tests {@code kvctl plan --measure} against members with and without metrics. */
 final class MeasuredPlanTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -64,7 +64,7 @@ final class MeasuredPlanTest {
                     .contains("no metrics at " + nobody)
                     .contains("for 3 members 0.5 ms apart, fsync 1 ms to 7 ms (p99 5 ms to 9 ms), 8 cores")
                     .doesNotContain(" 0 writes/s");
-            // What is given is stronger than what was measured.
+            // Options override measured values.
             err.reset();
             assertThat(plan("127.0.0.1:" + leader.getAddress().getPort() + "," + nobody + "," + nobody, "--cores=3"))
                     .isZero();

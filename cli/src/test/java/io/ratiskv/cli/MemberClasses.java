@@ -9,8 +9,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * An archive of the classes that the tests' members load, which halves the work of their starts. {@code kvctl down} leaves one behind
- * by itself, but not on a machine as busy as that of a build.
+ * Creates a class archive for the tests' members, which halves their startup work. {@code kvctl down} normally creates
+ * one, but not on a machine as busy as a build machine.
  */
 final class MemberClasses {
     private static final Path HOME = RealKvctl.ROOT.resolve("cli/target/member-classes");
@@ -21,9 +21,10 @@ final class MemberClasses {
     private MemberClasses() {}
 
     /**
-     * Options of a Java that uses it, if there can be one. Of the JVMs that run tests one makes it, and the others wait.
+     * Returns the JVM options that use the archive, if one can be created. One test JVM creates it while the others
+     * wait.
      *
-     * @param membersJava the other options of the members' Java
+     * @param membersJava the other JVM options of the members
      */
     static synchronized String options(String membersJava) throws IOException {
         boolean javaHasItsOwn = Files.exists(Path.of(System.getProperty("java.home"), "lib/server/classes.jsa"));

@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands in processes of their own that are killed, asked to end, or lose what they need; over one real member. */
+/** Runs commands as processes against one real member, and kills them, signals them or takes away their resources. */
 @Tag("slow")
 @TestMethodOrder(OrderAnnotation.class)
 final class OneMemberIT {
     private static final int TERMINATED = 128 + 15;
 
-    /** Prints its fence, and the process that it starts, which only kvctl ends. */
+    /** Prints its fencing token and the ID of a child process, which only kvctl terminates. */
     private static final String SCRIPT =
             "echo $RATISKV_FENCE > fence; sleep 100 & echo $! > started.new; mv started.new started; wait";
 
@@ -71,7 +71,7 @@ final class OneMemberIT {
         }
         String[] load = {"load", file.toString(), "--key-prefix", "row/", "--key-field", "id"};
         Path log = directory.resolve("load.out");
-        // Slow enough to be killed under way: one that is done would rightly write all rows anew.
+        // Slow enough to be killed midway. A finished load would correctly write all rows again.
         Process first = kvctl.start(
                 Stream.of(
                                 Stream.of(RealKvctl.ROOT.resolve("bin/kvctl").toString()),
@@ -82,7 +82,7 @@ final class OneMemberIT {
                 log,
                 log);
         await().atMost(Duration.ofMinutes(2)).until(() -> count("row/") > 0);
-        // The wrapper hands over to Java with exec, or waits for it while it makes the archive: kill both.
+        // The launcher either execs Java or waits for it while it creates the archive, so kill both.
         first.descendants().forEach(ProcessHandle::destroyForcibly);
         first.destroyForcibly();
         first.waitFor();
@@ -214,7 +214,7 @@ final class OneMemberIT {
         }
     }
 
-    /** A get, at the member's client port or so much above it. */
+    /** Runs a get at the member's client port plus an offset. */
     private static Run at(int offset, String... options) throws IOException {
         String endpoint = "127.0.0.1:" + (kvctl.basePort() + offset);
         return kvctl.here(Stream.concat(
@@ -256,7 +256,7 @@ final class OneMemberIT {
                 .strip());
     }
 
-    /** Answers once the command runs. */
+    /** Returns once the command is running. */
     private Process lock() throws IOException {
         Files.deleteIfExists(directory.resolve("started"));
         Process holder = kvctl.start(
@@ -284,7 +284,7 @@ final class OneMemberIT {
         }
     }
 
-    /** Not as a zombie. */
+    /** A zombie does not count as running. */
     private static boolean runs(String pid) throws IOException {
         Path command = Path.of("/proc", pid, "cmdline");
         return Files.exists(command) && !Files.readString(command).isEmpty();

@@ -19,7 +19,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each way to fail has its exit code and a word on what to do next. */
+/** Tests that each kind of failure has its exit code and advice. */
 final class ProblemReportTest {
     private static final RequestId ID = new RequestId("test", 1, 1, 1);
 

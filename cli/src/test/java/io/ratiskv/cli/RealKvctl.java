@@ -27,12 +27,12 @@ final class RealKvctl {
     /** Which of the JVMs that run these tests at the same time this is, from 1; 0: it is alone. */
     private static final int FORK = Integer.parseInt(System.getProperty("server.fork", "0"));
 
-    /** They run briefly: the second compiler would only compete with them for two cores. */
+    /** The processes are short-lived, so the C2 compiler would only compete with them for CPU. */
     private static final String MEMBERS_JAVA = "-XX:TieredStopAtLevel=1";
 
     private static final int LOWEST_PORT = 8_000;
 
-    /** So far apart are a member's ports for clients, Raft, HTTP and HTTPS. */
+    /** The distance between a member's client, Raft, HTTP and HTTPS ports. */
     private static final int KIND = 100;
 
     private static final int MEMBERS_MAX = 10;
@@ -137,8 +137,8 @@ final class RealKvctl {
     }
 
     /**
-     * A base port such that it, its neighbours and their Raft, HTTP and HTTPS ports are free now. Below those that the tests of
-     * faults take for their members, which may run at the same time; another JVM of these tests looks in other blocks.
+     * Finds a base port whose members' client, Raft, HTTP and HTTPS ports are currently free. The range is below that
+     * of the fault tests, which may run concurrently, and each test JVM searches different blocks.
      */
     static int freePorts() throws IOException {
         long begin = ProcessHandle.current().pid();

@@ -20,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the conversations in {@code scripts}, each against an empty store. A line {@code $ kvctl …} is run; lines
- * {@code < …} behind it are its standard input; then come standard output, standard error after {@code ! }, and the
- * exit code after {@code = } unless it is 0.
+ * Runs the golden scripts in {@code scripts}, each against an empty store. A line {@code $ kvctl …} is run, and the
+ * {@code < …} lines after it are its standard input. They are followed by standard output, standard error prefixed with
+ * {@code ! }, and the exit code prefixed with {@code = } unless it is 0.
  */
 final class ScriptsTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/scripts");

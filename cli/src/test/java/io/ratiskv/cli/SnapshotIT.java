@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups as a person makes and restores them, with the script, processes and files. */
+/** Saves and restores backups as an operator would, with the launcher script, processes and files. */
 @TestMethodOrder(OrderAnnotation.class)
 class SnapshotIT {
     @TempDir

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code kvctl status} reports of members that do not answer, or do not lead. */
+/** Tests what {@code kvctl status} reports when members do not respond or there is no leader. */
 final class StatusTest {
     private static final String THREE = "127.0.0.1:7101,127.0.0.1:7102,127.0.0.1:7103";
 

@@ -9,7 +9,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The console of a run in a test: no terminal, and nothing of this machine but a directory. */
+/** Creates a console for tests, with no terminal and no access to this machine except one directory. */
 public final class TestConsole {
     private TestConsole() {}
 

@@ -117,7 +117,7 @@ final class UpSecureIT {
 
         // A member that is started again needs no option for that.
         kvctl.run("kill", "n2").expect(0);
-        // As a cluster leaves it that was not secured at first.
+        // Simulates a cluster that was created without security.
         Files.setPosixFilePermissions(data("n2"), PosixFilePermissions.fromString("rwxr-xr-x"));
         kvctl.run("up", "--set", "security.tls-provider=jdk", "--wait", "120s").expect(0);
         assertDataIsPrivate("n2");
@@ -190,7 +190,7 @@ final class UpSecureIT {
                 .contains("it is not a member's port for clients");
     }
 
-    /** What a get is answered so much above a client port. */
+    /** Returns the error of a get at a client port plus an offset. */
     private String at(int offset, String... options) throws IOException {
         String endpoint = "127.0.0.1:" + (kvctl.basePort() + offset);
         return kvctl.here(Stream.concat(
@@ -256,7 +256,7 @@ final class UpSecureIT {
                 .contains("stranger is no user of this cluster");
     }
 
-    /** No log, no audit log, no answer, no command line and no stored byte has it: only the file that it came from. */
+    /** The secret appears only in its own file: not in logs, audit logs, responses, command lines or stored data. */
     private void assertNowhere(String secret) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             assertThat(files.filter(Files::isRegularFile)

@@ -15,7 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The output of 'kvctl watch' while things change; what one thread can test is in the script 'watch'. */
+/**
+ * Tests the output of {@code kvctl watch} during concurrent changes. The script 'watch' has the single-threaded cases.
+ */
 final class WatchCommandTest {
     private final MemoryKv db = new MemoryKv();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();

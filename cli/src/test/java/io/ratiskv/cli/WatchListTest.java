@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What 'kvctl watch list' shows of a member that has more watches than fit into its answer. */
+/** Tests {@code kvctl watch list} with a member that has more watches than fit into its response. */
 final class WatchListTest {
     private static final WatchStatus WATCH =
             new WatchStatus("127.0.0.1:5", "me", "orders", KeyRange.all(), 7, 0, true, false, 3, 30, 0, 65_536, 0);

@@ -43,14 +43,14 @@ final class EnvParser {
             at++;
         }
         boolean isQuoted = at < end && (text.charAt(at) == '"' || text.charAt(at) == '\'');
-        int begun = line;
+        int started = line;
         String value = isQuoted ? quoted() : text.substring(at, end).strip().replaceFirst("(^|\\s+)#.*$", "");
-        settings.add(new Setting(setting.substring(0, equals).strip(), value, begun));
+        settings.add(new Setting(setting.substring(0, equals).strip(), value, started));
         next(endOfLine());
     }
 
     private String quoted() throws BadRowException {
-        int begun = line;
+        int started = line;
         char quote = text.charAt(at++);
         StringBuilder value = new StringBuilder();
         while (at < text.length() && text.charAt(at) != quote) {
@@ -62,7 +62,7 @@ final class EnvParser {
         at = Math.min(text.length(), at + 1);
         if (!isClosed || !text.substring(at, endOfLine()).matches("\\s*(\\s#.*)?")) {
             throw new BadRowException(
-                    begun, "a quoted value must end with its closing quote, optionally followed by a # comment");
+                    started, "a quoted value must end with its closing quote, optionally followed by a # comment");
         }
         return value.toString();
     }

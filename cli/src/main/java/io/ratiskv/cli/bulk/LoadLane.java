@@ -141,7 +141,7 @@ final class LoadLane {
     /** Retries the batch until it is known to be committed. The mark makes it idempotent. */
     private void write(Batch batch, long before) throws InterruptedException {
         Txn txn = journal.batch(number, before, batch.after, batch.rows);
-        long begun = System.nanoTime();
+        long started = System.nanoTime();
         long backOff = BACK_OFF_MIN_MILLIS;
         while (true) {
             try {
@@ -155,8 +155,9 @@ final class LoadLane {
                 if (unknown) {
                     db.abandon(((OutcomeUnknownException) notNow).id());
                 }
-                boolean tired = System.nanoTime() - begun > plan.patience().toNanos();
-                if (tired || !(unknown || notNow.retryable())) {
+                boolean timedOut =
+                        System.nanoTime() - started > plan.retryTimeout().toNanos();
+                if (timedOut || !(unknown || notNow.retryable())) {
                     throw notNow;
                 }
                 counters.addRetry();

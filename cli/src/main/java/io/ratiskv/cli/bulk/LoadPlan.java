@@ -10,9 +10,9 @@ import java.time.Duration;
  * @param lanes number of concurrent transactions; a resumed load keeps its original number
  * @param batchRows maximum number of keys per transaction
  * @param batchBytes maximum bytes of keys and values per transaction, unless a single row is larger
- * @param patience how long to keep retrying while the cluster is unavailable
+ * @param retryTimeout how long to keep retrying while the cluster is unavailable
  */
-public record LoadPlan(String id, String source, int lanes, int batchRows, int batchBytes, Duration patience) {
+public record LoadPlan(String id, String source, int lanes, int batchRows, int batchBytes, Duration retryTimeout) {
     /** Members allow 128 operations per transaction by default, and one of them updates the lane's mark. */
     public static final int BATCH_ROWS = 127;
 

@@ -50,7 +50,7 @@ public final class Loader {
      *     timeout
      */
     public Report run(RowSource rows) throws IOException, InterruptedException {
-        long begun = System.nanoTime();
+        long started = System.nanoTime();
         LoadJournal.Start start = journal.begin();
         SeenKeys seen = new SeenKeys();
         List<LoadLane> lanes = new ArrayList<>();
@@ -75,7 +75,7 @@ public final class Loader {
                     + "load/: an interrupted load starts again from the first row");
         }
         return new Report(
-                count, counters.skipped(), seen.duplicates(), notes, Duration.ofNanos(System.nanoTime() - begun));
+                count, counters.skipped(), seen.duplicates(), notes, Duration.ofNanos(System.nanoTime() - started));
     }
 
     /**

@@ -90,10 +90,10 @@ public final class AuthorityRotation {
     private void trust(List<X509Certificate> authorities) throws IOException {
         String text = authorities.stream().map(PemWriter::text).collect(Collectors.joining());
         // Users do not need the user CA.
-        Stream<Path> everybody = signs == Kind.MEMBER
+        Stream<Path> directories = signs == Kind.MEMBER
                 ? Stream.concat(store.directories(Kind.MEMBER).stream(), store.directories(Kind.USER).stream())
                 : store.directories(Kind.MEMBER).stream();
-        for (Path directory : everybody.toList()) {
+        for (Path directory : directories.toList()) {
             PemWriter.write(directory.resolve(bundle.getFileName()), text);
         }
         PemWriter.write(bundle, text);

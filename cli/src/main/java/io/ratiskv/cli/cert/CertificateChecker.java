@@ -125,7 +125,7 @@ public final class CertificateChecker {
         List<String> problems = new ArrayList<>();
         try {
             if (kind == Kind.MEMBER) {
-                LiveCertificates.ofMember(directory, anybody -> true);
+                LiveCertificates.ofMember(directory, any -> true);
             } else {
                 LiveCertificates.ofClient(directory);
             }
@@ -167,10 +167,10 @@ public final class CertificateChecker {
      * @param endpoint the member's client address
      * @param trusted location of the CAs to verify against; if empty, the certificate is only described
      */
-    public FoundCertificate examine(String endpoint, Duration patience, Optional<Path> trusted) throws IOException {
+    public FoundCertificate examine(String endpoint, Duration timeout, Optional<Path> trusted) throws IOException {
         X509Certificate[] shown;
         try {
-            shown = PresentedCertificate.of(endpoint, patience);
+            shown = PresentedCertificate.of(endpoint, timeout);
         } catch (IOException e) {
             return unreadable("presents no certificate: " + e.getMessage());
         }

@@ -18,7 +18,7 @@ import javax.net.ssl.X509TrustManager;
  * after the handshake.
  */
 final class PresentedCertificate {
-    private static final X509TrustManager ANYBODY = new X509TrustManager() {
+    private static final X509TrustManager TRUST_ALL = new X509TrustManager() {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) {
             throw new IllegalStateException("this trust manager is for clients only");
@@ -47,16 +47,16 @@ final class PresentedCertificate {
      * @param endpoint {@code host:port}
      * @throws IOException if the endpoint does not respond in time or does not use TLS
      */
-    static X509Certificate[] of(String endpoint, Duration patience) throws IOException {
+    static X509Certificate[] of(String endpoint, Duration timeout) throws IOException {
         int colon = endpoint.lastIndexOf(':');
         String host = hostOf(endpoint);
         int port = Integer.parseInt(endpoint.substring(colon + 1));
-        int millis = (int) Math.min(Integer.MAX_VALUE, patience.toMillis());
+        int millis = (int) Math.min(Integer.MAX_VALUE, timeout.toMillis());
         try (Socket plain = new Socket()) {
             plain.connect(new InetSocketAddress(host, port), millis);
             plain.setSoTimeout(millis);
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {ANYBODY}, null);
+            context.init(null, new TrustManager[] {TRUST_ALL}, null);
             try (SSLSocket secured = (SSLSocket) context.getSocketFactory().createSocket(plain, host, port, true)) {
                 secured.startHandshake();
                 Certificate[] shown = secured.getSession().getPeerCertificates();

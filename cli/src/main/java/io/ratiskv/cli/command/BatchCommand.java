@@ -80,7 +80,7 @@ final class BatchCommand implements Callable<Integer> {
             int number = 0;
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 number++;
-                int code = json ? answer(commands, line, number) : show(commands, line, number);
+                int code = json ? result(commands, line, number) : show(commands, line, number);
                 if (code != ExitCode.OK && code != ExitCode.NO) {
                     result = result == ExitCode.OK ? code : result;
                     if (!keepGoing) {
@@ -114,28 +114,28 @@ final class BatchCommand implements Callable<Integer> {
         return code;
     }
 
-    private int answer(LineCommands commands, String line, int number) {
-        Answer out = new Answer();
+    private int result(LineCommands commands, String line, int number) {
+        CapturedOutput out = new CapturedOutput();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int code = commands.run(line, new PrintStream(out, false, UTF_8), new PrintStream(err, false, UTF_8));
         if (line.isBlank()) {
             return code;
         }
-        Map<String, JsonValue> answer = new LinkedHashMap<>();
-        answer.put("line", new JsonValue.Numeral(Integer.toString(number)));
-        answer.put("exitCode", new JsonValue.Numeral(Integer.toString(code)));
+        Map<String, JsonValue> result = new LinkedHashMap<>();
+        result.put("line", new JsonValue.Numeral(Integer.toString(number)));
+        result.put("exitCode", new JsonValue.Numeral(Integer.toString(code)));
         if (out.tooLarge) {
-            answer.put(
+            result.put(
                     "error",
-                    new JsonValue.Text("the output exceeds " + Answer.BYTES_MAX
+                    new JsonValue.Text("the output exceeds " + CapturedOutput.BYTES_MAX
                             + " bytes; use --limit, or run the command outside the batch"));
         } else if (out.size() > 0) {
-            answer.put("answer", document(out.toString(UTF_8)));
+            result.put("answer", document(out.toString(UTF_8)));
         }
         if (err.size() > 0) {
-            answer.put("error", new JsonValue.Text(err.toString(UTF_8).strip()));
+            result.put("error", new JsonValue.Text(err.toString(UTF_8).strip()));
         }
-        session.console().out().println(new JsonValue.Document(answer).compact());
+        session.console().out().println(new JsonValue.Document(result).compact());
         return code;
     }
 
@@ -148,7 +148,7 @@ final class BatchCommand implements Callable<Integer> {
     }
 
     /** Captures the output of a command, up to a size limit. */
-    private static final class Answer extends ByteArrayOutputStream {
+    private static final class CapturedOutput extends ByteArrayOutputStream {
         static final int BYTES_MAX = 32 << 20;
 
         private boolean tooLarge;

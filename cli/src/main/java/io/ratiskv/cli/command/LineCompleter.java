@@ -19,7 +19,7 @@ import picocli.CommandLine;
 /** Completes commands, options and keys in the shell. Keys are completed up to the next slash. */
 final class LineCompleter implements Completer {
     private static final Set<String> TAKE_KEYS = Set.of("get", "put", "range", "del", "cas");
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     /** Maximum number of keys read for one completion. */
     private static final int KEYS_MAX = 1_000;
@@ -58,12 +58,12 @@ final class LineCompleter implements Completer {
         try {
             Range range = Range.of(KeyRange.prefix(prefix)).withKeysOnly().limit(KEYS_MAX);
             for (KeyValue entry :
-                    client.get().withDeadline(PATIENCE).range(range).entries()) {
+                    client.get().withDeadline(TIMEOUT).range(range).entries()) {
                 String key = entry.key().utf8();
                 int slash = key.indexOf('/', prefix.length());
                 keys.add(slash < 0 ? key : key.substring(0, slash + 1));
             }
-        } catch (KvException noAnswer) {
+        } catch (KvException unavailable) {
             // No candidates; the command itself will report the failure.
             return Set.of();
         }

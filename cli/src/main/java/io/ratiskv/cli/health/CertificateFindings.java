@@ -26,15 +26,15 @@ final class CertificateFindings {
     private CertificateFindings() {}
 
     /** Returns a finding if the member is running but cannot be examined because its certificate is rejected. */
-    static Optional<Finding> ofRefused(MemberReport exam) {
-        int start = exam.problem().indexOf(REFUSED);
+    static Optional<Finding> ofRefused(MemberReport report) {
+        int start = report.problem().indexOf(REFUSED);
         return start < 0
                 ? Optional.empty()
                 : Optional.of(new Finding(
                         Severity.CRITICAL,
-                        exam.member(),
-                        "is running at " + exam.endpoint() + ", but "
-                                + exam.problem().substring(start),
+                        report.member(),
+                        "is running at " + report.endpoint() + ", but "
+                                + report.problem().substring(start),
                         "check its files with 'kvctl cert show DIRECTORY', and the ca.crt that kvctl uses;"
                                 + " replaced files are reloaded without a restart"));
     }

@@ -19,20 +19,20 @@ final class ClusterFindings {
     /** The first log format that bounds the work of applying one entry. */
     private static final int BOUNDED_APPLY_FORMAT = 5;
 
-    private final List<MemberReport> exams;
+    private final List<MemberReport> reports;
     private final List<String> voters;
     private final List<Finding> findings = new ArrayList<>();
 
-    private ClusterFindings(List<MemberReport> exams) {
-        this.exams = exams;
-        this.voters = exams.stream()
+    private ClusterFindings(List<MemberReport> reports) {
+        this.reports = reports;
+        this.voters = reports.stream()
                 .map(MemberReport::voters)
                 .max(Comparator.comparingInt(List::size))
                 .orElse(List.of());
     }
 
-    static List<Finding> of(List<MemberReport> exams) {
-        ClusterFindings cluster = new ClusterFindings(exams);
+    static List<Finding> of(List<MemberReport> reports) {
+        ClusterFindings cluster = new ClusterFindings(reports);
         cluster.leader();
         cluster.majority();
         cluster.configuration();
@@ -41,23 +41,24 @@ final class ClusterFindings {
         return cluster.findings;
     }
 
-    private long answering() {
-        return exams.stream()
-                .filter(exam -> exam.answers() && voters.contains(exam.member()))
+    private long responding() {
+        return reports.stream()
+                .filter(report -> report.answers() && voters.contains(report.member()))
                 .count();
     }
 
     private boolean isAnyLate() {
-        return exams.stream().anyMatch(MemberReport::isLate);
+        return reports.stream().anyMatch(MemberReport::isLate);
     }
 
     private void leader() {
-        if (exams.stream().anyMatch(MemberReport::leads)) {
+        if (reports.stream().anyMatch(MemberReport::leads)) {
             return;
         }
-        Optional<MemberReport> lateLeader = exams.stream()
+        Optional<MemberReport> lateLeader = reports.stream()
                 .filter(MemberReport::isLate)
-                .filter(late -> exams.stream().anyMatch(exam -> exam.leaderId().equals(late.member())))
+                .filter(late ->
+                        reports.stream().anyMatch(report -> report.leaderId().equals(late.member())))
                 .findFirst();
         if (lateLeader.isPresent()) {
             found(
@@ -72,7 +73,7 @@ final class ClusterFindings {
                     "",
                     "no member responds" + (isAnyLate() ? ", but they may still be running" : ""),
                     "check that their processes are running and that kvctl can reach their client addresses");
-        } else if (answering() > voters.size() / 2) {
+        } else if (responding() > voters.size() / 2) {
             found(
                     Severity.CRITICAL,
                     "",
@@ -84,16 +85,16 @@ final class ClusterFindings {
 
     private void majority() {
         int majority = voters.size() / 2 + 1;
-        long answering = answering();
-        String few = "only " + answering + " of " + voters.size() + " members respond: ";
-        if (answering > 0 && answering < majority) {
+        long responding = responding();
+        String few = "only " + responding + " of " + voters.size() + " members respond: ";
+        if (responding > 0 && responding < majority) {
             found(
                     Severity.CRITICAL,
                     "",
                     few + (isAnyLate() ? "if the others are down, " : "") + "writes are blocked until " + majority
                             + " are available",
                     "restart or reconnect the missing members");
-        } else if (voters.size() > 1 && answering == majority && answering < voters.size()) {
+        } else if (voters.size() > 1 && responding == majority && responding < voters.size()) {
             found(
                     Severity.CRITICAL,
                     "",
@@ -110,7 +111,7 @@ final class ClusterFindings {
     }
 
     private void configuration() {
-        String versions = exams.stream()
+        String versions = reports.stream()
                 .map(MemberReport::version)
                 .filter(version -> !version.isEmpty())
                 .collect(Collectors.toCollection(TreeSet::new))
@@ -119,7 +120,7 @@ final class ClusterFindings {
         if (versions.contains(", ")) {
             found(Severity.WARNING, "", "members run different versions: " + versions, "finish the upgrade");
         }
-        if (exams.stream()
+        if (reports.stream()
                         .map(MemberReport::voters)
                         .filter(known -> !known.isEmpty())
                         .distinct()
@@ -162,17 +163,17 @@ final class ClusterFindings {
 
     /** Returns the metric, or 0 if the member has not reported it. */
     private int reported(String member, String metric) {
-        return exams.stream()
-                .filter(exam -> exam.member().equals(member))
-                .flatMap(exam -> exam.metrics().stream())
+        return reports.stream()
+                .filter(report -> report.member().equals(member))
+                .flatMap(report -> report.metrics().stream())
                 .mapToInt(metrics -> (int) metrics.value(metric).orElse(0))
                 .max()
                 .orElse(0);
     }
 
     private void clocks() {
-        List<MemberReport> reporting = exams.stream()
-                .filter(exam -> !Double.isNaN(exam.clockAheadSeconds()))
+        List<MemberReport> reporting = reports.stream()
+                .filter(report -> !Double.isNaN(report.clockAheadSeconds()))
                 .sorted(Comparator.comparingDouble(MemberReport::clockAheadSeconds))
                 .toList();
         if (reporting.size() < 2) {

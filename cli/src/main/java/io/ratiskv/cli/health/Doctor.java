@@ -19,71 +19,71 @@ public final class Doctor {
     /** Matches the alert RatisKvSnapshotTooOld. */
     static final double UNSNAPSHOTTED_ENTRIES = 2_000_000;
 
-    private final List<MemberReport> exams;
+    private final List<MemberReport> reports;
     private final List<Finding> findings = new ArrayList<>();
 
-    private Doctor(List<MemberReport> exams) {
-        this.exams = exams;
+    private Doctor(List<MemberReport> reports) {
+        this.reports = reports;
     }
 
     /** Returns the findings, most severe first. */
-    public static List<Finding> diagnose(List<MemberReport> exams) {
-        Doctor doctor = new Doctor(exams);
-        doctor.findings.addAll(ClusterFindings.of(exams));
-        exams.forEach(doctor::member);
+    public static List<Finding> diagnose(List<MemberReport> reports) {
+        Doctor doctor = new Doctor(reports);
+        doctor.findings.addAll(ClusterFindings.of(reports));
+        reports.forEach(doctor::member);
         doctor.findings.sort(Comparator.comparing(Finding::severity));
         return doctor.findings;
     }
 
-    private void member(MemberReport exam) {
-        Optional<Finding> refused = CertificateFindings.ofRefused(exam);
+    private void member(MemberReport report) {
+        Optional<Finding> refused = CertificateFindings.ofRefused(report);
         if (refused.isPresent()) {
             findings.add(refused.get());
             return;
         }
-        if (exam.isLate()) {
+        if (report.isLate()) {
             found(
                     Severity.WARNING,
-                    exam.member(),
-                    "did not respond in time at " + exam.endpoint(),
+                    report.member(),
+                    "did not respond in time at " + report.endpoint(),
                     "it may be busy, stopped or partitioned: check its CPU, and retry with a longer --timeout");
             return;
         }
-        if (!exam.answers()) {
+        if (!report.answers()) {
             found(
                     Severity.CRITICAL,
-                    exam.member(),
-                    "does not respond at " + exam.endpoint() + ": " + exam.problem(),
+                    report.member(),
+                    "does not respond at " + report.endpoint() + ": " + report.problem(),
                     "check that its process is running; if not, read the end of its log for the cause and"
                             + " restart it");
             return;
         }
-        exam.alarms()
+        report.alarms()
                 .forEach(alarm -> found(
                         Severity.CRITICAL,
-                        exam.member(),
+                        report.member(),
                         alarm,
                         "see docs/operations.md; an alarm clears automatically once its cause is gone"));
-        exam.unready()
-                .forEach(check ->
-                        found(Severity.WARNING, exam.member(), "is not ready: " + check, "see docs/runbook-alerts.md"));
-        if (exam.metrics().isEmpty()) {
-            if (!exam.http().isEmpty()) {
+        report.unready()
+                .forEach(check -> found(
+                        Severity.WARNING, report.member(), "is not ready: " + check, "see docs/runbook-alerts.md"));
+        if (report.metrics().isEmpty()) {
+            if (!report.http().isEmpty()) {
                 found(
                         Severity.NOTE,
-                        exam.member(),
-                        "serves no metrics at " + exam.http() + ": its disk and clock were not checked",
+                        report.member(),
+                        "serves no metrics at " + report.http() + ": its disk and clock were not checked",
                         "if http.listen is set to another address, specify it with --http; if the member is busy,"
                                 + " retry");
             }
             return;
         }
-        disk(exam, exam.metrics().get());
-        rest(exam, exam.metrics().get());
-        findings.addAll(CertificateFindings.of(exam.member(), exam.metrics().get()));
+        disk(report, report.metrics().get());
+        rest(report, report.metrics().get());
+        findings.addAll(CertificateFindings.of(report.member(), report.metrics().get()));
     }
 
-    private void disk(MemberReport exam, MetricsText metrics) {
+    private void disk(MemberReport report, MetricsText metrics) {
         double free = metrics.value("ratiskv_storage_free_disk_bytes").orElse(Double.NaN);
         double total = metrics.value("ratiskv_storage_total_disk_bytes").orElse(Double.NaN);
         double required = metrics.value("ratiskv_storage_required_disk_bytes").orElse(Double.NaN);
@@ -91,9 +91,9 @@ public final class Doctor {
         if (free < required) {
             found(
                     Severity.CRITICAL,
-                    exam.member(),
+                    report.member(),
                     "its disk is full: " + left + ", less than " + mebibytes(required) + "; "
-                            + (exam.leads()
+                            + (report.leads()
                                     ? "writes that add data are rejected"
                                     : "as leader, it would reject writes that add data"),
                     "delete keys (deletes still work and free space automatically), free other space, or"
@@ -101,18 +101,18 @@ public final class Doctor {
         } else if (free < 2 * required || free / total < FREE_SHARE) {
             found(
                     Severity.WARNING,
-                    exam.member(),
+                    report.member(),
                     "its disk is nearly full: " + left,
                     "compact the history ('kvctl compact', compaction.*), delete unneeded keys, or enlarge"
                             + " the volume");
         }
-        quota(exam, metrics);
+        quota(report, metrics);
         double hanging =
                 metrics.value("ratiskv_raft_unfinished_log_write_seconds").orElse(0);
         if (hanging > LOG_WRITE_SECONDS) {
             found(
                     Severity.CRITICAL,
-                    exam.member(),
+                    report.member(),
                     String.format(Locale.ROOT, "a write to its log has been pending for %.0f s", hanging),
                     "check the disk rather than the network: the kernel log and the storage behind the"
                             + " volume; if it does not recover, stop this member and replace its disk");
@@ -121,7 +121,7 @@ public final class Doctor {
         if (sync.isPresent() && sync.getAsDouble() > FSYNC_SECONDS) {
             found(
                     Severity.WARNING,
-                    exam.member(),
+                    report.member(),
                     String.format(
                             Locale.ROOT,
                             "its disk is slow: the 99th percentile of fsync is %.0f ms%s",
@@ -133,20 +133,20 @@ public final class Doctor {
         if (metrics.value("ratiskv_storage_stalled_state").orElse(0) > 0) {
             found(
                     Severity.WARNING,
-                    exam.member(),
+                    report.member(),
                     "its store is stalling writes until compaction catches up",
                     "use a faster disk or reduce the load; see storage.write-buffer-bytes");
         }
     }
 
-    private void quota(MemberReport exam, MetricsText metrics) {
+    private void quota(MemberReport report, MetricsText metrics) {
         double quota = metrics.value("ratiskv_storage_quota_bytes").orElse(0);
         double used = metrics.value("ratiskv_storage_used_bytes").orElse(0);
         // A reached quota is already reported as an alarm.
         if (quota > 0 && used >= QUOTA_SHARE * quota && used < quota) {
             found(
                     Severity.WARNING,
-                    exam.member(),
+                    report.member(),
                     "its database uses " + mebibytes(used) + " of the " + mebibytes(quota)
                             + " allowed by storage.quota-bytes",
                     "delete unneeded keys, or raise storage.quota-bytes on every member; at the quota, writes"
@@ -154,12 +154,12 @@ public final class Doctor {
         }
     }
 
-    private void rest(MemberReport exam, MetricsText metrics) {
+    private void rest(MemberReport report, MetricsText metrics) {
         double lag = metrics.value("ratiskv_raft_apply_lag_entries").orElse(0);
         if (lag > LAG_ENTRIES) {
             found(
                     Severity.WARNING,
-                    exam.member(),
+                    report.member(),
                     String.format(Locale.ROOT, "is %.0f entries behind", lag),
                     "after a restart it catches up automatically; otherwise check its CPU and disk");
         }
@@ -167,7 +167,7 @@ public final class Doctor {
         if (failed > 0) {
             found(
                     Severity.WARNING,
-                    exam.member(),
+                    report.member(),
                     String.format(Locale.ROOT, "%.0f snapshots have failed since it started", failed),
                     "see its log for the cause; the Raft log grows until a snapshot succeeds");
         }
@@ -175,15 +175,15 @@ public final class Doctor {
         if (toReplay > UNSNAPSHOTTED_ENTRIES) {
             found(
                     Severity.WARNING,
-                    exam.member(),
+                    report.member(),
                     String.format(Locale.ROOT, "its snapshot is old: a restart would replay %.0f entries", toReplay),
-                    "'kvctl snapshot take " + exam.member() + "' takes one now; see snapshot.every-entries");
+                    "'kvctl snapshot take " + report.member() + "' takes one now; see snapshot.every-entries");
         }
         double files = metrics.value("process_files_max_files").orElse(Double.MAX_VALUE);
         if (files < OPEN_FILES) {
             found(
                     Severity.WARNING,
-                    exam.member(),
+                    report.member(),
                     String.format(
                             Locale.ROOT, "can open only %.0f files: too few for many clients and a large store", files),
                     "raise the open file limit of its process (ulimit -n, LimitNOFILE) to 65536");
@@ -193,12 +193,12 @@ public final class Doctor {
         if (refused > 0) {
             found(
                     Severity.NOTE,
-                    exam.member(),
+                    report.member(),
                     String.format(
                             Locale.ROOT,
                             "has rejected %.0f requests because of overload since it started%s",
                             refused,
-                            exam.leads() ? Predictions.ofMachines(exams) : ""),
+                            report.leads() ? Predictions.ofMachines(reports) : ""),
                     "clients retry automatically; run doctor again: if the number grows, the member is still"
                             + " overloaded");
         }

@@ -26,11 +26,11 @@ public final class MemberPages {
     /** Default offset from a member's {@code http.listen} port to its {@code http.tls-listen} port. */
     private static final int SECURE_PORTS_AWAY = 100;
 
-    private final Duration patience;
+    private final Duration timeout;
     private final @Nullable HttpClient secure;
 
-    public MemberPages(Duration patience) {
-        this(patience, Optional.empty());
+    public MemberPages(Duration timeout) {
+        this(timeout, Optional.empty());
     }
 
     /**
@@ -39,18 +39,18 @@ public final class MemberPages {
      * @param certificates the caller's certificates; empty if the members are not secured
      * @throws IOException if the certificates cannot be used
      */
-    public static MemberPages of(Duration patience, Optional<Path> certificates) throws IOException {
+    public static MemberPages of(Duration timeout, Optional<Path> certificates) throws IOException {
         return new MemberPages(
-                patience,
+                timeout,
                 certificates.isEmpty() ? Optional.empty() : Optional.of(LiveCertificates.ofClient(certificates.get())));
     }
 
-    private MemberPages(Duration patience, Optional<LiveCertificates> certificates) {
-        this.patience = patience;
+    private MemberPages(Duration timeout, Optional<LiveCertificates> certificates) {
+        this.timeout = timeout;
         this.secure = certificates
                 .map(own -> HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(patience)
+                        .connectTimeout(timeout)
                         .sslContext(own.context(LiveCertificates.Callers.MEMBERS))
                         .sslParameters(new SSLParameters(
                                 LiveCertificates.ciphers().toArray(String[]::new),
@@ -84,7 +84,7 @@ public final class MemberPages {
     }
 
     private String get(HttpClient client, URI page) throws IOException {
-        HttpRequest request = HttpRequest.newBuilder(page).timeout(patience).build();
+        HttpRequest request = HttpRequest.newBuilder(page).timeout(timeout).build();
         try (InputStream body =
                 client.send(request, HttpResponse.BodyHandlers.ofInputStream()).body()) {
             return new String(body.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
@@ -97,8 +97,8 @@ public final class MemberPages {
     /** Avoids {@link HttpClient}, whose class loading costs a short-lived process more than the request does. */
     private String get(URI url) throws IOException {
         HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection();
-        connection.setConnectTimeout((int) patience.toMillis());
-        connection.setReadTimeout((int) patience.toMillis());
+        connection.setConnectTimeout((int) timeout.toMillis());
+        connection.setReadTimeout((int) timeout.toMillis());
         connection.setUseCaches(false);
         try {
             boolean failed = connection.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST;

@@ -60,14 +60,14 @@ public record MemberView(
     /**
      * Like {@link #ask(KvClient, List)}, with a timeout.
      *
-     * @param patience how long to wait for a member if the client's deadline is longer
+     * @param timeout how long to wait for a member if the client's deadline is longer
      */
-    public static List<MemberView> ask(KvClient db, List<String> endpoints, Duration patience) {
+    public static List<MemberView> ask(KvClient db, List<String> endpoints, Duration timeout) {
         Map<String, MemberView> views = new LinkedHashMap<>();
         Map<String, String> names = new LinkedHashMap<>();
         Set<String> unasked = new LinkedHashSet<>(endpoints);
         while (!unasked.isEmpty()) {
-            askAll(db.async().admin(), unasked, patience, views);
+            askAll(db.async().admin(), unasked, timeout, views);
             unasked = new LinkedHashSet<>();
             for (MemberView view : List.copyOf(views.values())) {
                 for (Member member : view.status().map(MemberStatus::members).orElse(List.of())) {
@@ -105,16 +105,16 @@ public record MemberView(
     }
 
     private static void askAll(
-            AsyncAdmin admin, Set<String> endpoints, Duration patience, Map<String, MemberView> views) {
+            AsyncAdmin admin, Set<String> endpoints, Duration timeout, Map<String, MemberView> views) {
         Map<String, CompletableFuture<MemberView>> answers = new LinkedHashMap<>();
         for (String endpoint : endpoints) {
             MemberView late = new MemberView(
-                    endpoint, "?", Optional.empty(), "no response within " + patience.toMillis() + " ms", true, false);
+                    endpoint, "?", Optional.empty(), "no response within " + timeout.toMillis() + " ms", true, false);
             answers.put(
                     endpoint,
                     admin.status(endpoint)
                             .handle((status, failure) -> view(endpoint, status, failure))
-                            .completeOnTimeout(late, patience.toMillis(), TimeUnit.MILLISECONDS));
+                            .completeOnTimeout(late, timeout.toMillis(), TimeUnit.MILLISECONDS));
         }
         answers.forEach((endpoint, answer) -> views.put(endpoint, answer.join()));
     }
@@ -129,14 +129,14 @@ public record MemberView(
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof KvException refused) {
-            Optional<String> nobodyThere = refused instanceof UnavailableException unavailable
+            Optional<String> refusal = refused instanceof UnavailableException unavailable
                     ? unavailable.tried().stream()
                             .map(UnavailableException.Tried::failure)
-                            .filter(MemberView::isNobodyThere)
+                            .filter(MemberView::isRefused)
                             .findFirst()
                     : Optional.empty();
-            String problem = nobodyThere.orElse(String.valueOf(refused.getMessage()));
-            boolean late = refused instanceof UnavailableException && nobodyThere.isEmpty();
+            String problem = refusal.orElse(String.valueOf(refused.getMessage()));
+            boolean late = refused instanceof UnavailableException && refusal.isEmpty();
             boolean denied = refused instanceof PermissionDeniedException;
             return new MemberView(endpoint, "?", Optional.empty(), problem, late, denied);
         }
@@ -147,7 +147,7 @@ public record MemberView(
      * Returns whether the connection was refused or the host is unknown. A busy or stopped process accepts the
      * connection but does not respond.
      */
-    private static boolean isNobodyThere(String failure) {
+    private static boolean isRefused(String failure) {
         return failure.startsWith("no such host")
                 || (failure.startsWith("cannot connect") && !failure.contains("timed out"));
     }

@@ -38,15 +38,15 @@ final class Predictions {
     }
 
     /** Describes the capacity of the cluster, if the leader's metrics are known. */
-    static String ofMachines(List<MemberReport> exams) {
-        return situation(exams).map(Predictions::ofMachines).orElse("");
+    static String ofMachines(List<MemberReport> reports) {
+        return situation(reports).map(Predictions::ofMachines).orElse("");
     }
 
-    private static Optional<Situation> situation(List<MemberReport> exams) {
-        return Observation.of(exams.stream()
-                .flatMap(exam -> exam.metrics().stream()
+    private static Optional<Situation> situation(List<MemberReport> reports) {
+        return Observation.of(reports.stream()
+                .flatMap(report -> report.metrics().stream()
                         .map(metrics -> new Observation.Observed(
-                                exam.member(), host(exam.endpoint()), new ScrapeInterval(metrics, metrics, 1))))
+                                report.member(), host(report.endpoint()), new ScrapeInterval(metrics, metrics, 1))))
                 .toList());
     }
 

@@ -24,12 +24,12 @@ public final class ProcessTree {
 
     /** Sends SIGTERM to all processes. */
     public void terminate() {
-        look().forEach(ProcessHandle::destroy);
+        discover().forEach(ProcessHandle::destroy);
     }
 
     /** Sends SIGKILL to all processes. */
     public void kill() {
-        look().forEach(ProcessHandle::destroyForcibly);
+        discover().forEach(ProcessHandle::destroyForcibly);
     }
 
     /** Waits for the processes to exit, and kills them after {@code grace}. */
@@ -42,7 +42,7 @@ public final class ProcessTree {
 
     private boolean awaitExit(Duration time) {
         long deadline = System.nanoTime() + time.toNanos();
-        for (ProcessHandle process : look()) {
+        for (ProcessHandle process : discover()) {
             Duration left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
             if (!Processes.awaitExit(process, left)) {
                 return false;
@@ -51,7 +51,7 @@ public final class ProcessTree {
         return true;
     }
 
-    private synchronized List<ProcessHandle> look() {
+    private synchronized List<ProcessHandle> discover() {
         seen.add(root);
         List<ProcessHandle> more =
                 seen.stream().flatMap(ProcessTree::descendants).toList();

@@ -27,7 +27,7 @@ public record Costs(double rounds, double operations) {
     static final double WRITE_KIB = 0.0267;
 
     /** The part of a write's cost on the leader's network threads: the request and its response. */
-    static final double WRITE_ANSWERED = 0.0035;
+    static final double WRITE_NETWORK = 0.0035;
 
     /** The part of a write's cost on the single thread that applies entries. */
     static final double WRITE_APPLIED = 0.0034;

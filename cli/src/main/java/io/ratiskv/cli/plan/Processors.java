@@ -100,7 +100,7 @@ final class Processors {
     double connectionThreads() {
         double each = Costs.READ + Costs.READ_KIB * load.data().kibibytes();
         return costs.operations()
-                * (load.readsPerSecond() / SECOND * each + load.writesPerSecond() / SECOND * Costs.WRITE_ANSWERED)
+                * (load.readsPerSecond() / SECOND * each + load.writesPerSecond() / SECOND * Costs.WRITE_NETWORK)
                 / Costs.CONNECTION_THREADS;
     }
 

@@ -14,18 +14,18 @@ final class Writes {
     private static final double BATCH_BYTES = 1 << 20;
 
     /** While an entry is in flight, the next one is sent at this many writes or bytes, or after this delay. */
-    private static final double COMPANY = 512;
+    private static final double BATCH_MIN = 512;
 
-    private static final double COMPANY_BYTES = 256 << 10;
-    private static final double COMPANY_AFTER = 20;
+    private static final double BATCH_BYTES_MIN = 256 << 10;
+    private static final double BATCH_DELAY = 20;
 
     /**
      * The next entry waits this long for the callers of the previous one, and at most this fraction of the previous
      * entry's latency.
      */
-    private static final double PATIENCE = 5;
+    private static final double GROUP_DELAY = 5;
 
-    private static final double PATIENCE_PART = 0.25;
+    private static final double GROUP_DELAY_SHARE = 0.25;
 
     private static final int HALVINGS = 60;
 
@@ -109,10 +109,10 @@ final class Writes {
 
     private double interval(double perMilli, double writes) {
         double latency = work(writes) + commit.mean();
-        double company =
-                Math.min(COMPANY, Math.max(1, COMPANY_BYTES / load.data().bytes())) / perMilli;
+        double batchMin =
+                Math.min(BATCH_MIN, Math.max(1, BATCH_BYTES_MIN / load.data().bytes())) / perMilli;
         return Math.max(
-                Math.max(occupied(writes), latency / IN_FLIGHT), Math.min(latency, Math.min(company, COMPANY_AFTER)));
+                Math.max(occupied(writes), latency / IN_FLIGHT), Math.min(latency, Math.min(batchMin, BATCH_DELAY)));
     }
 
     /** Returns whether this write rate can be sustained together with the reads. */
@@ -180,10 +180,10 @@ final class Writes {
                 + costs.rounds() * Costs.CALL
                 + (callers - 1)
                         * costs.operations()
-                        * (Costs.WRITE_ANSWERED + Costs.CLIENT_WRITE)
+                        * (Costs.WRITE_NETWORK + Costs.CLIENT_WRITE)
                         / Costs.CONNECTION_THREADS;
-        double patience = Math.min(PATIENCE, (flow.work + commit.mean()) * PATIENCE_PART);
-        return Math.max(network, Math.min(1, comeBack / patience) * flow.interval);
+        double timeout = Math.min(GROUP_DELAY, (flow.work + commit.mean()) * GROUP_DELAY_SHARE);
+        return Math.max(network, Math.min(1, comeBack / timeout) * flow.interval);
     }
 
     private Expected expected(double perMilli, double writes, double work) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which backups stay. */
+/** Tests which backups are retained. */
 class BackupDirectoryTest {
     @TempDir
     Path directory;

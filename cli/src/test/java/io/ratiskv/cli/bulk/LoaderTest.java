@@ -45,7 +45,7 @@ final class LoaderTest {
         load(db, rows(ROWS), 4);
         db.delete("row/007");
         db.put("row/008", "changed");
-        // As the released builds remembered it.
+        // The format in which earlier releases recorded a finished load.
         db.put("_kvctl/load/L", "{\"source\":\"the file\",\"lanes\":4,\"rows\":" + ROWS + "}");
         Loader.Report again = load(db, rows(ROWS), 4);
         assertThat(again.before()).isZero();
@@ -207,7 +207,7 @@ final class LoaderTest {
         assertEveryRowWrittenOnce(db, ROWS);
     }
 
-    /** Another run that writes all rows, but is cut off before it records that it is done. */
+    /** Another run that writes all rows but is interrupted before it records completion. */
     private static void loadWithoutEnd(MemoryKv db) throws IOException, InterruptedException {
         RowSource cut = new RowSource() {
             private final RowSource rows = source(rows(ROWS - 1));
@@ -281,7 +281,7 @@ final class LoaderTest {
         };
     }
 
-    /** Loses requests, and answers to requests that it has carried out. */
+    /** Drops requests, and responses to requests that were applied. */
     private static final class FaultyKv extends MemoryKv {
         private final Random random;
         private boolean faults;
@@ -296,7 +296,7 @@ final class LoaderTest {
             if (cutAfter-- <= 0) {
                 throw new UnavailableException("cut off", List.of(), null);
             }
-            // A load whose very last answer is lost is done; run again, it would rightly write all rows anew.
+            // A load that loses only its last response is complete. Running it again would correctly rewrite all rows.
             boolean last = txn.compares().isEmpty();
             int fate = faults && !last ? random.nextInt(10) : 9;
             if (fate == 0) {

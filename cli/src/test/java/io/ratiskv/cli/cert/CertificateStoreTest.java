@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What kvctl makes, in the hands of members and clients. */
+/** Tests that members and clients accept the certificates that kvctl issues. */
 class CertificateStoreTest {
     private static final Duration YEAR = Duration.ofDays(365);
 
@@ -179,7 +179,7 @@ class CertificateStoreTest {
         String next = Files.readString(nextKey);
         String oldKey = Files.readString(store.path().resolve("ca.key"));
         rotation.advance(YEAR);
-        // As if all certificates had been signed, and the key had not got its place.
+        // Simulates an interruption after all certificates were signed but before the key was renamed.
         Files.writeString(nextKey, next);
         Files.writeString(store.path().resolve("ca.key"), oldKey);
         assertTrusted(n1(), n1(), LiveCertificates.ofClient(store.issueUser("ann", YEAR, false)));

@@ -255,7 +255,7 @@ class DoctorTest {
         return sentences(Doctor.diagnose(List.of(exam, member("n2", false), member("n3", false))));
     }
 
-    /** The healthy metrics with these lines in the place of their series. */
+    /** Returns healthy metrics, with these lines replacing their series. */
     private static String worse(String... lines) {
         List<String> all = new ArrayList<>(HEALTHY.lines().toList());
         Arrays.stream(lines).forEach(line -> {
@@ -295,7 +295,7 @@ class DoctorTest {
         return exam(id, leads, THREE, HEALTHY, List.of(), 0, 0.01);
     }
 
-    /** A third member that does not answer. */
+    /** A third member that does not respond. */
     private static MemberReport silent(String why, boolean isLate) {
         return new MemberReport(
                 "n3",

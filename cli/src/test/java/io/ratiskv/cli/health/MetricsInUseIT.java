@@ -42,8 +42,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The series that alerts and the dashboard use move in the situations that they are for: three members in this JVM, and
- * their metrics.
+ * Checks that the series used by alerts and the dashboard change in the situations they are meant to detect. Runs three
+ * members in this JVM.
  */
 @Tag("slow")
 @TestMethodOrder(OrderAnnotation.class)
@@ -77,7 +77,7 @@ final class MetricsInUseIT {
             "ratiskv_transaction_oldest_unfinished_seconds",
             "ratiskv_transaction_stuck_saga_keys",
             "ratiskv_certificate_remaining_seconds",
-            // Figures of RocksDB, and a queue that is mostly empty.
+            // RocksDB statistics, and a queue that is mostly empty.
             "ratiskv_storage_pending_compaction_bytes",
             "ratiskv_storage_stalled_state",
             "ratiskv_read_queued_tasks",
@@ -432,7 +432,7 @@ final class MetricsInUseIT {
         void run() throws Exception;
     }
 
-    /** Each of these is more afterwards, over all members. */
+    /** Asserts that each of these series, summed over all members, has increased afterwards. */
     private static void grow(Act act, String... series) throws Exception {
         double[] before = new double[series.length];
         for (int i = 0; i < series.length; i++) {

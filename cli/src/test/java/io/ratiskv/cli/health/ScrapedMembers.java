@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.apache.ratis.util.ExitUtils;
 
-/** Three members in this JVM, whose metrics are asked for over HTTP. */
+/** Runs three members in this JVM and scrapes their metrics over HTTP. */
 final class ScrapedMembers implements AutoCloseable {
     private static final int SIZE = 3;
 

@@ -60,7 +60,7 @@ final class LocalMemberTest {
         long start = self.info().startInstant().orElseThrow().toEpochMilli();
         Files.writeString(directory.resolve("pid"), self.pid() + " " + start + "\n");
         assertThat(member.process()).contains(self);
-        // The number was given to another process after a reboot: it began at another time.
+        // After a reboot the process ID belongs to another process, which has a different start time.
         Files.writeString(directory.resolve("pid"), self.pid() + " " + (start - 60_000) + "\n");
         assertThat(member.process()).isEmpty();
     }
@@ -70,7 +70,7 @@ final class LocalMemberTest {
         LocalMember member = new LocalMember(PLACE, directory);
         ProcessHandle started = member.start(List.of("/bin/sleep", "600"));
         try {
-            // To Java a process seems to begin at another time as soon as the clock is set.
+            // In Java, the start time of a process appears to change when the clock is set.
             Path file = directory.resolve("pid");
             String[] words = Files.readString(file).strip().split(" ");
             words[1] = Long.toString(Long.parseLong(words[1]) - 3_600_000);

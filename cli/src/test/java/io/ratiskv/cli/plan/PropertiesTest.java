@@ -6,7 +6,7 @@ import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 
-/** What holds for every cluster, tried on many. */
+/** Checks properties that hold for every cluster, on many generated ones. */
 class PropertiesTest {
     private static final int TRIES = 5;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The model beside measurements: {@code plan/measured.csv} is a run of {@code bin/curves plan --warm-up=120}, with the
+ * The model beside measurements: {@code plan/measured.csv} is a run of {@code bin/peers plan --warm-up=120}, with the
  * least, the middle and the most of three rounds. All members and the load generator shared two cores.
  */
 class PublishedFiguresTest {

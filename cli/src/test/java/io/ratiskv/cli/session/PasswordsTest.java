@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Passwords in files, however an editor has written them. */
+/** Tests password files as different editors write them. */
 final class PasswordsTest {
     @ParameterizedTest
     @ValueSource(strings = {"secret 1", "secret 1\n", "secret 1\r\n", "\uFEFFsecret 1", "\uFEFFsecret 1\r\n"})

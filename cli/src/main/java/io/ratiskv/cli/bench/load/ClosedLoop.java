@@ -53,8 +53,8 @@ final class ClosedLoop implements LoadGenerator, Lane.Loop {
     }
 
     @Override
-    public long awaitIdle(Duration patience) throws InterruptedException {
-        boolean idle = running.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+    public long awaitIdle(Duration timeout) throws InterruptedException {
+        boolean idle = running.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
         return idle ? 0 : running.getCount();
     }
 

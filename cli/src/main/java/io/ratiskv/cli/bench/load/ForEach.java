@@ -25,7 +25,7 @@ final class ForEach {
     }
 
     /** Returns the number of steps started. Thread-safe. */
-    long begun() {
+    long started() {
         return next.get();
     }
 

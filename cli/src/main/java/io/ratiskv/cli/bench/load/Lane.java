@@ -22,13 +22,13 @@ final class Lane implements BiConsumer<@Nullable Object, @Nullable Throwable> {
         Meter meterOf(Lane lane);
 
         /** The lane is free. */
-        void ended(Lane lane, boolean well);
+        void ended(Lane lane, boolean success);
     }
 
     private final Loop loop;
     private final int number;
     private final SplittableRandom random;
-    private long begunNanos;
+    private long startNanos;
     private @Nullable Meter dueIn;
     private int key;
 
@@ -48,8 +48,8 @@ final class Lane implements BiConsumer<@Nullable Object, @Nullable Throwable> {
     }
 
     /** When its operation was issued, or was due. */
-    long begunNanos() {
-        return begunNanos;
+    long startNanos() {
+        return startNanos;
     }
 
     /** In an open loop, the phase in which the operation was due. */
@@ -74,7 +74,7 @@ final class Lane implements BiConsumer<@Nullable Object, @Nullable Throwable> {
 
     /** Starts an operation that was due at {@code dueNanos}. */
     CompletableFuture<?> issue(long dueNanos, @Nullable Meter phase) {
-        begunNanos = dueNanos;
+        startNanos = dueNanos;
         dueIn = phase;
         try {
             return loop.work().operation().issue(this);
@@ -84,8 +84,8 @@ final class Lane implements BiConsumer<@Nullable Object, @Nullable Throwable> {
     }
 
     @Override
-    public void accept(@Nullable Object answer, @Nullable Throwable failure) {
-        loop.ended(this, note(answer, failure));
+    public void accept(@Nullable Object response, @Nullable Throwable failure) {
+        loop.ended(this, note(response, failure));
     }
 
     /** Records an operation that has already completed, and returns whether it succeeded. */
@@ -97,7 +97,7 @@ final class Lane implements BiConsumer<@Nullable Object, @Nullable Throwable> {
         }
     }
 
-    private boolean note(@Nullable Object answer, @Nullable Throwable failure) {
+    private boolean note(@Nullable Object response, @Nullable Throwable failure) {
         Meter meter = loop.meterOf(this);
         if (failure != null) {
             Throwable cause = cause(failure);
@@ -105,9 +105,9 @@ final class Lane implements BiConsumer<@Nullable Object, @Nullable Throwable> {
             loop.work().operation().failed(this);
             return false;
         }
-        meter.took(System.nanoTime() - begunNanos);
+        meter.took(System.nanoTime() - startNanos);
         loop.work().phases().current().completed();
-        loop.work().operation().answered(this, answer, meter);
+        loop.work().operation().succeeded(this, response, meter);
         return true;
     }
 

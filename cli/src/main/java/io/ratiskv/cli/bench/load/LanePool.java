@@ -58,8 +58,8 @@ final class LanePool {
     }
 
     /** Waits until all lanes are free, and returns those that are still busy after the timeout. */
-    List<Lane> awaitAll(Duration patience) throws InterruptedException {
-        long until = System.nanoTime() + patience.toNanos();
+    List<Lane> awaitAll(Duration timeout) throws InterruptedException {
+        long until = System.nanoTime() + timeout.toNanos();
         lock.lock();
         try {
             while (free.size() < all.size()) {

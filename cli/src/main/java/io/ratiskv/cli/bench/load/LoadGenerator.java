@@ -14,7 +14,7 @@ interface LoadGenerator {
     void stop();
 
     /** Waits for the operations in flight, and returns how many of the window's operations never completed. */
-    long awaitIdle(Duration patience) throws InterruptedException;
+    long awaitIdle(Duration timeout) throws InterruptedException;
 
     /** How many operations were due in the window and not sent. */
     long unsent();

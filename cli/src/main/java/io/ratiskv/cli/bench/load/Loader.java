@@ -40,11 +40,11 @@ final class Loader {
         int shift = random.nextInt(data.values());
         ForEach writes = new ForEach(Math.min(outstanding(data.valueSize()), data.keys()));
         writes.start(data.keys(), (lane, key) -> write(lane, key, (key + shift) % data.values(), 1));
-        long begun = System.nanoTime();
+        long started = System.nanoTime();
         long before = 0;
         while (!writes.await(TICK_MILLIS)) {
-            double seconds = (System.nanoTime() - begun) / 1e9;
-            long now = Math.min(writes.begun(), data.keys());
+            double seconds = (System.nanoTime() - started) / 1e9;
+            long now = Math.min(writes.started(), data.keys());
             progress.at(new Progress.Moment(
                     Progress.Phase.LOADING, seconds, (now - before) * 1000.0 / TICK_MILLIS, now, 0));
             before = now;

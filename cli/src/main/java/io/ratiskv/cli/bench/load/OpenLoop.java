@@ -18,7 +18,7 @@ final class OpenLoop implements LoadGenerator, Lane.Loop {
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** How often the waiting thread checks whether the window has begun or is over. */
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Work work;
     private final int together;
@@ -59,9 +59,9 @@ final class OpenLoop implements LoadGenerator, Lane.Loop {
     }
 
     @Override
-    public long awaitIdle(Duration patience) throws InterruptedException {
+    public long awaitIdle(Duration timeout) throws InterruptedException {
         thread.join();
-        return lanes.awaitAll(patience).stream()
+        return lanes.awaitAll(timeout).stream()
                 .filter(lane -> lane.dueIn() == work.phases().window())
                 .count();
     }
@@ -90,7 +90,7 @@ final class OpenLoop implements LoadGenerator, Lane.Loop {
     /** Waits until the due time and returns a free lane, or null if the window ends first. */
     private @Nullable Lane lane(long due) throws InterruptedException {
         for (long early = due - sinceBegin(); early > 0; early = due - sinceBegin()) {
-            LockSupport.parkNanos(Math.min(early, LOOK_NANOS));
+            LockSupport.parkNanos(Math.min(early, POLL_NANOS));
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
@@ -100,7 +100,7 @@ final class OpenLoop implements LoadGenerator, Lane.Loop {
         }
         Lane lane = null;
         while (lane == null && sinceBegin() - windowEnd < GRACE_NANOS) {
-            lane = lanes.take(System.nanoTime() + LOOK_NANOS);
+            lane = lanes.take(System.nanoTime() + POLL_NANOS);
         }
         return lane;
     }
@@ -110,8 +110,8 @@ final class OpenLoop implements LoadGenerator, Lane.Loop {
                 beginNanos + due,
                 due < windowAt ? work.phases().warmup() : work.phases().window());
         // Not whenComplete: its future would wrap each of many rejections in an exception with a stack trace.
-        future.handle((answer, failure) -> {
-            lane.accept(answer, failure);
+        future.handle((response, failure) -> {
+            lane.accept(response, failure);
             return true;
         });
     }

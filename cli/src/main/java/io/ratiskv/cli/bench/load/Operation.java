@@ -9,7 +9,7 @@ interface Operation {
     CompletableFuture<?> issue(Lane lane);
 
     /** Called when the operation has succeeded. */
-    default void answered(Lane lane, @Nullable Object answer, Meter meter) {}
+    default void succeeded(Lane lane, @Nullable Object response, Meter meter) {}
 
     /** Called when the operation has failed. */
     default void failed(Lane lane) {}

@@ -83,8 +83,8 @@ final class Operations {
         }
 
         @Override
-        public void answered(Lane lane, @Nullable Object answer, Meter meter) {
-            if (answer instanceof Integer length && length < 0) {
+        public void succeeded(Lane lane, @Nullable Object response, Meter meter) {
+            if (response instanceof Integer length && length < 0) {
                 meter.notFound();
             }
         }
@@ -103,8 +103,8 @@ final class Operations {
         }
 
         @Override
-        public void answered(Lane lane, @Nullable Object answer, Meter meter) {
-            if (lane.key() != WRITE && answer instanceof Integer length && length < 0) {
+        public void succeeded(Lane lane, @Nullable Object response, Meter meter) {
+            if (lane.key() != WRITE && response instanceof Integer length && length < 0) {
                 meter.notFound();
             }
         }
@@ -118,8 +118,8 @@ final class Operations {
         }
 
         @Override
-        public void answered(Lane lane, @Nullable Object answer, Meter meter) {
-            if (answer instanceof Integer found && found < mix.rangeKeys()) {
+        public void succeeded(Lane lane, @Nullable Object response, Meter meter) {
+            if (response instanceof Integer found && found < mix.rangeKeys()) {
                 meter.notFound();
             }
         }

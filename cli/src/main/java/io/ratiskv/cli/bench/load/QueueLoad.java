@@ -26,7 +26,7 @@ final class QueueLoad implements Operation, AutoCloseable {
     private final Data data;
     private final AtomicLong numbers = new AtomicLong();
     /** The message in flight in each lane. */
-    private final AtomicReferenceArray<@Nullable Message> underWay;
+    private final AtomicReferenceArray<@Nullable Message> inFlight;
 
     private @Nullable MessageQueue queue;
 
@@ -34,7 +34,7 @@ final class QueueLoad implements Operation, AutoCloseable {
 
     private QueueLoad(Data data, int outstanding) {
         this.data = data;
-        this.underWay = new AtomicReferenceArray<>(outstanding);
+        this.inFlight = new AtomicReferenceArray<>(outstanding);
     }
 
     /** Returns when the consumers are ready. Their combined prefetch covers all messages in flight. */
@@ -53,7 +53,7 @@ final class QueueLoad implements Operation, AutoCloseable {
         ByteBuffer head = ByteBuffer.wrap(body);
         int lane = head.getInt();
         long number = head.getLong();
-        Message message = underWay.get(lane);
+        Message message = inFlight.get(lane);
         if (message != null && message.number == number) {
             message.settled.complete(true);
         }
@@ -66,7 +66,7 @@ final class QueueLoad implements Operation, AutoCloseable {
             throw new IllegalStateException("the queue is not open");
         }
         Message message = new Message(numbers.incrementAndGet(), new CompletableFuture<>());
-        underWay.set(lane.number(), message);
+        inFlight.set(lane.number(), message);
         byte[] body =
                 Arrays.copyOf(data.value(lane.random().nextInt(data.values())), Math.max(HEAD_BYTES, data.valueSize()));
         ByteBuffer.wrap(body).putInt(lane.number()).putLong(message.number);

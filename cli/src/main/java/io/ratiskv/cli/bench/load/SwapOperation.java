@@ -55,9 +55,9 @@ final class SwapOperation implements Operation {
     }
 
     @Override
-    public void answered(Lane lane, @Nullable Object answer, Meter meter) {
-        if (!(answer instanceof Target.Swap swap)) {
-            throw new IllegalStateException("a compare-and-set returned " + answer);
+    public void succeeded(Lane lane, @Nullable Object response, Meter meter) {
+        if (!(response instanceof Target.Swap swap)) {
+            throw new IllegalStateException("a compare-and-set returned " + response);
         }
         if (!swap.swapped()) {
             meter.refused();

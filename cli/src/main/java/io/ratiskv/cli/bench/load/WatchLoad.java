@@ -60,12 +60,12 @@ final class WatchLoad implements Operation, AutoCloseable {
     @Override
     public CompletableFuture<?> issue(Lane lane) {
         int key = keys.next(lane.random());
-        putNanos.set(key, lane.begunNanos());
+        putNanos.set(key, lane.startNanos());
         return target.put(lane.number(), key, lane.random().nextInt(data.values()));
     }
 
     @Override
-    public void answered(Lane lane, @Nullable Object answer, Meter meter) {
+    public void succeeded(Lane lane, @Nullable Object response, Meter meter) {
         acknowledged.increment();
     }
 

@@ -73,19 +73,19 @@ final class CertShowCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        CertificateChecker exam = new CertificateChecker(Clock.systemUTC(), userNames(), ownerKind());
+        CertificateChecker checker = new CertificateChecker(Clock.systemUTC(), userNames(), ownerKind());
         List<Row> rows = new ArrayList<>();
         boolean good = true;
         if (members) {
             Access access = session.access();
             for (String endpoint : endpoints()) {
-                FoundCertificate found = exam.examine(endpoint, access.timeout(), access.certificates());
+                FoundCertificate found = checker.examine(endpoint, access.timeout(), access.certificates());
                 rows.add(row(found, endpoint));
                 good &= found.problems().isEmpty();
             }
         } else {
             for (Path file : files()) {
-                for (FoundCertificate found : exam.examine(file)) {
+                for (FoundCertificate found : checker.examine(file)) {
                     rows.add(row(found, session.typed(file).toString()));
                     good &= found.problems().isEmpty();
                 }

@@ -177,7 +177,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     /** Restores the backup. Returns empty if the directories were left unchanged. */
     private Optional<Restored> restore(String clusterId, Map<String, Path> directories)
             throws IOException, InterruptedException {
-        long begun = System.nanoTime();
+        long started = System.nanoTime();
         @Nullable Restored restored;
         try (TransferProgress progress = new TransferProgress(session.console())) {
             restored = new RestoreTool(ServerJvm.ofProcess(ServerJvm.HEAP, List.of()), progress::at)
@@ -196,7 +196,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                             + String.join(", ", directories.keySet()) + " of cluster " + clusterId);
             return Optional.empty();
         }
-        Duration took = Duration.ofNanos(System.nanoTime() - begun);
+        Duration took = Duration.ofNanos(System.nanoTime() - started);
         Row row = new Row()
                 .text("cluster", clusterId)
                 .text("members", String.join(",", directories.keySet()))

@@ -49,12 +49,12 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Path target = session.resolve(file);
-        long begun = System.nanoTime();
+        long started = System.nanoTime();
         try (KvClient db = session.connect();
                 TransferProgress progress = new TransferProgress(session.console())) {
             Backup backup = db.admin().backup(target, from, progress::show);
             progress.close();
-            Duration took = Duration.ofNanos(System.nanoTime() - begun);
+            Duration took = Duration.ofNanos(System.nanoTime() - started);
             Row row = BackupRows.row(file, backup).number("tookMillis", took.toMillis(), Units.time(took));
             session.output(Format.SIMPLE)
                     .one(row, "saved " + BackupRows.sentence(file, backup) + ", in " + Units.time(took));

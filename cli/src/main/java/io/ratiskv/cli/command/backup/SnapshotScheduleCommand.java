@@ -104,33 +104,34 @@ final class SnapshotScheduleCommand implements Callable<Integer> {
             throw new UsageException("--every must be 1s to 365d");
         }
         BackupDirectory backups = new BackupDirectory(session.resolve(directory));
-        BackupMetrics figures = metrics == null ? null : new BackupMetrics(session.resolve(metrics));
+        BackupMetrics backupMetrics = metrics == null ? null : new BackupMetrics(session.resolve(metrics));
         RowSink rows = session.output(Format.SIMPLE).live();
         try (Closeable alone = backups.prepare()) {
             if (once) {
-                attempt(backups, figures, rows);
+                attempt(backups, backupMetrics, rows);
                 return ExitCode.OK;
             }
             CountDownLatch stop = new CountDownLatch(1);
             Thread working = Thread.currentThread();
-            try (ShutdownSignal interruption = new ShutdownSignal(() -> {
+            try (ShutdownSignal shutdown = new ShutdownSignal(() -> {
                 stop.countDown();
                 working.interrupt();
             })) {
-                repeat(backups, figures, rows, stop);
-                return interruption.endsWith(ExitCode.OK);
+                repeat(backups, backupMetrics, rows, stop);
+                return shutdown.endsWith(ExitCode.OK);
             }
         }
     }
 
-    private void repeat(BackupDirectory backups, @Nullable BackupMetrics figures, RowSink rows, CountDownLatch stop) {
+    private void repeat(
+            BackupDirectory backups, @Nullable BackupMetrics backupMetrics, RowSink rows, CountDownLatch stop) {
         long dueNanos = System.nanoTime();
         try {
             while (!stop.await(Math.max(0, dueNanos - System.nanoTime()), TimeUnit.NANOSECONDS)) {
-                long begunNanos = System.nanoTime();
-                boolean good = tried(backups, figures, rows);
+                long startNanos = System.nanoTime();
+                boolean good = tried(backups, backupMetrics, rows);
                 Duration pause = good || every.compareTo(RETRY_AFTER) < 0 ? every : RETRY_AFTER;
-                dueNanos = begunNanos + pause.toNanos();
+                dueNanos = startNanos + pause.toNanos();
             }
         } catch (InterruptedException askedToEnd) {
             // The partial file is kept so that the next run can resume it.
@@ -138,10 +139,10 @@ final class SnapshotScheduleCommand implements Callable<Integer> {
         }
     }
 
-    private boolean tried(BackupDirectory backups, @Nullable BackupMetrics figures, RowSink rows)
+    private boolean tried(BackupDirectory backups, @Nullable BackupMetrics backupMetrics, RowSink rows)
             throws InterruptedException {
         try {
-            attempt(backups, figures, rows);
+            attempt(backups, backupMetrics, rows);
             return true;
         } catch (IOException | KvException | RestoreException failure) {
             if (Thread.interrupted()) {
@@ -154,40 +155,40 @@ final class SnapshotScheduleCommand implements Callable<Integer> {
         }
     }
 
-    private void attempt(BackupDirectory backups, @Nullable BackupMetrics figures, RowSink rows)
+    private void attempt(BackupDirectory backups, @Nullable BackupMetrics backupMetrics, RowSink rows)
             throws IOException, InterruptedException {
-        long begun = System.nanoTime();
+        long started = System.nanoTime();
         try {
             Backup backup = save(backups.draft());
             verify(backups);
             Path file = backups.accept(backup);
             int deleted = backups.prune(file, keep).size();
             int kept = backups.like(file).size();
-            Duration took = Duration.ofNanos(System.nanoTime() - begun);
-            note(figures, f -> f.succeeded(Instant.now(), took, Files.size(file), kept));
+            Duration took = Duration.ofNanos(System.nanoTime() - started);
+            note(backupMetrics, f -> f.succeeded(Instant.now(), took, Files.size(file), kept));
             rows.row(BackupRows.row(file.getFileName(), backup)
                     .number("tookMillis", took.toMillis(), Units.time(took))
                     .number("kept", kept)
                     .number("deleted", deleted));
         } catch (IOException | KvException | RestoreException failure) {
-            note(figures, f -> f.failed(Instant.now()));
+            note(backupMetrics, f -> f.failed(Instant.now()));
             throw failure;
         }
     }
 
-    private interface Noting {
-        void in(BackupMetrics figures) throws IOException;
+    private interface MetricsUpdate {
+        void in(BackupMetrics backupMetrics) throws IOException;
     }
 
     /**
      * Updates the metrics file. An error is only reported, so that it neither fails a valid backup nor hides a failure.
      */
-    private void note(@Nullable BackupMetrics figures, Noting noting) {
-        if (figures == null) {
+    private void note(@Nullable BackupMetrics backupMetrics, MetricsUpdate update) {
+        if (backupMetrics == null) {
             return;
         }
         try {
-            noting.in(figures);
+            update.in(backupMetrics);
         } catch (IOException e) {
             session.console().note("kvctl: cannot write the --metrics file " + metrics + ": " + e);
         }

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         footer = {"  kvctl snapshot take n2", "  kvctl snapshot take                 all members, one at a time"})
 final class SnapshotTakeCommand implements Callable<Integer> {
     /** A snapshot waits for the disk, which can take longer than the usual request timeout. */
-    private static final Duration PATIENCE_MIN = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT_MIN = Duration.ofMinutes(1);
 
     private final Session session;
 
@@ -50,10 +50,10 @@ final class SnapshotTakeCommand implements Callable<Integer> {
             views = MemberView.ask(db, endpoints);
         }
         requireKnown(views);
-        Duration patience = session.timeout().compareTo(PATIENCE_MIN) > 0 ? session.timeout() : PATIENCE_MIN;
+        Duration timeout = session.timeout().compareTo(TIMEOUT_MIN) > 0 ? session.timeout() : TIMEOUT_MIN;
         List<Row> rows = new ArrayList<>();
         int asked = 0;
-        try (KvClient db = session.connect(endpoints, patience)) {
+        try (KvClient db = session.connect(endpoints, timeout)) {
             for (MemberView view : views) {
                 if (names.isEmpty() || names.contains(view.id())) {
                     asked++;
@@ -70,10 +70,10 @@ final class SnapshotTakeCommand implements Callable<Integer> {
             session.console().note(view.id() + " at " + view.endpoint() + " does not respond: " + view.problem());
             return;
         }
-        long begun = System.nanoTime();
+        long started = System.nanoTime();
         try {
             long entry = db.admin().snapshot(view.endpoint());
-            Duration took = Duration.ofNanos(System.nanoTime() - begun);
+            Duration took = Duration.ofNanos(System.nanoTime() - started);
             rows.add(new Row()
                     .text("member", view.id())
                     .number("entry", entry)

@@ -12,8 +12,8 @@ final class TransferProgress implements AutoCloseable {
 
     private final ProgressLine display;
     private String what = "";
-    private long begunNanos = System.nanoTime();
-    private long begunBytes;
+    private long startNanos = System.nanoTime();
+    private long startBytes;
 
     TransferProgress(Console console) {
         this.display = new ProgressLine(console);
@@ -27,14 +27,14 @@ final class TransferProgress implements AutoCloseable {
         long now = System.nanoTime();
         if (!doing.equals(what)) {
             what = doing;
-            begunNanos = now;
-            begunBytes = bytes;
+            startNanos = now;
+            startBytes = bytes;
         }
         display.update(doing, total < BYTES_MIN ? doing : line(bytes, total, now));
     }
 
     private String line(long bytes, long total, long now) {
-        double seconds = Math.max(1e-3, (now - begunNanos) / 1e9);
+        double seconds = Math.max(1e-3, (now - startNanos) / 1e9);
         return String.format(
                 Locale.ROOT,
                 "%s: %d %%, %s of %s, %s/s",
@@ -42,7 +42,7 @@ final class TransferProgress implements AutoCloseable {
                 bytes * 100 / total,
                 Units.bytes(bytes),
                 Units.bytes(total),
-                Units.bytes((long) ((bytes - begunBytes) / seconds)));
+                Units.bytes((long) ((bytes - startBytes) / seconds)));
     }
 
     @Override

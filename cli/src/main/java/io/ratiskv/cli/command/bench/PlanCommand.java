@@ -81,15 +81,15 @@ public final class PlanCommand implements Callable<Integer> {
         }
         options.situation(Situation.USUAL); // Rejects invalid options before measuring.
         Situation situation = options.situation(measure ? measured() : Situation.USUAL);
-        PlanReport answer = new PlanReport(situation, new Plan(situation), availability / 100);
+        PlanReport prediction = new PlanReport(situation, new Plan(situation), availability / 100);
         Output output = session.output(Format.TABLE);
         if (output.format() == Format.JSON) {
-            output.one(answer.document(), "");
+            output.one(prediction.document(), "");
         } else {
-            output.all("figures", answer.rows(), new Row());
-            session.console().note(answer.assumptions());
+            output.all("figures", prediction.rows(), new Row());
+            session.console().note(prediction.assumptions());
         }
-        return answer.isTooMuch() ? ExitCode.NO : ExitCode.OK;
+        return prediction.isTooMuch() ? ExitCode.NO : ExitCode.OK;
     }
 
     private Situation measured() throws IOException, InterruptedException {
@@ -152,7 +152,7 @@ public final class PlanCommand implements Callable<Integer> {
     private static MetricsText scrape(MemberPages pages, String address) {
         try {
             return MetricsText.parse(pages.get(address, "/metrics"));
-        } catch (IOException nobody) {
+        } catch (IOException unreachable) {
             return MetricsText.parse("");
         }
     }

@@ -31,8 +31,8 @@ import picocli.CommandLine.Option;
         })
 public final class CheckCommand implements Callable<Integer> {
     private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final Duration PATIENCE_MIN = Duration.ofSeconds(2);
-    private static final Duration PATIENCE_MAX = Duration.ofHours(1);
+    private static final Duration TIMEOUT_MIN = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
 
     /** Samples kept per member. Under load, one member may be sampled at an index that another has already passed. */
     private static final int SAMPLES_MAX = 1_000;
@@ -52,7 +52,7 @@ public final class CheckCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         List<String> endpoints = session.endpoints();
-        try (KvClient db = session.connect(endpoints, patience())) {
+        try (KvClient db = session.connect(endpoints, timeout())) {
             List<MemberView> members = MemberView.ask(db, endpoints);
             members.stream()
                     .filter(member -> member.status().isEmpty())
@@ -70,9 +70,9 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     /** Returns the timeout of one request. The client accepts at most one hour. */
-    private Duration patience() {
-        Duration least = wait.compareTo(PATIENCE_MIN) < 0 ? PATIENCE_MIN : wait;
-        return least.compareTo(PATIENCE_MAX) > 0 ? PATIENCE_MAX : least;
+    private Duration timeout() {
+        Duration least = wait.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : wait;
+        return least.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : least;
     }
 
     private int compare(KvClient db, List<MemberView> members, List<MemberView> present) throws InterruptedException {
@@ -95,11 +95,11 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     private static void sample(KvClient db, List<MemberView> present, Map<String, Map<Long, StateHash>> samples) {
-        List<CompletableFuture<StateHash>> answers = new ArrayList<>();
-        present.forEach(member -> answers.add(db.async().admin().hash(member.endpoint())));
+        List<CompletableFuture<StateHash>> responses = new ArrayList<>();
+        present.forEach(member -> responses.add(db.async().admin().hash(member.endpoint())));
         for (int i = 0; i < present.size(); i++) {
             try {
-                StateHash hash = answers.get(i).join();
+                StateHash hash = responses.get(i).join();
                 Map<Long, StateHash> seen =
                         samples.computeIfAbsent(present.get(i).id(), id -> new LinkedHashMap<>());
                 if (seen.size() < SAMPLES_MAX) {

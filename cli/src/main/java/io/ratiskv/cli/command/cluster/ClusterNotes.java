@@ -43,14 +43,14 @@ final class ClusterNotes {
         views.forEach(view -> view.status()
                 .ifPresent(status -> status.alarms().forEach(alarm -> notes.add(view.id() + ": " + alarm))));
         if (views.stream().allMatch(view -> view.status().isEmpty())) {
-            notes.add(nobody());
+            notes.add(noResponse());
         } else if (MemberView.leader(views).isEmpty()) {
             notes.add(noLeader());
         }
         return notes;
     }
 
-    private String nobody() {
+    private String noResponse() {
         if (views.stream().anyMatch(MemberView::isLate)) {
             return "no member responded in time, but they may still be running";
         }
@@ -71,16 +71,16 @@ final class ClusterNotes {
             return newest.leaderId() + " is the leader according to the other members, but did not respond in time";
         }
         List<String> voters = newest.members().stream().map(Member::id).toList();
-        long answer = views.stream()
+        long responding = views.stream()
                 .filter(view -> view.status().isPresent() && voters.contains(view.id()))
                 .count();
         int majority = voters.size() / 2 + 1;
-        if (answer < majority && views.stream().anyMatch(MemberView::isLate)) {
-            return answer + " of " + voters.size()
+        if (responding < majority && views.stream().anyMatch(MemberView::isLate)) {
+            return responding + " of " + voters.size()
                     + " members respond and know of no leader; the other members may have one";
         }
-        return answer < majority
-                ? "no leader is known, and " + answer + " of " + voters.size()
+        return responding < majority
+                ? "no leader is known, and " + responding + " of " + voters.size()
                         + " members respond: writes and linearizable reads are blocked until " + majority
                         + " members can reach each other"
                 : "no leader is known: writes and linearizable reads are blocked until one is elected; if"

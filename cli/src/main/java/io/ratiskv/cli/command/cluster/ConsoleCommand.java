@@ -51,11 +51,11 @@ public final class ConsoleCommand implements Callable<Integer> {
                 Optional.ofNullable(pages).map(session::resolve));
         CountDownLatch ended = new CountDownLatch(1);
         try (LocalConsole console = new LocalConsole(session.connect(), session.endpoints(), settings);
-                ShutdownSignal interruption = new ShutdownSignal(ended::countDown)) {
+                ShutdownSignal shutdown = new ShutdownSignal(ended::countDown)) {
             session.output(Format.SIMPLE).one(new Row().text("url", console.url()), console.url());
             session.console().out().flush();
             ended.await();
-            return interruption.endsWith(ExitCode.OK);
+            return shutdown.endsWith(ExitCode.OK);
         }
     }
 }

@@ -48,24 +48,24 @@ public final class DoctorCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         MemberPages members = MemberPages.of(session.timeout(), session.access().certificates());
         List<String> endpoints = session.endpoints();
-        List<MemberReport> exams = new ArrayList<>();
+        List<MemberReport> reports = new ArrayList<>();
         List<Finding> waiting = new ArrayList<>();
         try (KvClient db = session.connect()) {
             List<MemberView> views = MemberView.ask(db, endpoints);
             List<String> pages = http.of(views);
             for (int i = 0; i < views.size(); i++) {
                 String page = pages.get(i);
-                exams.add(MemberReport.of(views.get(i), members.url(page, "/metrics"), scrape(page, members)));
+                reports.add(MemberReport.of(views.get(i), members.url(page, "/metrics"), scrape(page, members)));
             }
-            if (exams.stream().anyMatch(MemberReport::leads)) {
+            if (reports.stream().anyMatch(MemberReport::leads)) {
                 waiting.addAll(TransactionFindings.ask(db));
             }
         }
-        List<Finding> findings = new ArrayList<>(Doctor.diagnose(exams));
+        List<Finding> findings = new ArrayList<>(Doctor.diagnose(reports));
         findings.addAll(waiting);
         findings.sort(Comparator.comparing(Finding::severity));
         boolean healthy = findings.stream().allMatch(finding -> finding.severity() == Finding.Severity.NOTE);
-        show(findings, exams.size(), healthy);
+        show(findings, reports.size(), healthy);
         return healthy ? ExitCode.OK : ExitCode.NO;
     }
 
@@ -76,7 +76,7 @@ public final class DoctorCommand implements Callable<Integer> {
             String metrics = pages.get(page, "/metrics");
             double took = (System.nanoTime() - asked) / 1e9;
             return Scrape.of(metrics, unready(pages.get(page, "/readyz")), before, took);
-        } catch (IOException nobody) {
+        } catch (IOException unreachable) {
             // The diagnosis reports the missing metrics.
             return Scrape.NONE;
         }

@@ -27,22 +27,22 @@ final class MemberChange {
     private static final long LEADER_MILLIS = 2_000;
 
     private final Session session;
-    private final Duration patience;
+    private final Duration timeout;
     private final ProgressLine display;
 
-    private MemberChange(Session session, Duration patience) {
+    private MemberChange(Session session, Duration timeout) {
         this.session = session;
-        this.patience = patience;
+        this.timeout = timeout;
         this.display = new ProgressLine(session.console());
     }
 
     /**
      * Creates a change.
      *
-     * @param patience how long to wait for a new member that does not respond yet
+     * @param timeout how long to wait for a new member that does not respond yet
      */
-    static MemberChange of(Session session, Duration patience) {
-        return new MemberChange(session, patience);
+    static MemberChange of(Session session, Duration timeout) {
+        return new MemberChange(session, timeout);
     }
 
     /**
@@ -81,7 +81,7 @@ final class MemberChange {
                     db.admin().members().stream().noneMatch(each -> each.id().equals(wanted.id()));
                 case MOVE_LEADER -> leader(db).equals(wanted.id());
             };
-        } catch (KvException noAnswer) {
+        } catch (KvException unavailable) {
             return false;
         }
     }
@@ -109,17 +109,17 @@ final class MemberChange {
      * does not resolve yet.
      */
     private boolean change(KvClient db, MembershipChange change) {
-        long begun = System.nanoTime();
+        long started = System.nanoTime();
         while (true) {
             try {
                 return db.admin().change(change, this::show);
             } catch (MembershipException refused) {
                 if (refused.reason() != MembershipException.Reason.UNREACHABLE
-                        || System.nanoTime() - begun >= patience.toNanos()) {
+                        || System.nanoTime() - started >= timeout.toNanos()) {
                     display.close();
                     throw refused;
                 }
-                show("waiting up to " + Units.time(patience) + ": " + refused.getMessage());
+                show("waiting up to " + Units.time(timeout) + ": " + refused.getMessage());
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
         }

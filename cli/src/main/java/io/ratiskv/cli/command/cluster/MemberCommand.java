@@ -65,7 +65,7 @@ public final class MemberCommand extends CommandGroup {
     }
 
     /** Options for the addresses of a member. */
-    static final class Place {
+    static final class Addresses {
         @Option(
                 names = "--raft",
                 required = true,
@@ -106,7 +106,7 @@ public final class MemberCommand extends CommandGroup {
         private String name = "";
 
         @Mixin
-        private Place place = new Place();
+        private Addresses addresses = new Addresses();
 
         @Mixin
         private Starting process = new Starting();
@@ -118,7 +118,7 @@ public final class MemberCommand extends CommandGroup {
         @Override
         public Integer call() {
             return make(
-                    MembershipChange.add(name, place.raft, place.client),
+                    MembershipChange.add(name, addresses.raft, addresses.client),
                     process,
                     new MemberChange.Words("is now a member", "was already a member", "is a member"));
         }
@@ -163,7 +163,7 @@ public final class MemberCommand extends CommandGroup {
         private Existing member = new Existing();
 
         @Mixin
-        private Place place = new Place();
+        private Addresses addresses = new Addresses();
 
         @Mixin
         private Starting process = new Starting();
@@ -175,12 +175,12 @@ public final class MemberCommand extends CommandGroup {
         @Override
         public Integer call() {
             return make(
-                    MembershipChange.replace(member.name, place.raft, place.client),
+                    MembershipChange.replace(member.name, addresses.raft, addresses.client),
                     process,
                     new MemberChange.Words(
-                            "is now the process at " + place.client,
-                            "was already the process at " + place.client,
-                            "is the process at " + place.client));
+                            "is now the process at " + addresses.client,
+                            "was already the process at " + addresses.client,
+                            "is the process at " + addresses.client));
         }
     }
 

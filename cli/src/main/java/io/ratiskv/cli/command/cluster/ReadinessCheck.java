@@ -35,10 +35,10 @@ final class ReadinessCheck {
      *
      * @throws LocalClusterException if a member exits or the timeout expires; the message says what was missing
      */
-    void await(Duration patience) throws InterruptedException {
+    void await(Duration timeout) throws InterruptedException {
         List<String> endpoints = cluster.layout().endpoints();
-        long begun = System.nanoTime();
-        long noted = begun;
+        long started = System.nanoTime();
+        long noted = started;
         try (KvClient db = session.connect(cluster, ATTEMPT)) {
             while (true) {
                 requireAlive();
@@ -47,13 +47,13 @@ final class ReadinessCheck {
                     return;
                 }
                 long now = System.nanoTime();
-                if (now - begun > patience.toNanos()) {
-                    throw new LocalClusterException("the cluster is not ready after " + patience.toSeconds() + " s: "
+                if (now - started > timeout.toNanos()) {
+                    throw new LocalClusterException("the cluster is not ready after " + timeout.toSeconds() + " s: "
                             + missing.get() + "; see the logs in "
                             + cluster.directory().path() + "/*/server.log, or try a longer --wait");
                 }
                 if (now - noted > NOTE_EVERY.toNanos()) {
-                    session.console().note("waiting (" + (now - begun) / 1_000_000_000 + " s): " + missing.get());
+                    session.console().note("waiting (" + (now - started) / 1_000_000_000 + " s): " + missing.get());
                     noted = now;
                 }
                 Thread.sleep(PAUSE.toMillis());

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
         })
 public final class StatusCommand implements Callable<Integer> {
     /** With --watch, an unresponsive member must not delay the refresh for long. */
-    private static final Duration ANSWER_TIME = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Session session;
 
@@ -53,9 +53,10 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         List<String> endpoints = session.endpoints();
-        Duration patience =
-                watch != null && session.timeout().compareTo(ANSWER_TIME) > 0 ? ANSWER_TIME : session.timeout();
-        try (KvClient db = session.connect(endpoints, patience)) {
+        Duration timeout = watch != null && session.timeout().compareTo(RESPONSE_TIMEOUT) > 0
+                ? RESPONSE_TIMEOUT
+                : session.timeout();
+        try (KvClient db = session.connect(endpoints, timeout)) {
             if (watch == null) {
                 return show(MemberView.ask(db, endpoints));
             }
@@ -106,8 +107,8 @@ public final class StatusCommand implements Callable<Integer> {
         if (views.stream().allMatch(view -> view.status().isEmpty())) {
             return ExitCode.UNAVAILABLE;
         }
-        boolean allAnswer = views.stream().allMatch(view -> view.status().isPresent());
-        return allAnswer && leader.isPresent() ? ExitCode.OK : ExitCode.NO;
+        boolean allRespond = views.stream().allMatch(view -> view.status().isPresent());
+        return allRespond && leader.isPresent() ? ExitCode.OK : ExitCode.NO;
     }
 
     private static Row row(MemberView view, long commit) {

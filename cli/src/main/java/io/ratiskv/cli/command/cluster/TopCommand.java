@@ -38,13 +38,13 @@ import picocli.CommandLine.Option;
             "  kvctl top --once -o json            measure one interval, for scripts"
         })
 public final class TopCommand implements Callable<Integer> {
-    private static final Duration ANSWER_TIME = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     /** One scrape of a member's metrics, with its time. */
-    private record Look(MetricsText metrics, long nanos) {}
+    private record Sample(MetricsText metrics, long nanos) {}
 
     private final Session session;
-    private final Map<String, Look> last = new HashMap<>();
+    private final Map<String, Sample> last = new HashMap<>();
 
     @Option(names = "--interval", paramLabel = "TIME", description = "Refresh interval. Default: 1s.")
     private Duration interval = Duration.ofSeconds(1);
@@ -62,12 +62,12 @@ public final class TopCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException, IOException {
         List<String> endpoints = session.endpoints();
-        MemberPages members = MemberPages.of(ANSWER_TIME, session.access().certificates());
-        try (KvClient db = session.connect(endpoints, ANSWER_TIME)) {
-            look(members, MemberView.ask(db, endpoints));
+        MemberPages members = MemberPages.of(RESPONSE_TIMEOUT, session.access().certificates());
+        try (KvClient db = session.connect(endpoints, RESPONSE_TIMEOUT)) {
+            sample(members, MemberView.ask(db, endpoints));
             while (!session.console().out().checkError()) {
                 Thread.sleep(interval.toMillis());
-                List<Row> rows = look(members, MemberView.ask(db, endpoints));
+                List<Row> rows = sample(members, MemberView.ask(db, endpoints));
                 Output output = session.output(Format.TABLE);
                 if (!once && session.console().outIsTerminal()) {
                     session.console().out().print("\033[H\033[J");
@@ -82,27 +82,27 @@ public final class TopCommand implements Callable<Integer> {
         }
     }
 
-    private List<Row> look(MemberPages members, List<MemberView> views) {
+    private List<Row> sample(MemberPages members, List<MemberView> views) {
         List<String> pages = http.of(views);
         List<Row> rows = new ArrayList<>();
         for (int i = 0; i < views.size(); i++) {
             MemberView view = views.get(i);
-            Look before = last.remove(view.endpoint());
+            Sample before = last.remove(view.endpoint());
             scrape(members, pages.get(i)).ifPresent(now -> last.put(view.endpoint(), now));
             rows.add(row(view, before, last.get(view.endpoint())));
         }
         return rows;
     }
 
-    private static Optional<Look> scrape(MemberPages members, String page) {
+    private static Optional<Sample> scrape(MemberPages members, String page) {
         try {
-            return Optional.of(new Look(MetricsText.parse(members.get(page, "/metrics")), System.nanoTime()));
-        } catch (IOException nobody) {
+            return Optional.of(new Sample(MetricsText.parse(members.get(page, "/metrics")), System.nanoTime()));
+        } catch (IOException unreachable) {
             return Optional.empty();
         }
     }
 
-    private static Row row(MemberView view, @Nullable Look before, @Nullable Look now) {
+    private static Row row(MemberView view, @Nullable Sample before, @Nullable Sample now) {
         Row row = view.addRole(new Row().text("member", view.id()));
         if (before == null || now == null) {
             return row.text("ops", "-")
@@ -115,22 +115,22 @@ public final class TopCommand implements Callable<Integer> {
                     .text("connections", "-")
                     .text("watches", "-");
         }
-        ScrapeInterval pulse =
+        ScrapeInterval rates =
                 new ScrapeInterval(before.metrics(), now.metrics(), (now.nanos() - before.nanos()) / 1e9);
-        rate(row, "ops", pulse.perSecond());
-        rate(row, "writes", pulse.perSecond("write"));
-        rate(row, "reads", pulse.perSecond("read"));
-        time(row, "writeP99", pulse.p99Seconds("write"));
-        time(row, "readP99", pulse.p99Seconds("read"));
-        level(row, "lag", pulse.level("ratiskv_raft_apply_lag_entries"));
-        OptionalDouble free = pulse.level("ratiskv_storage_free_disk_bytes");
+        rate(row, "ops", rates.perSecond());
+        rate(row, "writes", rates.perSecond("write"));
+        rate(row, "reads", rates.perSecond("read"));
+        time(row, "writeP99", rates.p99Seconds("write"));
+        time(row, "readP99", rates.p99Seconds("read"));
+        level(row, "lag", rates.level("ratiskv_raft_apply_lag_entries"));
+        OptionalDouble free = rates.level("ratiskv_storage_free_disk_bytes");
         if (free.isPresent()) {
             row.number("free", (long) free.getAsDouble(), Units.bytes((long) free.getAsDouble()));
         } else {
             row.text("free", "-");
         }
-        level(row, "connections", pulse.level("ratiskv_transport_open_connections"));
-        level(row, "watches", pulse.level("ratiskv_watch_open_watches"));
+        level(row, "connections", rates.level("ratiskv_transport_open_connections"));
+        level(row, "watches", rates.level("ratiskv_watch_open_watches"));
         return row;
     }
 

@@ -242,7 +242,7 @@ public final class UpCommand implements Callable<Integer> {
     private boolean isFoundWithoutThem(List<String> ours) {
         try {
             return session.endpoints().equals(ours);
-        } catch (UsageException nobodyNamedAny) {
+        } catch (UsageException noneConfigured) {
             return false;
         }
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * line.
  */
 public final class ShutdownSignal implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long GRACE_SECONDS = 10;
 
     private final Ending ending;
     private final CountDownLatch done = new CountDownLatch(1);
@@ -82,7 +82,7 @@ public final class ShutdownSignal implements AutoCloseable {
 
     private void awaitDone() {
         try {
-            boolean ended = done.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            boolean ended = done.await(GRACE_SECONDS, TimeUnit.SECONDS);
             // Only halt() lets a shutdown hook choose the exit code. No other hook matters here.
             ending.halt(ended ? exitCode : ExitCode.NO);
         } catch (InterruptedException e) {

@@ -77,7 +77,7 @@ public final class LoadCommand implements Callable<Integer> {
             names = "--patience",
             paramLabel = "TIME",
             description = "How long to keep retrying while the cluster is unavailable. Default: 2m.")
-    private Duration patience = Duration.ofMinutes(2);
+    private Duration retryTimeout = Duration.ofMinutes(2);
 
     @Parameters(
             index = "0",
@@ -160,7 +160,7 @@ public final class LoadCommand implements Callable<Integer> {
 
     private void publish(KvClient db, Loader loader, SourceFile source, SourceOptions.Reading reading, LoadPlan plan)
             throws IOException, InterruptedException {
-        long begun = System.nanoTime();
+        long started = System.nanoTime();
         Publication publication;
         try (RowSource rows = reading.open(source)) {
             publication = Publication.read(rows);
@@ -186,7 +186,7 @@ public final class LoadCommand implements Callable<Integer> {
             show(loader.run(publication.rows()), plan, Optional.empty());
             return;
         }
-        Duration time = Duration.ofNanos(System.nanoTime() - begun);
+        Duration time = Duration.ofNanos(System.nanoTime() - started);
         show(
                 new Loader.Report(publication.size(), result.unchanged(), 0, publication.notes(), time),
                 plan,
@@ -214,7 +214,7 @@ public final class LoadCommand implements Callable<Integer> {
                 lanes,
                 batch,
                 LoadPlan.BATCH_BYTES,
-                patience);
+                retryTimeout);
     }
 
     private Loader.Report load(Loader loader, SourceFile source, SourceOptions.Reading reading)

@@ -16,7 +16,7 @@ final class LoadProgress implements AutoCloseable {
     private final SourceFile source;
     private final LoadCounters counters;
     private final CountDownLatch done = new CountDownLatch(1);
-    private final long begun = System.nanoTime();
+    private final long started = System.nanoTime();
     private final Thread thread;
     private volatile boolean checked;
 
@@ -59,7 +59,7 @@ final class LoadProgress implements AutoCloseable {
     }
 
     private String line() {
-        double seconds = (System.nanoTime() - begun) / 1e9;
+        double seconds = (System.nanoTime() - started) / 1e9;
         long written = counters.written();
         StringBuilder line = new StringBuilder();
         source.percentRead().ifPresent(percent -> line.append(String.format(Locale.ROOT, "%3d %%  ", percent)));

@@ -107,9 +107,9 @@ final class SourceOptions {
         SourceFormat.Details details = details(shape);
         // Omitting default details and the encoding keeps the fingerprint of older versions, so that their loads can be
         // resumed.
-        String look = (details.isUsual() ? at : details.toString())
+        String layout = (details.isUsual() ? at : details.toString())
                 + encoding.charset().map(charset -> " " + charset.name()).orElse("");
-        return new Reading(shape, details, mapping, encoding, shape + " " + look + " " + mapping);
+        return new Reading(shape, details, mapping, encoding, shape + " " + layout + " " + mapping);
     }
 
     private KeyMapping mapping(SourceFormat shape) {

@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
             "          if ... then ... else ... end",
             "  KEYS    KEY | prefix KEY | from KEY | between KEY KEY | all",
             "  Keys and values with spaces go in double quotes, binary ones as hex:... or base64:...;",
-            "  # begins a comment.",
+            "  # starts a comment.",
             "",
             "Examples:",
             "  kvctl txn 'if value stock/7 = 3 then put stock/7 2; put order/99 7 else get stock/7'",

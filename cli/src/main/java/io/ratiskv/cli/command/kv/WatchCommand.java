@@ -118,8 +118,8 @@ public final class WatchCommand implements Callable<Integer> {
                 session.output(Format.SIMPLE), session.console(), encoding.encoding(), previous, progress, command);
         try (KvClient db = session.connect();
                 WatchStream stream = db.watch(watch);
-                ShutdownSignal interruption = new ShutdownSignal(stream::close)) {
-            return interruption.endsWith(follow(stream, printer, interruption));
+                ShutdownSignal shutdown = new ShutdownSignal(stream::close)) {
+            return shutdown.endsWith(follow(stream, printer, shutdown));
         }
     }
 
@@ -127,9 +127,9 @@ public final class WatchCommand implements Callable<Integer> {
      * Prints events and returns the exit code. After a signal, failures are reported here too, because the shutdown
      * hook halts the process before picocli could report them.
      */
-    private int follow(WatchStream stream, WatchPrinter printer, ShutdownSignal interruption) throws Exception {
+    private int follow(WatchStream stream, WatchPrinter printer, ShutdownSignal shutdown) throws Exception {
         try {
-            showAll(stream, printer, interruption);
+            showAll(stream, printer, shutdown);
             printer.end();
             if (printer.revision() > 0) {
                 session.console()
@@ -138,7 +138,7 @@ public final class WatchCommand implements Callable<Integer> {
             }
             return printer.failed() ? ExitCode.NO : ExitCode.OK;
         } catch (RuntimeException failure) {
-            if (!interruption.isAsked()) {
+            if (!shutdown.isAsked()) {
                 throw failure;
             }
             CommandLine line = spec.commandLine();
@@ -146,18 +146,18 @@ public final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    private void showAll(WatchStream stream, WatchPrinter printer, ShutdownSignal interruption)
+    private void showAll(WatchStream stream, WatchPrinter printer, ShutdownSignal shutdown)
             throws InterruptedException {
         try {
             while (!session.console().out().checkError()) {
                 WatchItem item = stream.next();
-                if (!printer.show(item, events == 0 ? Long.MAX_VALUE : events, interruption::isAsked)
-                        || interruption.isAsked()) {
+                if (!printer.show(item, events == 0 ? Long.MAX_VALUE : events, shutdown::isAsked)
+                        || shutdown.isAsked()) {
                     return;
                 }
             }
         } catch (ClientClosedException closed) {
-            if (!interruption.isAsked()) {
+            if (!shutdown.isAsked()) {
                 throw closed;
             }
         }

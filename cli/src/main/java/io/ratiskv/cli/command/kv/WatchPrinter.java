@@ -48,10 +48,10 @@ final class WatchPrinter {
      * Handles one item. Returns false when the event limit is reached or a shutdown was requested, which is checked
      * before each run of the program.
      */
-    boolean show(WatchItem item, long eventsMax, BooleanSupplier wishToEnd) throws InterruptedException {
+    boolean show(WatchItem item, long eventsMax, BooleanSupplier stopRequested) throws InterruptedException {
         if (item instanceof WatchItem.Changes changes) {
             for (Event event : changes.events()) {
-                if (events >= eventsMax || stops(wishToEnd)) {
+                if (events >= eventsMax || stops(stopRequested)) {
                     return false;
                 }
                 event(event.type().name(), event.keyValue(), event.previous());
@@ -59,7 +59,7 @@ final class WatchPrinter {
             }
             revision = changes.revision();
         } else if (item instanceof WatchItem.Snapshot part) {
-            if (!state("SNAPSHOT", part.revision(), part.entries(), wishToEnd)) {
+            if (!state("SNAPSHOT", part.revision(), part.entries(), stopRequested)) {
                 return false;
             }
             if (part.last()) {
@@ -68,7 +68,7 @@ final class WatchPrinter {
                 revision = part.revision();
             }
         } else if (item instanceof WatchItem.Reset part) {
-            return reset(part, wishToEnd) && events < eventsMax;
+            return reset(part, stopRequested) && events < eventsMax;
         } else {
             mark(new Row().number("revision", item.revision()).text("type", "PROGRESS"), withProgress);
             revision = item.revision();
@@ -77,20 +77,20 @@ final class WatchPrinter {
     }
 
     /** Only running programs stops within an item. Printing is fast, so an item is always printed completely. */
-    private boolean stops(BooleanSupplier wishToEnd) {
-        return command != null && wishToEnd.getAsBoolean();
+    private boolean stops(BooleanSupplier stopRequested) {
+        return command != null && stopRequested.getAsBoolean();
     }
 
-    private boolean reset(WatchItem.Reset part, BooleanSupplier wishToEnd) throws InterruptedException {
+    private boolean reset(WatchItem.Reset part, BooleanSupplier stopRequested) throws InterruptedException {
         if (stateRevision == 0) {
             console.note("the next revisions were compacted (up to revision " + part.compactRevision()
                     + "); showing the state at revision " + part.revision());
         }
-        if (!state("RESET", part.revision(), part.entries(), wishToEnd)) {
+        if (!state("RESET", part.revision(), part.entries(), stopRequested)) {
             return false;
         }
         for (Bytes key : part.removed()) {
-            if (stops(wishToEnd)) {
+            if (stops(stopRequested)) {
                 return false;
             }
             event("DELETE", new KeyValue(key, Bytes.EMPTY, 0, part.revision(), 0, 0), Optional.empty());
@@ -108,14 +108,14 @@ final class WatchPrinter {
         return true;
     }
 
-    private boolean state(String type, long revision, List<KeyValue> entries, BooleanSupplier wishToEnd)
+    private boolean state(String type, long revision, List<KeyValue> entries, BooleanSupplier stopRequested)
             throws InterruptedException {
         if (stateRevision != 0 && stateRevision != revision) {
             console.note("restarting the snapshot at revision " + revision);
         }
         stateRevision = revision;
         for (KeyValue entry : entries) {
-            if (stops(wishToEnd)) {
+            if (stops(stopRequested)) {
                 return false;
             }
             event(type, entry, Optional.empty());

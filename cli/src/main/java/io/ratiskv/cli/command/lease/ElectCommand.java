@@ -76,11 +76,11 @@ public final class ElectCommand implements Callable<Integer> {
     }
 
     private int campaign(LeaderElection election, String with) throws InterruptedException {
-        try (LockedProcess held = new LockedProcess(session.console(), "leadership of '" + name + "'");
+        try (LockedProcess locked = new LockedProcess(session.console(), "leadership of '" + name + "'");
                 Leadership leadership = election.campaign(with)) {
-            leadership.onState(held.begins());
+            leadership.onState(locked.acquired());
             print(Optional.of(new Leader(Bytes.of(with), leadership.token())));
-            return held.await();
+            return locked.await();
         }
     }
 

@@ -68,27 +68,27 @@ public final class LockCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException, IOException {
         try (KvClient db = session.connect();
-                LockedProcess held = new LockedProcess(session.console(), "lock '" + name + "'")) {
+                LockedProcess locked = new LockedProcess(session.console(), "lock '" + name + "'")) {
             FencedLock lock = FencedLock.of(db, name, ttl);
             OptionalLong fence = wait == null ? OptionalLong.of(lock.lockAndGetFence()) : lock.tryLock(wait);
             if (fence.isEmpty()) {
                 session.console().note("lock '" + name + "' is held by another client");
                 return ExitCode.NO;
             }
-            return hold(held, lock, fence.getAsLong());
+            return hold(locked, lock, fence.getAsLong());
         }
     }
 
-    private int hold(LockedProcess held, FencedLock lock, long fence) throws InterruptedException, IOException {
+    private int hold(LockedProcess locked, FencedLock lock, long fence) throws InterruptedException, IOException {
         try {
-            lock.onState(held.begins());
+            lock.onState(locked.acquired());
             if (!command.isEmpty()) {
-                return held.run(command, Map.of(FENCE, Long.toString(fence)));
+                return locked.run(command, Map.of(FENCE, Long.toString(fence)));
             }
             session.output(Format.SIMPLE)
                     .one(new Row().text("lock", name).number("fence", fence), Long.toString(fence));
             session.console().out().flush();
-            return held.await();
+            return locked.await();
         } finally {
             lock.unlock();
         }

@@ -58,7 +58,7 @@ final class LockedProcess implements AutoCloseable {
     }
 
     /** Marks the lock as acquired and returns the listener for the state of its lease. */
-    Consumer<Lease.State> begins() {
+    Consumer<Lease.State> acquired() {
         lock.lock();
         try {
             waits = false;

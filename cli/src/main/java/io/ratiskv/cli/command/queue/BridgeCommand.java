@@ -37,8 +37,8 @@ import picocli.CommandLine.Option;
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  kvctl bridge check --out orders --in answers     check that both ends of each route exist",
-            "  kvctl bridge run --out orders --in answers       forward messages until Ctrl-C"
+            "  kvctl bridge check --out orders --in replies     check that both ends of each route exist",
+            "  kvctl bridge run --out orders --in replies       forward messages until Ctrl-C"
         })
 public final class BridgeCommand extends CommandGroup {
     private BridgeCommand() {}
@@ -148,12 +148,12 @@ public final class BridgeCommand extends CommandGroup {
             },
             footerHeading = "%nExamples:%n",
             footer = {
-                "  kvctl bridge run --out orders --in answers",
+                "  kvctl bridge run --out orders --in replies",
                 "  kvctl bridge run --out orders=events/order.created --amqp amqp://user:password@broker",
                 "  kvctl bridge run --in legacy=orders --reject --metrics 9464"
             })
     static final class Run implements Callable<Integer> {
-        private static final Duration LOOK = Duration.ofMillis(500);
+        private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
         private final Session session;
 
@@ -178,7 +178,7 @@ public final class BridgeCommand extends CommandGroup {
             InetSocketAddress metricsAddress = metrics == null ? null : BridgeMetricsPort.address(metrics);
             CountDownLatch ended = new CountDownLatch(1);
             // The shutdown signal is closed last: the process must not exit before the bridge has settled its messages.
-            try (ShutdownSignal interruption = new ShutdownSignal(ended::countDown);
+            try (ShutdownSignal shutdown = new ShutdownSignal(ended::countDown);
                     KvClient db = session.connect();
                     RabbitBridge bridge = RabbitBridge.start(db, broker, wanted);
                     BridgeMetricsPort unused =
@@ -195,11 +195,11 @@ public final class BridgeCommand extends CommandGroup {
                     problems = now.stream().map(RouteStatus::problem).toList();
                     states = now.stream().map(RouteStatus::state).toList();
                     if (states.stream().allMatch(state -> state == RouteStatus.State.STOPPED)) {
-                        return interruption.endsWith(ExitCode.NO);
+                        return shutdown.endsWith(ExitCode.NO);
                     }
-                } while (!ended.await(LOOK.toMillis(), TimeUnit.MILLISECONDS));
+                } while (!ended.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
                 bridge.status().forEach(status -> shown.row(row(status)));
-                return interruption.endsWith(ExitCode.OK);
+                return shutdown.endsWith(ExitCode.OK);
             }
         }
 
@@ -221,7 +221,7 @@ public final class BridgeCommand extends CommandGroup {
             description = "Checks that both ends of each route exist, without forwarding or declaring anything."
                     + " Exits with 1 if one is missing.",
             footerHeading = "%nExamples:%n",
-            footer = {"  kvctl bridge check --out orders --in answers"})
+            footer = {"  kvctl bridge check --out orders --in replies"})
     static final class Check implements Callable<Integer> {
         private final Session session;
 

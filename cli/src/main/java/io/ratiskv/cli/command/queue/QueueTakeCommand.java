@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
         })
 final class QueueTakeCommand implements Callable<Integer> {
     /** Interval for checking whether the queue is empty. A delivered message arrives much sooner. */
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** A delivery is extended each time this fraction (1/n) of the handler time has passed. */
     private static final int EXTENDED_AFTER = 3;
@@ -92,7 +92,7 @@ final class QueueTakeCommand implements Callable<Integer> {
             throw new UsageException("--messages must be 1 or more, is " + messages);
         }
         try (KvClient db = session.connect();
-                ShutdownSignal interruption = new ShutdownSignal(() -> {})) {
+                ShutdownSignal shutdown = new ShutdownSignal(() -> {})) {
             int code;
             // Closed before a signal ends the process: a prefetched message is released and counts no failure.
             try (Deliveries taken = db.queues().take(Consume.from(name))) {
@@ -100,21 +100,21 @@ final class QueueTakeCommand implements Callable<Integer> {
                         .find(name)
                         .map(queue -> queue.spec().handlerTime())
                         .orElse(Duration.ofMinutes(1));
-                code = takeAll(db, taken, handlerTime, interruption);
+                code = takeAll(db, taken, handlerTime, shutdown);
             }
-            return interruption.endsWith(code);
+            return shutdown.endsWith(code);
         }
     }
 
-    private int takeAll(KvClient db, Deliveries taken, Duration handlerTime, ShutdownSignal interruption)
+    private int takeAll(KvClient db, Deliveries taken, Duration handlerTime, ShutdownSignal shutdown)
             throws InterruptedException {
         long left = messages != null ? messages : exec == null && !untilEmpty ? 1 : Long.MAX_VALUE;
         long failed = 0;
         RowSink shown = session.output(Format.SIMPLE).live();
-        while (left > 0 && !interruption.isAsked()) {
+        while (left > 0 && !shutdown.isAsked()) {
             Optional<Delivery> next;
             try {
-                next = taken.poll(LOOK);
+                next = taken.poll(POLL_INTERVAL);
             } catch (ClientClosedException closed) {
                 return ExitCode.UNAVAILABLE;
             }
@@ -136,7 +136,7 @@ final class QueueTakeCommand implements Callable<Integer> {
             }
             if (exec == null) {
                 delivery.done();
-            } else if (!settle(delivery, code, interruption.isAsked())) {
+            } else if (!settle(delivery, code, shutdown.isAsked())) {
                 failed++;
             }
         }

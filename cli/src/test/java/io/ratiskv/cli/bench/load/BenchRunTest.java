@@ -55,8 +55,8 @@ final class BenchRunTest {
 
     @Test
     void an_open_loop_counts_from_when_an_operation_was_due_so_a_stall_shows() throws Exception {
-        // One outstanding: the 200 that fall due meanwhile are sent when the stall is over, and take no time
-        // themselves.
+        // With one operation in flight, the 200 that become due during the stall are sent after it and complete
+        // immediately.
         Settings settings = settings(Duration.ZERO, Duration.ofMillis(600), 1);
         Result result;
         int runs = 0;
@@ -79,7 +79,7 @@ final class BenchRunTest {
         target.held = new CompletableFuture<>();
         Workload together = new Workload(Kind.GET, new Workload.Open(1_000, 20));
         Result result = BenchRun.run(target, together, settings(Duration.ZERO, Duration.ofMillis(190), 10_000));
-        // Those due at 0, 20 ... 180 ms; the window may begin behind the first.
+        // The operations due at 0, 20 ... 180 ms; the window may start after the first.
         assertThat(result.counts().failed() + result.counts().unsent()).isIn(180L, 200L);
     }
 

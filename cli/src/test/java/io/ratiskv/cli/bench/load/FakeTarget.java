@@ -13,7 +13,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store in memory that answers at once on a thread of its own, fails on demand, or delays its answers until it is
+ * An in-memory target that responds immediately on its own thread, fails on demand, or holds its responses until it is
  * released.
  */
 final class FakeTarget implements Target {
@@ -24,10 +24,10 @@ final class FakeTarget implements Target {
     private final ExecutorService answering = Executors.newSingleThreadExecutor();
     private final AtomicLong revision = new AtomicLong();
     final AtomicLong loaded = new AtomicLong();
-    /** So many loads more are refused. */
+    /** The number of further loads to reject. */
     final AtomicLong refusing = new AtomicLong();
 
-    /** Messages are confirmed and never come, but for the second time. */
+    /** Messages are confirmed, but only their duplicates are delivered. */
     volatile boolean losesMessages;
 
     volatile @Nullable RuntimeException failure;
@@ -119,7 +119,7 @@ final class FakeTarget implements Target {
         return CompletableFuture.completedFuture(() -> watches.remove(onPut));
     }
 
-    /** Each message comes a second time with the next one, as it may after a consumer has died. */
+    /** Each message is redelivered together with the next one, as may happen after a consumer crashes. */
     @Override
     public CompletableFuture<MessageQueue> openQueue(Consumers consumers, Consumer<byte[]> onSettled) {
         return answer(new MessageQueue() {

@@ -26,8 +26,8 @@ class LaneTest {
 
     @Test
     void each_lane_draws_numbers_of_its_own() {
-        // Once each lane drew what its neighbour had drawn just before: a thousand lanes wrote to a thousand keys of
-        // all.
+        // With adjacent seeds, each lane would repeat its neighbor's sequence, and a thousand lanes would write only a
+        // thousand keys.
         Set<Long> drawn = new HashSet<>();
         for (int number = 0; number < 1_000; number++) {
             Lane lane = new Lane(NO_LOOP, number, 1);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class ShutdownSignalTest {
     private final FakeProcess process = new FakeProcess();
 
-    /** A process that the test ends. */
+    /** A fake process whose shutdown the test controls. */
     private static final class FakeProcess implements ShutdownSignal.Ending {
         private final List<Thread> hooks = new ArrayList<>();
         private final CompletableFuture<Integer> halted = new CompletableFuture<>();
@@ -36,7 +36,7 @@ class ShutdownSignalTest {
             halted.complete(exitCode);
         }
 
-        /** It was asked to end; its hooks have not begun to run. */
+        /** Shutdown has been requested, but the hooks have not started. */
         void ends() {
             ending = true;
         }

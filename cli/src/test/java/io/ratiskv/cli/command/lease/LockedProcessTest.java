@@ -45,7 +45,7 @@ final class LockedProcessTest {
     @Test
     void the_program_has_its_fence_and_its_exit_code_is_the_answer() throws IOException {
         try (LockedProcess held = held()) {
-            held.begins().accept(Lease.State.ALIVE);
+            held.acquired().accept(Lease.State.ALIVE);
             assertThat(running(held, "echo $RATISKV_FENCE > fence; exit 9").join())
                     .isEqualTo(9);
         }
@@ -55,7 +55,7 @@ final class LockedProcessTest {
     @Test
     void at_risk_it_is_asked_to_end_and_may_tidy_up() {
         try (LockedProcess held = held()) {
-            var listener = held.begins();
+            var listener = held.acquired();
             CompletableFuture<Integer> run =
                     running(held, "trap 'touch tidy; exit 0' TERM; touch up; for i in $(seq 100); do sleep 0.05; done");
             await().until(() -> Files.exists(directory.resolve("up")));
@@ -69,7 +69,7 @@ final class LockedProcessTest {
     @Test
     void one_that_does_not_end_is_ended_when_the_lock_is_lost() {
         try (LockedProcess held = held()) {
-            var listener = held.begins();
+            var listener = held.acquired();
             CompletableFuture<Integer> run =
                     running(held, "trap '' TERM; touch up; for i in $(seq 100); do sleep 0.05; done");
             await().until(() -> Files.exists(directory.resolve("up")));
@@ -84,7 +84,7 @@ final class LockedProcessTest {
     @Test
     void what_the_program_has_started_is_asked_to_end_too_and_waited_for() {
         try (LockedProcess held = held()) {
-            var listener = held.begins();
+            var listener = held.acquired();
             CompletableFuture<Integer> run = running(
                     held,
                     "sh -c 'trap \"sleep 0.3; touch tidy; exit\" TERM; touch up; for i in $(seq 100); do sleep 0.05; done' & wait");
@@ -98,7 +98,7 @@ final class LockedProcessTest {
     @Test
     void what_the_program_has_started_and_does_not_end_is_ended_when_the_lock_is_lost() throws IOException {
         try (LockedProcess held = held()) {
-            var listener = held.begins();
+            var listener = held.acquired();
             CompletableFuture<Integer> run = running(
                     held,
                     "sh -c 'trap \"\" TERM; echo $$ > pid; touch up; for i in $(seq 100); do sleep 0.05; done' & wait");
@@ -120,7 +120,7 @@ final class LockedProcessTest {
         while (!Thread.currentThread().isInterrupted()) {
             Thread.onSpinWait();
         }
-        held.begins().accept(Lease.State.ALIVE);
+        held.acquired().accept(Lease.State.ALIVE);
         assertThat(Thread.currentThread().isInterrupted())
                 .as("interrupted while it gives back")
                 .isFalse();
@@ -130,7 +130,7 @@ final class LockedProcessTest {
         assertThat(directory.resolve("up")).doesNotExist();
     }
 
-    /** Not as a zombie. */
+    /** A zombie does not count as running. */
     private static boolean runs(String pid) throws IOException {
         Path command = Path.of("/proc", pid, "cmdline");
         return Files.exists(command) && !Files.readString(command).isEmpty();
@@ -139,7 +139,7 @@ final class LockedProcessTest {
     @Test
     void nothing_is_started_under_a_lock_that_is_not_safe() {
         try (LockedProcess held = held()) {
-            held.begins().accept(Lease.State.AT_RISK);
+            held.acquired().accept(Lease.State.AT_RISK);
             assertThat(running(held, "touch up").join()).isEqualTo(ExitCode.LOST);
             assertThat(directory.resolve("up")).doesNotExist();
         }
@@ -148,7 +148,7 @@ final class LockedProcessTest {
     @Test
     void who_holds_without_a_program_is_informed_of_the_loss() throws InterruptedException {
         try (LockedProcess held = held()) {
-            held.begins().accept(Lease.State.LOST);
+            held.acquired().accept(Lease.State.LOST);
             assertThat(held.await()).isEqualTo(ExitCode.LOST);
         }
     }
