@@ -126,7 +126,7 @@ class CertificateStoreTest {
         CertificateStore old = new CertificateStore(store.path().resolve("old"), Clock.systemUTC());
         old.init(Duration.ofDays(1), false);
         String expired = Files.readString(old.path().resolve("clients-ca.crt"));
-        CertificateExam later = new CertificateExam(Clock.offset(Clock.systemUTC(), Duration.ofDays(2)));
+        CertificateChecker later = new CertificateChecker(Clock.offset(Clock.systemUTC(), Duration.ofDays(2)));
 
         Files.writeString(file, expired);
         assertThat(later.examine(file).get(0).problems()).containsExactly("has expired");
