@@ -79,6 +79,18 @@
                         <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
                     </exclusions>
                 </dependency>
+                <!-- Certificates for the test on a secured cluster. -->
+                <dependency>
+                    <groupId>io.ratiskv</groupId>
+                    <artifactId>kv-protocol</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                    <exclusions>
+                        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+                    </exclusions>
+                </dependency>
+                <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
             </dependencies>
         </profile>
     </profiles>
