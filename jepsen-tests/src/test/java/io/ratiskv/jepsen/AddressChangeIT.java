@@ -3,7 +3,6 @@ package io.ratiskv.jepsen;
 import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.MembershipChange;
@@ -15,6 +14,7 @@ import io.ratiskv.jepsen.cluster.MovingHosts;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.nemesis.Nemeses;
 import io.ratiskv.jepsen.nemesis.Nemesis;
+import io.ratiskv.server.fakes.RequiredTools;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -34,7 +34,7 @@ class AddressChangeIT {
      */
     @Test
     void a_candidate_reaches_a_voter_that_has_moved() {
-        assumeTrue(Hosts.unavailable().isEmpty(), "needs network namespaces");
+        Hosts.unavailable().ifPresent(RequiredTools::missing);
         // With the default election timeouts, a busy machine is less likely to move leadership between the steps.
         underLoad(
                 ClusterSpec.named("moved-voter")
@@ -69,7 +69,7 @@ class AddressChangeIT {
     @Test
     @Tag("soak")
     void the_cluster_recovers_from_every_kind_of_address_change_in_network_namespaces() {
-        assumeTrue(Hosts.unavailable().isEmpty(), "needs network namespaces");
+        Hosts.unavailable().ifPresent(RequiredTools::missing);
         underLoad(Scenario.spec("address-change-hosts").hosts(), (cluster, operator) -> injectEveryKind(cluster));
     }
 

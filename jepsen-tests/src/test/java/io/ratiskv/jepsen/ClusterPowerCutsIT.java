@@ -1,7 +1,6 @@
 package io.ratiskv.jepsen;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.Directories;
@@ -10,6 +9,7 @@ import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.jepsen.fault.DiskRecord;
 import io.ratiskv.jepsen.fault.DiskRecord.Survival;
 import io.ratiskv.jepsen.fault.NativeCode;
+import io.ratiskv.server.fakes.RequiredTools;
 import io.ratiskv.server.raft.FilledCluster;
 import io.ratiskv.server.raft.FilledCluster.Filling;
 import java.io.IOException;
@@ -41,7 +41,7 @@ class ClusterPowerCutsIT {
 
     @Test
     void whatever_filled_a_member_and_whenever_the_power_goes_the_cluster_has_what_it_acknowledged() throws Exception {
-        NativeCode.unavailable().ifPresent(why -> assumeTrue(false, why));
+        NativeCode.unavailable().ifPresent(RequiredTools::missing);
         ServerProcess.endLeftOver(directory);
         Directories.delete(directory);
         Path disks = Files.createDirectories(directory.resolve("disks"));

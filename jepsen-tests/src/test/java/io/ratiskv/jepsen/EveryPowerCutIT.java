@@ -1,7 +1,6 @@
 package io.ratiskv.jepsen;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.Directories;
@@ -11,6 +10,7 @@ import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.jepsen.fault.DiskRecord;
 import io.ratiskv.jepsen.fault.DiskRecord.Survival;
 import io.ratiskv.jepsen.fault.NativeCode;
+import io.ratiskv.server.fakes.RequiredTools;
 import io.ratiskv.server.raft.FilledMember;
 import io.ratiskv.server.raft.disk.DurableFiles;
 import java.io.IOException;
@@ -45,7 +45,7 @@ class EveryPowerCutIT {
 
     @Test
     void whenever_the_power_goes_a_member_finds_again_what_it_has_promised() throws Exception {
-        NativeCode.unavailable().ifPresent(why -> assumeTrue(false, why));
+        NativeCode.unavailable().ifPresent(RequiredTools::missing);
         ServerProcess.endLeftOver(directory);
         Directories.delete(directory);
         Path disk = Files.createDirectories(directory.resolve("disk"));

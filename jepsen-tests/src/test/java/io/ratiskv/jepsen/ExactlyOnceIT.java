@@ -3,7 +3,6 @@ package io.ratiskv.jepsen;
 import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ratiskv.client.KvClient;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
@@ -14,6 +13,7 @@ import io.ratiskv.jepsen.proxy.ProxyFaults;
 import io.ratiskv.jepsen.proxy.ProxyFaults.Duplicates;
 import io.ratiskv.jepsen.workload.CounterWorkload;
 import io.ratiskv.jepsen.workload.TransactWorkload;
+import io.ratiskv.server.fakes.RequiredTools;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,7 +105,7 @@ class ExactlyOnceIT {
     @Tag("soak")
     @Test
     void without_the_session_table_retries_count_twice_and_that_is_seen() {
-        assumeTrue(
+        RequiredTools.require(
                 ServerCommand.exists(ServerCommand.SABOTAGED_MAIN),
                 "no server that can be sabotaged on the class path");
         ClusterSpec spec =

@@ -2,7 +2,6 @@ package io.ratiskv.jepsen;
 
 import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.ratiskv.client.KvClient;
@@ -18,6 +17,7 @@ import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.StatusResponse;
+import io.ratiskv.server.fakes.RequiredTools;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +55,7 @@ class PausedLeaderIT {
     @Tag("soak")
     @Test
     void with_the_read_of_ratis_in_its_place_old_values_are_seen() throws IOException {
-        assumeTrue(
+        RequiredTools.require(
                 ServerCommand.exists(ServerCommand.SABOTAGED_MAIN),
                 "no server that can be sabotaged on the class path");
         try (LocalCluster cluster =

@@ -3,7 +3,6 @@ package io.ratiskv.jepsen;
 import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Put;
@@ -11,6 +10,7 @@ import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.fault.NativeCode;
 import io.ratiskv.jepsen.workload.Clients;
+import io.ratiskv.server.fakes.RequiredTools;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +39,7 @@ class PowerCutAfterFillingIT {
 
     @Test
     void whatever_filled_a_member_it_has_what_it_acknowledged_after_a_power_cut() throws IOException {
-        NativeCode.unavailable().ifPresent(why -> assumeTrue(false, why));
+        NativeCode.unavailable().ifPresent(RequiredTools::missing);
         long start = System.nanoTime();
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec("power-cut-after-filling")
                         .diskRecords()

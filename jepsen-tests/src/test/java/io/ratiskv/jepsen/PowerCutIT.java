@@ -3,7 +3,6 @@ package io.ratiskv.jepsen;
 import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
@@ -11,6 +10,7 @@ import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.fault.DiskFault;
 import io.ratiskv.jepsen.fault.NativeCode;
+import io.ratiskv.server.fakes.RequiredTools;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class PowerCutIT {
     @Test
     void entries_that_a_crash_left_unsynced_are_durable_once_the_next_life_counts_them() {
-        NativeCode.unavailable().ifPresent(why -> assumeTrue(false, why));
+        NativeCode.unavailable().ifPresent(RequiredTools::missing);
         try (LocalCluster cluster = LocalCluster.start(
                         Scenario.spec("power-cut-after-crash").members(1).diskFaults());
                 Scenario scenario = new Scenario()) {

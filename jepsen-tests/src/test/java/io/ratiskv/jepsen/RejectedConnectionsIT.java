@@ -2,12 +2,12 @@ package io.ratiskv.jepsen;
 
 import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ratiskv.client.KvClient;
 import io.ratiskv.jepsen.cluster.Hosts;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
+import io.ratiskv.server.fakes.RequiredTools;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -22,7 +22,7 @@ class RejectedConnectionsIT {
 
     @Test
     void a_follower_whose_connections_are_refused_does_not_depose_the_leader() {
-        Hosts.unavailable().ifPresent(why -> assumeTrue(false, why));
+        Hosts.unavailable().ifPresent(RequiredTools::missing);
         try (LocalCluster cluster =
                         LocalCluster.start(Scenario.spec("rejected-connections").hosts());
                 Scenario scenario = new Scenario()) {

@@ -2,13 +2,13 @@ package io.ratiskv.jepsen;
 
 import static io.ratiskv.jepsen.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ratiskv.client.KvClient;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.fault.NativeCode;
 import io.ratiskv.jepsen.workload.LedgerWorkload;
+import io.ratiskv.server.fakes.RequiredTools;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class SlowDiskIT {
     @Test
     void a_leader_whose_disk_the_others_wait_for_becomes_a_follower() {
-        NativeCode.unavailable().ifPresent(why -> assumeTrue(false, why));
+        NativeCode.unavailable().ifPresent(RequiredTools::missing);
         try (LocalCluster cluster =
                         LocalCluster.start(Scenario.spec("slow-disk").diskFaults());
                 Scenario scenario = new Scenario()) {

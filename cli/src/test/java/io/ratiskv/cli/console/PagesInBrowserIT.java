@@ -1,7 +1,6 @@
 package io.ratiskv.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ratiskv.cli.text.JsonValue;
 import io.ratiskv.client.Message;
@@ -9,6 +8,7 @@ import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.memory.MemoryKv;
+import io.ratiskv.server.fakes.RequiredTools;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,7 +50,7 @@ final class PagesInBrowserIT {
     @BeforeAll
     static void start_chromium() throws IOException, InterruptedException {
         Optional<Path> program = Browser.program();
-        assumeTrue(program.isPresent(), "no Chromium on the PATH: the console's pages are not tried");
+        RequiredTools.require(program.isPresent(), "no Chromium on the PATH: the console's pages are not tried");
         browser = new Browser(program.get(), profile);
     }
 

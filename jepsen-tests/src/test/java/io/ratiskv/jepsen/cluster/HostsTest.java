@@ -1,9 +1,9 @@
 package io.ratiskv.jepsen.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ratiskv.jepsen.fault.Commands;
+import io.ratiskv.server.fakes.RequiredTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class HostsTest {
     @BeforeEach
     void needsRoot() {
-        Hosts.unavailable().ifPresent(why -> assumeTrue(false, why));
+        Hosts.unavailable().ifPresent(RequiredTools::missing);
     }
 
     @Test
@@ -40,7 +40,7 @@ class HostsTest {
 
     @Test
     void frames_are_late_or_come_twice_while_that_is_requested() {
-        Links.unavailable().ifPresent(why -> assumeTrue(false, why));
+        Links.unavailable().ifPresent(RequiredTools::missing);
         try (Hosts hosts = Hosts.up(2, false)) {
             Host one = hosts.all().get(0);
             Host two = hosts.all().get(1);

@@ -2,8 +2,8 @@ package io.ratiskv.jepsen.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ratiskv.server.fakes.RequiredTools;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +53,7 @@ class ClockFaultTest {
     }
 
     private ClockFault clock() {
-        NativeCode.unavailable().ifPresent(why -> assumeTrue(false, why));
+        NativeCode.unavailable().ifPresent(RequiredTools::missing);
         return new ClockFault(directory.resolve("clock"));
     }
 

@@ -1,8 +1,8 @@
 package io.ratiskv.jepsen.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ratiskv.server.fakes.RequiredTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ class DiskFaultTest {
 
     @BeforeEach
     void needsACompiler() throws IOException {
-        NativeCode.unavailable().ifPresent(why -> assumeTrue(false, why));
+        NativeCode.unavailable().ifPresent(RequiredTools::missing);
         Path data = Files.createDirectory(directory.resolve("data"));
         file = data.resolve("log");
         disk = new DiskFault(directory, data);

@@ -1,8 +1,8 @@
 package io.ratiskv.jepsen.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ratiskv.server.fakes.RequiredTools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ class DiskRecordTest {
 
     @BeforeEach
     void needsACompiler() throws IOException {
-        NativeCode.unavailable().ifPresent(why -> assumeTrue(false, why));
+        NativeCode.unavailable().ifPresent(RequiredTools::missing);
         data = Files.createDirectory(directory.resolve("data"));
         file = data.resolve("log");
     }

@@ -1,8 +1,8 @@
 package io.ratiskv.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ratiskv.server.fakes.RequiredTools;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ class AlertRulesIT {
     }
 
     private void assertPasses(String incidents) throws Exception {
-        assumeTrue(
+        RequiredTools.require(
                 Pattern.compile(File.pathSeparator)
                         .splitAsStream(System.getenv("PATH"))
                         .anyMatch(bin -> Files.isExecutable(Path.of(bin, "promtool"))),

@@ -1,8 +1,8 @@
 package io.ratiskv.transactions.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.ratiskv.server.fakes.RequiredTools;
 import io.ratiskv.transactions.testing.MysqlServer;
 import io.ratiskv.transactions.testing.MysqlServer.Driver;
 import io.ratiskv.transactions.testing.MysqlServer.Product;
@@ -96,7 +96,8 @@ final class TestDatabases {
 
     private Database mysql(Product product, Driver driver) throws ExecutionException, InterruptedException {
         Future<MysqlServer> starting = mysqlServers.get(product);
-        MysqlServer server = starting == null ? abort(product.unavailableMessage()) : starting.get();
+        RequiredTools.require(starting != null, product.unavailableMessage());
+        MysqlServer server = starting.get();
         return new Database(
                 "MySQL and MariaDB",
                 "shop",

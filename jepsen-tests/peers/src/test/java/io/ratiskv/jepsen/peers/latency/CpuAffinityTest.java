@@ -2,8 +2,8 @@ package io.ratiskv.jepsen.peers.latency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.ratiskv.server.fakes.RequiredTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ class CpuAffinityTest {
 
     @BeforeEach
     void start() throws IOException {
-        assumeThat(Path.of("/usr/bin/taskset")).exists();
+        RequiredTools.require(Path.of("/usr/bin/taskset").toFile().exists(), "taskset is not installed");
         idle = new ProcessBuilder("sleep", "60").start();
     }
 

@@ -33,6 +33,7 @@ import io.ratiskv.rabbitmq.OutboundRoute;
 import io.ratiskv.rabbitmq.RabbitBridge;
 import io.ratiskv.rabbitmq.Route;
 import io.ratiskv.rabbitmq.RouteStatus;
+import io.ratiskv.server.fakes.RequiredTools;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -63,11 +64,13 @@ class RabbitBridgeIT {
     private static KvClient db;
 
     static boolean isInstalled() {
-        return RabbitStore.installed().isPresent();
+        // In CI the test runs anyway, and fails for lack of the broker.
+        return RabbitStore.installed().isPresent() || RequiredTools.areEnforced();
     }
 
     @BeforeAll
     static void start() {
+        RequiredTools.require(RabbitStore.installed().isPresent(), RabbitStore.MISSING);
         rabbit = new RabbitCluster(RabbitStore.installed().orElseThrow(), directory, 1);
         rabbit.start(0);
         cluster = LocalCluster.start(ClusterSpec.named("rabbit-bridge").members(1));
