@@ -1,5 +1,6 @@
 package io.ratiskv.server.admin;
 
+import ch.qos.logback.core.encoder.JsonEscapeUtil;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -26,17 +27,6 @@ final class HealthPage {
     }
 
     private static String quoted(String text) {
-        StringBuilder json = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                json.append('\\').append(c);
-            } else if (c < ' ') {
-                json.append(String.format("\\u%04x", (int) c));
-            } else {
-                json.append(c);
-            }
-        }
-        return json.append('"').toString();
+        return '"' + JsonEscapeUtil.jsonEscapeString(text) + '"';
     }
 }

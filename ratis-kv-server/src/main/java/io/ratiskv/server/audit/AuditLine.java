@@ -1,5 +1,6 @@
 package io.ratiskv.server.audit;
 
+import ch.qos.logback.core.encoder.JsonEscapeUtil;
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -83,13 +84,9 @@ final class AuditLine {
     }
 
     private void quoted(ByteString value) {
-        json.append('"');
-        if (value.isValidUtf8()) {
-            value.toStringUtf8().codePoints().forEach(this::character);
-        } else {
-            value.forEach(this::single);
-        }
-        json.append('"');
+        json.append('"')
+                .append(JsonEscapeUtil.jsonEscapeString(printable(value)))
+                .append('"');
     }
 
     private AuditLine number(String name, long value) {
@@ -99,14 +96,22 @@ final class AuditLine {
         return this;
     }
 
-    private void character(int point) {
-        if (point < 0x80) {
-            single((byte) point);
-        } else if (isPrintable(point)) {
-            json.appendCodePoint(point);
+    private static String printable(ByteString value) {
+        StringBuilder text = new StringBuilder(value.size());
+        if (value.isValidUtf8()) {
+            value.toStringUtf8().codePoints().forEach(point -> appendCharacter(text, point));
+        } else {
+            value.forEach(each -> appendByte(text, each));
+        }
+        return text.toString();
+    }
+
+    private static void appendCharacter(StringBuilder text, int point) {
+        if (point != '\\' && isPrintable(point)) {
+            text.appendCodePoint(point);
         } else {
             for (byte each : Character.toString(point).getBytes(StandardCharsets.UTF_8)) {
-                single(each);
+                appendByte(text, each);
             }
         }
     }
@@ -118,19 +123,13 @@ final class AuditLine {
         };
     }
 
-    /** Bytes from 0x80 up are negative here. */
-    private void single(byte value) {
-        switch (value) {
-            case '"' -> json.append("\\\"");
-            // The escape's own sign, escaped once for the reader and once for JSON.
-            case '\\' -> json.append("\\\\\\\\");
-            default -> {
-                if (value < 0x20 || value == 0x7f) {
-                    json.append("\\\\x").append(HEX.toHexDigits(value));
-                } else {
-                    json.append((char) value);
-                }
-            }
+    private static void appendByte(StringBuilder text, byte value) {
+        if (value == '\\') {
+            text.append("\\\\");
+        } else if (value < 0x20 || value == 0x7f) { // Includes the bytes from 0x80, which are negative.
+            text.append("\\x").append(HEX.toHexDigits(value));
+        } else {
+            text.append((char) value);
         }
     }
 

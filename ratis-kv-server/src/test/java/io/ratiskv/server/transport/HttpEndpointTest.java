@@ -82,14 +82,14 @@ class HttpEndpointTest {
     @Test
     void json_has_the_same() throws Exception {
         health.started();
-        health.lookAt(source(List.of(), List.of(Check.of("disk", false, "says \"full\"\n\\o/"))));
+        health.lookAt(source(List.of(), List.of(Check.of("disk", false, "says \"full\"\n\\o/\u0001"))));
         HttpResponse<String> ready = get("/readyz?format=json");
         assertThat(ready.statusCode()).isEqualTo(503);
         assertThat(ready.headers().firstValue("Content-Type")).contains("application/json");
         assertThat(ready.body())
                 .isEqualTo("{\"ok\":false,\"checks\":["
                         + "{\"name\":\"started\",\"ok\":true,\"detail\":\"clients are served\"},"
-                        + "{\"name\":\"disk\",\"ok\":false,\"detail\":\"says \\\"full\\\"\\u000a\\\\o/\"}]}\n");
+                        + "{\"name\":\"disk\",\"ok\":false,\"detail\":\"says \\\"full\\\"\\n\\\\o/\\u0001\"}]}\n");
     }
 
     @Test
