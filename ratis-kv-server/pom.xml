@@ -25,6 +25,7 @@
         <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId></dependency>
+        <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>

@@ -10,6 +10,9 @@ import java.util.function.UnaryOperator;
 
 /** The web console, found on a member's class path by {@link java.util.ServiceLoader}. */
 public interface MemberConsole {
+    /** The longest HTTP request line: two keys of 16 KiB in base64, a prefix and the start of the next page. */
+    int LINE_BYTES_MAX = 48 << 10;
+
     /**
      * Describes the member that serves the console.
      *
@@ -56,8 +59,8 @@ public interface MemberConsole {
     /** Serves browsers. Thread-safe. */
     interface Running extends AutoCloseable {
         /**
-         * Takes over a connection. All its further events, including its close, go to the console. Called on the
-         * connection's thread.
+         * Takes over a connection, including closing it. If the pipeline already has an {@code HttpServerCodec}, the console
+         * uses it and receives decoded messages; otherwise it adds one. Called on the connection's event loop.
          */
         void serve(ChannelPipeline connection, Browser browser);
 

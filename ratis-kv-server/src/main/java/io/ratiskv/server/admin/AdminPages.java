@@ -40,21 +40,21 @@ public final class AdminPages implements AutoCloseable {
     }
 
     /** Responds to a caller that may see everything. */
-    public CompletableFuture<HttpAnswer> answer(HttpRequest request) {
+    public CompletableFuture<PageResponse> respond(PageRequest request) {
         return switch (request.path()) {
             case "/livez" -> probe(request, Question.LIVENESS);
             case "/readyz" -> probe(request, Question.READINESS);
             case "/startupz" -> probe(request, Question.STARTUP);
-            case "/metrics" -> page(request, scraping, () -> new HttpAnswer(200, EXPOSITION, metrics.get()));
+            case "/metrics" -> page(request, scraping, () -> new PageResponse(200, EXPOSITION, metrics.get()));
             default ->
                 CompletableFuture.completedFuture(
-                        HttpAnswer.plain(404, "not found; the paths are /livez, /readyz, /startupz and /metrics\n"));
+                        PageResponse.plain(404, "not found; the paths are /livez, /readyz, /startupz and /metrics\n"));
         };
     }
 
     /** Sets whether metrics and the details of probes are hidden from unauthenticated callers. */
-    public void hide(boolean fromStrangers) {
-        hidden = fromStrangers;
+    public void hide(boolean fromAnonymous) {
+        hidden = fromAnonymous;
     }
 
     public boolean isHidden() {
@@ -62,47 +62,47 @@ public final class AdminPages implements AutoCloseable {
     }
 
     /** Responds to an unauthenticated caller, which sees only whether a probe succeeds. */
-    public CompletableFuture<HttpAnswer> answerStranger(HttpRequest request) {
+    public CompletableFuture<PageResponse> respondToAnonymous(PageRequest request) {
         if (request.path().equals("/metrics")) {
-            return CompletableFuture.completedFuture(HttpAnswer.plain(
+            return CompletableFuture.completedFuture(PageResponse.plain(
                     403, "metrics are served over HTTPS and require a client certificate: see http.tls-listen\n"));
         }
-        return answer(request).thenApply(answer -> switch (answer.status()) {
-            case 200 -> HttpAnswer.plain(200, "ok\n");
-            case 503 -> HttpAnswer.plain(503, "not ok\n");
-            default -> answer;
+        return respond(request).thenApply(response -> switch (response.status()) {
+            case 200 -> PageResponse.plain(200, "ok\n");
+            case 503 -> PageResponse.plain(503, "not ok\n");
+            default -> response;
         });
     }
 
-    private CompletableFuture<HttpAnswer> probe(HttpRequest request, Question question) {
+    private CompletableFuture<PageResponse> probe(PageRequest request, Question question) {
         return page(request, probing, () -> {
             List<Check> checks = health.ask(question);
             int status = checks.stream().allMatch(Check::passed) ? 200 : 503;
             return request.query().equals("format=json")
-                    ? new HttpAnswer(status, JSON, HealthPage.json(checks))
-                    : HttpAnswer.plain(status, HealthPage.text(checks));
+                    ? new PageResponse(status, JSON, HealthPage.json(checks))
+                    : PageResponse.plain(status, HealthPage.text(checks));
         });
     }
 
-    private static CompletableFuture<HttpAnswer> page(
-            HttpRequest request, ExecutorService thread, Supplier<HttpAnswer> page) {
-        if (!request.method().equals("GET") && !request.headOnly()) {
-            return CompletableFuture.completedFuture(HttpAnswer.plain(405, "only GET and HEAD are allowed\n"));
+    private static CompletableFuture<PageResponse> page(
+            PageRequest request, ExecutorService thread, Supplier<PageResponse> page) {
+        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
+            return CompletableFuture.completedFuture(PageResponse.plain(405, "only GET and HEAD are allowed\n"));
         }
         try {
             return CompletableFuture.supplyAsync(() -> guarded(request, page), thread);
         } catch (RejectedExecutionException busy) {
             return CompletableFuture.completedFuture(
-                    HttpAnswer.plain(503, "more than " + QUEUE_MAX + " requests are waiting for this page\n"));
+                    PageResponse.plain(503, "more than " + QUEUE_MAX + " requests are waiting for this page\n"));
         }
     }
 
-    private static HttpAnswer guarded(HttpRequest request, Supplier<HttpAnswer> page) {
+    private static PageResponse guarded(PageRequest request, Supplier<PageResponse> page) {
         try {
             return page.get();
         } catch (RuntimeException e) {
             LOG.error("Could not serve {}", request.path(), e);
-            return HttpAnswer.plain(500, "failed on this member: " + e + "\n");
+            return PageResponse.plain(500, "failed on this member: " + e + "\n");
         }
     }
 

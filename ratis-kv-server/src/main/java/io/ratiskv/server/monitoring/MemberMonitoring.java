@@ -4,7 +4,7 @@ import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.protocol.console.MemberConsole;
 import io.ratiskv.server.admin.AdminPages;
 import io.ratiskv.server.admin.Health;
-import io.ratiskv.server.admin.HttpRequest;
+import io.ratiskv.server.admin.PageRequest;
 import io.ratiskv.server.config.HttpConfig;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.metrics.ServerMetrics;
@@ -63,7 +63,7 @@ public record MemberMonitoring(
 
     /** Returns the metrics and the failed readiness checks, for authorized clients on the client port. */
     public CompletableFuture<StatusResponse> figures() {
-        return pages.answer(new HttpRequest("GET", "/metrics", "")).thenApply(scraped -> {
+        return pages.respond(new PageRequest("GET", "/metrics", "")).thenApply(scraped -> {
             StatusResponse.Builder figures = StatusResponse.newBuilder();
             if (scraped.status() == 200) {
                 figures.setMetrics(scraped.body());
@@ -79,7 +79,7 @@ public record MemberMonitoring(
      * Opens the configured HTTP and HTTPS endpoints.
      *
      * @param tls null if there are no certificates, in which case nothing is hidden
-     * @param plainToAnybody whether metrics are also served without TLS
+     * @param isPlainPublic whether metrics are also served without TLS
      * @param console empty if the console is disabled
      * @throws IOException if an explicitly configured address cannot be bound; for a default address, the failure is
      *     only logged
@@ -87,17 +87,17 @@ public record MemberMonitoring(
     public void openEndpoints(
             HttpConfig http,
             @Nullable ChannelTls tls,
-            boolean plainToAnybody,
+            boolean isPlainPublic,
             Optional<MemberConsole.Running> console,
             Stops stops)
             throws IOException {
         stops.push(pages::close);
         bind(http.plain(), listen -> {
-            HttpEndpoint endpoint = HttpEndpoint.open(listen, HttpAudience.plain(pages, plainToAnybody, console));
+            HttpEndpoint endpoint = HttpEndpoint.open(listen, HttpAudience.plain(pages, isPlainPublic, console));
             stops.push(endpoint::close);
             LOG.info(
                     "{} on http://{}.",
-                    plainToAnybody ? "Metrics and probes" : "Probes",
+                    isPlainPublic ? "Metrics and probes" : "Probes",
                     http.plain().listen().get());
         });
         if (tls != null) {

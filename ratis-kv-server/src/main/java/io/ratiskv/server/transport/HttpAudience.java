@@ -6,8 +6,8 @@ import io.netty.handler.ssl.SslHandler;
 import io.ratiskv.protocol.console.MemberConsole;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.admin.AdminPages;
-import io.ratiskv.server.admin.HttpAnswer;
-import io.ratiskv.server.admin.HttpRequest;
+import io.ratiskv.server.admin.PageRequest;
+import io.ratiskv.server.admin.PageResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -26,24 +26,24 @@ public final class HttpAudience {
 
     private final AdminPages pages;
     private final @Nullable ChannelTls tls;
-    private final boolean toAnybody;
+    private final boolean isPublic;
     private final Optional<MemberConsole.Running> console;
 
     private HttpAudience(
-            AdminPages pages, @Nullable ChannelTls tls, boolean toAnybody, Optional<MemberConsole.Running> console) {
+            AdminPages pages, @Nullable ChannelTls tls, boolean isPublic, Optional<MemberConsole.Running> console) {
         this.pages = pages;
         this.tls = tls;
-        this.toAnybody = toAnybody;
+        this.isPublic = isPublic;
         this.console = console;
     }
 
     /**
      * Returns the policy of the HTTP port.
      *
-     * @param toAnybody whether anonymous callers may see everything, until the pages are hidden
+     * @param isPublic whether anonymous callers may see everything, until the pages are hidden
      */
-    public static HttpAudience plain(AdminPages pages, boolean toAnybody, Optional<MemberConsole.Running> console) {
-        return new HttpAudience(pages, null, toAnybody, console);
+    public static HttpAudience plain(AdminPages pages, boolean isPublic, Optional<MemberConsole.Running> console) {
+        return new HttpAudience(pages, null, isPublic, console);
     }
 
     /** Returns the policy of the HTTPS port. */
@@ -53,6 +53,10 @@ public final class HttpAudience {
 
     boolean isEncrypted() {
         return tls != null;
+    }
+
+    boolean hasConsole() {
+        return console.isPresent();
     }
 
     String serves() {
@@ -77,34 +81,34 @@ public final class HttpAudience {
     }
 
     /** Returns the console if the request is for it and this port may serve it. */
-    Optional<MemberConsole.Running> console(HttpRequest request) {
+    Optional<MemberConsole.Running> console(PageRequest request) {
         return isForConsole(request) && (isEncrypted() || isOpen()) ? console : Optional.empty();
     }
 
-    private static boolean isForConsole(HttpRequest request) {
+    private static boolean isForConsole(PageRequest request) {
         return request.path().equals(CONSOLE) || request.path().startsWith(CONSOLE + "/");
     }
 
     private boolean isOpen() {
-        return toAnybody && !pages.isHidden();
+        return isPublic && !pages.isHidden();
     }
 
-    CompletableFuture<HttpAnswer> answer(HttpRequest request, Caller caller) {
+    CompletableFuture<PageResponse> respond(PageRequest request, Caller caller) {
         if (isForConsole(request)) {
             return console.isEmpty()
-                    ? CompletableFuture.completedFuture(HttpAnswer.plain(404, "the console is off: http.console\n"))
+                    ? CompletableFuture.completedFuture(PageResponse.plain(404, "the console is off: http.console\n"))
                     : refused("the cluster is secured: the console is served over HTTPS, http.tls-listen");
         }
         if (tls == null) {
-            return isOpen() ? pages.answer(request) : pages.answerStranger(request);
+            return isOpen() ? pages.respond(request) : pages.respondToAnonymous(request);
         }
         if (caller.equals(Caller.NOBODY)) {
             return refused("a client certificate is required, for example: curl --cert tls.crt --key tls.key");
         }
-        return tls.mayObserve(caller) ? pages.answer(request) : refused("no role of " + caller + " grants observe");
+        return tls.mayObserve(caller) ? pages.respond(request) : refused("no role of " + caller + " grants observe");
     }
 
-    private static CompletableFuture<HttpAnswer> refused(String why) {
-        return CompletableFuture.completedFuture(HttpAnswer.plain(403, why + "\n"));
+    private static CompletableFuture<PageResponse> refused(String why) {
+        return CompletableFuture.completedFuture(PageResponse.plain(403, why + "\n"));
     }
 }

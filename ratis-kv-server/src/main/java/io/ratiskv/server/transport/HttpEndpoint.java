@@ -95,6 +95,6 @@ public final class HttpEndpoint implements AutoCloseable {
         connections.add(channel);
         channel.closeFuture().addListener(closed -> connections.remove(channel));
         audience.encrypt(channel.pipeline());
-        channel.pipeline().addLast(new HttpExchange(audience, connections::remove));
+        HttpExchange.install(channel.pipeline(), audience, connections::remove);
     }
 }

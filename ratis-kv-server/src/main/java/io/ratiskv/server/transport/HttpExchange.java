@@ -8,18 +8,32 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.PrematureChannelClosureException;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
-import io.netty.util.concurrent.Future;
 import io.ratiskv.protocol.console.MemberConsole;
 import io.ratiskv.server.access.Caller;
-import io.ratiskv.server.admin.HttpAnswer;
-import io.ratiskv.server.admin.HttpRequest;
+import io.ratiskv.server.admin.PageRequest;
+import io.ratiskv.server.admin.PageResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,42 +41,57 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One caller: its request is read, then its answer is written, then it is closed. One that sends half a request, or does not take its
- * answer, costs a connection and nobody else's time.
+ * Serves one HTTP connection: it reads a request, and either responds and closes or hands the connection to the console.
+ * A client that sends a partial request or does not read its response occupies a connection, but never a thread.
  *
- * <p>Bounds: {@link #HEAD_BYTES_MAX}; {@link #PATIENCE} for a request to arrive, and as long for its answer to be taken.
+ * <p>The request line and the headers are each limited to {@link #HEAD_BYTES_MAX}; a port with the console allows its longer
+ * request lines. The request must arrive within {@link #TIMEOUT}, and the response must be read within the same time.
+ *
+ * <p>Thread: the port's event loop.
  */
 final class HttpExchange extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
+
     static final int HEAD_BYTES_MAX = 16 << 10;
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final HttpAudience audience;
     private final Consumer<Channel> handedOver;
-    private final StringBuilder head = new StringBuilder();
     private Caller caller = Caller.NOBODY;
-    private boolean isWhole;
-    private @Nullable Future<?> end;
+    private boolean hasRequest;
+    private @Nullable Future<?> timeout;
 
-    /** @param handedOver notified of a connection that is the console's now */
-    HttpExchange(HttpAudience audience, Consumer<Channel> handedOver) {
+    private HttpExchange(HttpAudience audience, Consumer<Channel> handedOver) {
         this.audience = audience;
         this.handedOver = handedOver;
     }
 
+    /** @param handedOver notified if the console takes over the connection */
+    static void install(ChannelPipeline pipeline, HttpAudience audience, Consumer<Channel> handedOver) {
+        HttpDecoderConfig config = new HttpDecoderConfig()
+                .setMaxInitialLineLength(audience.hasConsole() ? MemberConsole.LINE_BYTES_MAX : HEAD_BYTES_MAX)
+                .setMaxHeaderSize(HEAD_BYTES_MAX)
+                // Probes from shell scripts may end lines with a bare LF. Where connections are reused, as the
+                // console's
+                // are, accepting that would allow request smuggling through a proxy.
+                .setStrictLineParsing(audience.hasConsole());
+        HttpExchange exchange = new HttpExchange(audience, handedOver);
+        pipeline.addLast(exchange.new InputFilter(), new HttpServerCodec(config), exchange);
+    }
+
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        endAfterPatience(ctx);
+        restartTimeout(ctx);
     }
 
-    private void endAfterPatience(ChannelHandlerContext ctx) {
-        cancelEnd();
-        end = ctx.executor().schedule(() -> ctx.close(), PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    private void restartTimeout(ChannelHandlerContext ctx) {
+        cancelTimeout();
+        timeout = ctx.executor().schedule(() -> ctx.close(), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void cancelEnd() {
-        if (end != null) {
-            end.cancel(false);
+    private void cancelTimeout() {
+        if (timeout != null) {
+            timeout.cancel(false);
         }
     }
 
@@ -71,7 +100,7 @@ final class HttpExchange extends ChannelInboundHandlerAdapter {
         if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
             caller = audience.callerOf(ctx.channel());
         } else if (event instanceof ChannelInputShutdownEvent
-                && (!isWhole || socket(ctx.channel()).isOutputShutdown())) {
+                && (!hasRequest || ((SocketChannel) ctx.channel()).isOutputShutdown())) {
             ctx.close();
         }
     }
@@ -79,69 +108,76 @@ final class HttpExchange extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         try {
-            // What follows a request is read and forgotten, or closing would take the answer back.
-            if (!isWhole) {
-                head.append(((ByteBuf) message).toString(StandardCharsets.ISO_8859_1));
-                look(ctx);
+            if (!hasRequest && message instanceof HttpRequest request) {
+                hasRequest = true;
+                handle(ctx, request);
             }
         } finally {
             ReferenceCountUtil.release(message);
         }
     }
 
-    private void look(ChannelHandlerContext ctx) {
-        if (!Character.isLetter(head.charAt(0))) {
-            refuse(ctx, 400, "this port serves HTTP" + (audience.isEncrypted() ? "" : " without TLS"));
-        } else if (head.indexOf("\r\n\r\n") >= 0 || head.indexOf("\n\n") >= 0) {
-            isWhole = true;
-            answer(ctx, HttpRequest.parse(head.toString().lines().findFirst().orElse("")));
-        } else if (head.length() >= HEAD_BYTES_MAX) {
-            refuse(ctx, 431, "more than " + HEAD_BYTES_MAX + " bytes of header");
+    private void handle(ChannelHandlerContext ctx, HttpRequest request) {
+        Throwable failure = request.decoderResult().cause();
+        if (failure instanceof PrematureChannelClosureException) {
+            ctx.close();
+        } else if (failure instanceof TooLongFrameException) {
+            send(ctx, PageResponse.plain(431, "the request line or the headers are too long\n"));
+        } else if (failure != null || !request.protocolVersion().text().startsWith("HTTP/1.")) {
+            send(ctx, PageResponse.plain(400, "not a valid HTTP/1.1 request\n"));
+        } else {
+            QueryStringDecoder uri = new QueryStringDecoder(request.uri());
+            PageRequest page = new PageRequest(request.method().name(), uri.rawPath(), uri.rawQuery());
+            Optional<MemberConsole.Running> console = audience.console(page);
+            if (console.isPresent()) {
+                handOver(ctx, console.get(), request);
+            } else {
+                audience.respond(page, caller).thenAccept(response -> send(ctx, response));
+            }
         }
     }
 
-    private void refuse(ChannelHandlerContext ctx, int status, String why) {
-        isWhole = true;
-        send(ctx, HttpAnswer.plain(status, why + "\n"), false);
-    }
-
-    private void answer(ChannelHandlerContext ctx, Optional<HttpRequest> request) {
-        if (request.isEmpty()) {
-            refuse(ctx, 400, "not a request of HTTP/1.1");
-            return;
-        }
-        Optional<MemberConsole.Running> console = audience.console(request.get());
-        if (console.isPresent()) {
-            handOver(ctx, console.get());
-            return;
-        }
-        audience.answer(request.get(), caller)
-                .thenAccept(answer -> send(ctx, answer, request.get().headOnly()));
-    }
-
-    private void handOver(ChannelHandlerContext ctx, MemberConsole.Running console) {
-        cancelEnd();
+    private void handOver(ChannelHandlerContext ctx, MemberConsole.Running console, HttpRequest request) {
+        cancelTimeout();
         handedOver.accept(ctx.channel());
         ctx.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
+        ctx.pipeline().remove(InputFilter.class);
         console.serve(
                 ctx.pipeline(),
                 new MemberConsole.Browser(
                         audience.isEncrypted(), caller.kind() == Caller.Kind.CERTIFICATE ? caller.name() : ""));
-        ctx.fireChannelRead(Unpooled.copiedBuffer(head, StandardCharsets.ISO_8859_1));
+        ctx.fireChannelRead(ReferenceCountUtil.retain(request));
         ctx.pipeline().remove(this);
     }
 
-    private void send(ChannelHandlerContext ctx, HttpAnswer answer, boolean headOnly) {
+    private void send(ChannelHandlerContext ctx, PageResponse page) {
         ChannelFutureListener then = audience.isEncrypted() ? ChannelFutureListener.CLOSE : HttpExchange::endOutput;
         ctx.executor().execute(() -> {
-            endAfterPatience(ctx);
-            ctx.writeAndFlush(Unpooled.wrappedBuffer(answer.bytes(headOnly))).addListener(then);
+            restartTimeout(ctx);
+            ctx.writeAndFlush(response(page)).addListener(then);
         });
     }
 
-    /** Closing with something unread would take the answer back: the caller is to end first. */
+    /** Returns the complete response. For a HEAD request, the codec omits its body. */
+    private static HttpResponse response(PageResponse page) {
+        byte[] body = page.body().getBytes(StandardCharsets.UTF_8);
+        HttpResponse response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(page.status()), Unpooled.wrappedBuffer(body));
+        response.headers()
+                .set("Date", DateTimeFormatter.RFC_1123_DATE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC)))
+                .set("Content-Type", page.type())
+                .setInt("Content-Length", body.length)
+                .set("Cache-Control", "no-store")
+                .set("Connection", "close");
+        if (page.status() == 405) {
+            response.headers().set("Allow", "GET, HEAD");
+        }
+        return response;
+    }
+
+    /** Lets the client close first, because closing with unread input would make TCP discard the response. */
     private static void endOutput(ChannelFuture sent) {
-        SocketChannel channel = socket(sent.channel());
+        SocketChannel channel = (SocketChannel) sent.channel();
         if (channel.isInputShutdown()) {
             channel.close();
         } else {
@@ -149,18 +185,41 @@ final class HttpExchange extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static SocketChannel socket(Channel channel) {
-        return (SocketChannel) channel;
-    }
-
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        cancelEnd();
+        cancelTimeout();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        LOG.debug("A connection for metrics with {} broke: {}", ctx.channel().remoteAddress(), cause.toString());
+        LOG.debug("The HTTP connection with {} failed: {}", ctx.channel().remoteAddress(), cause.toString());
         ctx.close();
+    }
+
+    /**
+     * Keeps two kinds of input from the codec. Another protocol, such as TLS on the plaintext port, is rejected at its first
+     * byte, because the codec would wait for a line. Input after the request is discarded, because the codec would track
+     * every pipelined request.
+     */
+    private final class InputFilter extends ChannelInboundHandlerAdapter {
+        private boolean isFirst = true;
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            if (isFirst && bytes.isReadable()) {
+                isFirst = false;
+                if (!Character.isLetter(bytes.getUnsignedByte(bytes.readerIndex()))) {
+                    hasRequest = true;
+                    String text = "this port serves HTTP" + (audience.isEncrypted() ? "\n" : " without TLS\n");
+                    send(ctx.pipeline().context(HttpExchange.this), PageResponse.plain(400, text));
+                }
+            }
+            if (hasRequest) {
+                bytes.release();
+            } else {
+                ctx.fireChannelRead(bytes);
+            }
+        }
     }
 }

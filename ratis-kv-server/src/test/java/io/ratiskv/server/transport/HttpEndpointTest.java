@@ -3,6 +3,7 @@ package io.ratiskv.server.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ratiskv.protocol.console.MemberConsole;
 import io.ratiskv.server.admin.AdminPages;
 import io.ratiskv.server.admin.Check;
 import io.ratiskv.server.admin.Health;
@@ -238,6 +239,9 @@ class HttpEndpointTest {
             Socket half = callers.call("GET /metrics");
             half.shutdownOutput();
             assertThat(text(half)).isEmpty();
+            Socket withoutEnd = callers.call("GET /metrics HTTP/1.1\r\nHost: here\r\n");
+            withoutEnd.shutdownOutput();
+            assertThat(text(withoutEnd)).isEmpty();
             goOn.countDown();
             assertThat(text(caller)).startsWith("HTTP/1.1 200 OK").endsWith("late\n");
         }
@@ -249,6 +253,7 @@ class HttpEndpointTest {
             assertThat(text(wrong.call("\u0016\u0003\u0001 a greeting of TLS")))
                     .startsWith("HTTP/1.1 400")
                     .contains("without TLS");
+            assertThat(text(wrong.call("GET /livez HTTP/2.0\r\n\r\n"))).startsWith("HTTP/1.1 400");
             assertThat(text(wrong.call("HELO there\r\n\r\n"))).startsWith("HTTP/1.1 400");
             assertThat(text(wrong.call("GET /livez HTTP/1.1\r\nCookie: " + "x".repeat(HttpExchange.HEAD_BYTES_MAX))))
                     .startsWith("HTTP/1.1 431");
@@ -278,16 +283,52 @@ class HttpEndpointTest {
     }
 
     @Test
-    void whoever_asks_for_the_console_is_handed_over_with_all_that_was_sent() throws Exception {
+    void the_console_receives_the_body_of_the_first_request_and_all_later_requests() throws Exception {
         try (Callers browsers = new Callers()) {
-            String request = "POST /console/api/x HTTP/1.1\r\nContent-Length: 4\r\n\r\ngr\u00fc\u00df";
-            Socket browser = browsers.call(request);
-            assertThat(browser.getInputStream().readNBytes(request.length()))
-                    .isEqualTo(request.getBytes(StandardCharsets.ISO_8859_1));
-            browser.getOutputStream().write("more".getBytes(StandardCharsets.US_ASCII));
-            assertThat(browser.getInputStream().readNBytes(4)).isEqualTo("more".getBytes(StandardCharsets.US_ASCII));
+            String post = "POST /console/api/x HTTP/1.1\r\nContent-Length: 4\r\n\r\n";
+            Socket browser = browsers.call(post + "gr\u00fc\u00df");
+            assertEchoed(browser, "gr\u00fc\u00df");
+            browser.getOutputStream().write((post + "more").getBytes(StandardCharsets.US_ASCII));
+            assertEchoed(browser, "more");
         }
         assertThat(get("/consoles").statusCode()).isEqualTo(404);
+    }
+
+    private static void assertEchoed(Socket browser, String body) throws IOException {
+        byte[] expected = (EchoConsole.HEAD + body).getBytes(StandardCharsets.ISO_8859_1);
+        assertThat(browser.getInputStream().readNBytes(expected.length)).isEqualTo(expected);
+    }
+
+    @Test
+    void a_port_with_the_console_accepts_its_long_request_lines_but_no_bare_line_feeds() throws Exception {
+        try (Callers callers = new Callers()) {
+            assertEchoed(callers.call("GET /console/?key=" + "x".repeat(40_000) + " HTTP/1.1\r\n\r\n"), "");
+            assertThat(text(callers.call("GET /" + "x".repeat(MemberConsole.LINE_BYTES_MAX + 1))))
+                    .startsWith("HTTP/1.1 431");
+            assertThat(text(callers.call("GET /console/ HTTP/1.1\n\n"))).startsWith("HTTP/1.1 400");
+        }
+    }
+
+    @Test
+    void a_port_without_the_console_accepts_bare_line_feeds_but_no_long_request_lines() throws Exception {
+        endpoint.close();
+        endpoint = HttpEndpoint.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                HttpAudience.plain(pages, true, Optional.empty()));
+        try (Callers callers = new Callers()) {
+            assertThat(text(callers.call("GET /livez HTTP/1.0\n\n"))).startsWith("HTTP/1.1 200");
+            assertThat(text(callers.call("GET /" + "x".repeat(HttpExchange.HEAD_BYTES_MAX + 1))))
+                    .startsWith("HTTP/1.1 431");
+        }
+    }
+
+    @Test
+    void only_the_first_of_pipelined_requests_is_served() throws Exception {
+        try (Callers callers = new Callers()) {
+            assertThat(text(callers.call("HEAD /livez HTTP/1.1\r\n\r\nGET /metrics HTTP/1.1\r\n\r\n")))
+                    .containsOnlyOnce("HTTP/1.1 ")
+                    .endsWith("\r\n\r\n");
+        }
     }
 
     @Test
@@ -298,7 +339,7 @@ class HttpEndpointTest {
                 browsers.call("GET /console/ HTTP/1.1\r\n\r\n").getInputStream().read();
             }
             assertThat(getSoon("/livez").statusCode()).isEqualTo(200);
-            assertThat(first.getInputStream().read()).isEqualTo('G');
+            assertThat(first.getInputStream().read()).isEqualTo('H');
         }
     }
 

@@ -23,8 +23,7 @@ public final class WebConnections implements AutoCloseable {
     /** Some for each of a hundred browsers. */
     static final int CONNECTIONS_MAX = 1_024;
 
-    /** Two keys of the greatest length, 16 KiB, in base64: a prefix and the start of the next page. */
-    static final int LINE_BYTES_MAX = 48 << 10;
+    static final int LINE_BYTES_MAX = MemberConsole.LINE_BYTES_MAX;
 
     static final int HEAD_BYTES_MAX = 16 << 10;
     /** A value of the greatest size, in base64. */
@@ -58,8 +57,10 @@ public final class WebConnections implements AutoCloseable {
         Channel channel = pipeline.channel();
         active(channel);
         channel.closeFuture().addListener(closed -> forget(channel));
-        pipeline.addLast(new HttpServerCodec(LINE_BYTES_MAX, HEAD_BYTES_MAX, CHUNK_BYTES_MAX))
-                .addLast(new HttpServerKeepAliveHandler())
+        if (pipeline.get(HttpServerCodec.class) == null) {
+            pipeline.addLast(new HttpServerCodec(LINE_BYTES_MAX, HEAD_BYTES_MAX, CHUNK_BYTES_MAX));
+        }
+        pipeline.addLast(new HttpServerKeepAliveHandler())
                 .addLast(bodies.new Meter(channel))
                 .addLast(new HttpObjectAggregator(BODY_BYTES_MAX, true))
                 .addLast(new FlowControlHandler())
