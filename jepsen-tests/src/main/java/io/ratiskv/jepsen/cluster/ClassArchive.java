@@ -5,39 +5,37 @@ import io.ratiskv.protocol.Consistency;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The members' loaded classes, kept from one start to the next by Java's class-data sharing: a start costs less than
- * half the CPU, which matters where members are killed every few seconds. Java checks by itself that an archive fits
- * its jars and goes on without it if not.
+ * Selects the class data sharing archive with which a member starts on less than half the CPU time, which matters where
+ * members are killed every few seconds. A member creates the archive during a graceful shutdown and names it
+ * {@code NAME-BYTES.jsa}. A file of any other size is truncated and would crash the JVM, so it is never selected.
  */
 final class ClassArchive {
-    private static final Duration MAKE_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(3);
-    private static final String PREFIX = "members-";
-    private static final String SUFFIX = ".jsa";
 
-    /** In place of a directory. To make an archive costs as much as five starts save. */
+    /** Disables archives in place of a directory. Creating one costs as much as five starts save. */
     private static final String NONE = "none";
+
+    /** A warm-up that did not produce an archive is not repeated in this JVM. */
+    private static boolean warmedUp;
 
     private ClassArchive() {}
 
-    /** Only what members need of this class path, if that is all jars: directories cannot be archived. */
+    /** Reduces a class path to the jars that members need, if the server is a jar. Directories cannot be archived. */
     static String membersClassPath(String classPath) {
         List<String> entries = Arrays.asList(classPath.split(File.pathSeparator));
         List<String> jars =
@@ -52,61 +50,40 @@ final class ClassArchive {
                 : classPath;
     }
 
-    /**
-     * Flags that make use of the archive of this class path; made by a member with certificates that leads, follows and
-     * stops if there is none.
-     */
+    /** Returns the JVM flags that use the archive of this class path, or none if there is no archive. */
     static synchronized List<String> flags(ServerCommand typical) {
+        String classPath = typical.classPath();
         String place = ClusterSpec.classArchives();
         if (place.equals(NONE)
-                || Arrays.stream(typical.classPath().split(File.pathSeparator))
-                        .anyMatch(entry -> !entry.endsWith(".jar"))) {
+                || Arrays.stream(classPath.split(File.pathSeparator)).anyMatch(entry -> !entry.endsWith(".jar"))) {
             return List.of();
         }
-        Path archive = Path.of(place).toAbsolutePath().resolve(PREFIX + key(typical.classPath()) + SUFFIX);
-        if (!Files.exists(archive)) {
-            try {
-                makeOnce(archive, typical);
-            } catch (IOException | RuntimeException e) {
-                // Members only start more slowly without it.
-                System.err.println("no archive of the members' classes: " + e);
-                return List.of();
-            }
+        Path name = Path.of(place).toAbsolutePath().resolve("member-" + key(classPath));
+        if (!warmedUp && complete(name).isEmpty()) {
+            warmedUp = true;
+            warmUp(name, typical);
         }
-        return List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
+        return complete(name)
+                .map(file -> List.of("-XX:SharedArchiveFile=" + file, "-Xlog:cds=off", "-Xlog:cds+dynamic=off"))
+                .orElse(List.of());
     }
 
-    /** Other JVMs may want it at the same time: one makes it, they wait. */
-    private static void makeOnce(Path archive, ServerCommand typical) throws IOException {
-        Path directory = Files.createDirectories(archive.getParent());
-        try (FileChannel channel = FileChannel.open(
-                        directory.resolve("members-archive.lock"),
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE);
-                FileLock held = channel.lock()) {
-            if (held.isValid() && !Files.exists(archive)) {
-                removeOlder(directory);
-                make(archive, typical);
-            }
-        }
+    /** Returns the archive with this name whose size is the one in its file name. */
+    static Optional<File> complete(Path name) {
+        File[] files = name.toFile().getParentFile().listFiles();
+        return Stream.of(Objects.requireNonNullElse(files, new File[0]))
+                .filter(file -> file.getName().equals(name.getFileName() + "-" + file.length() + ".jsa"))
+                .findFirst();
     }
 
-    private static void removeOlder(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            for (Path file : files.toList()) {
-                if (name(file.toString()).startsWith(PREFIX)
-                        && name(file.toString()).endsWith(SUFFIX)) {
-                    Files.delete(file);
-                }
-            }
-        }
-    }
-
-    private static void make(Path archive, ServerCommand typical) throws IOException {
-        Path home = archive.resolveSibling("members-archive-" + UUID.randomUUID());
-        Path draft = home.resolve("draft.jsa");
+    /** Tests kill their members, so a separate member with certificates leads, follows and then stops gracefully. */
+    private static void warmUp(Path name, ServerCommand typical) {
+        Path home = name.resolveSibling("warm-up-" + UUID.randomUUID());
         List<String> flags = new ArrayList<>(typical.jvmFlags());
-        flags.add("-XX:ArchiveClassesAtExit=" + draft);
+        flags.addAll(List.of(
+                "-XX:+RecordDynamicDumpInfo",
+                "-Dratiskv.class-archive=" + name,
+                "-Dratiskv.class-archive.ignore-load=true"));
         List<Integer> ports = Ports.free(4);
         Certificates certificates = Certificates.ofOthers(home.resolve("certificates"));
         try (ServerProcess process = new ServerProcess("class-archive", home);
@@ -118,25 +95,22 @@ final class ClassArchive {
                             typical.jvmFlags(),
                             arguments(1, ports, home, certificates),
                             typical.classPath())
-                    // It leads only when the other one hands over, at its stop.
+                    // It becomes the leader only when the other member stops and transfers leadership.
                     .with("--raft.election-timeout-min=20s", "--raft.election-timeout-max=40s"));
             Poll.until(
                     "a member whose classes are archived",
-                    MAKE_TIMEOUT,
+                    TIMEOUT,
                     () -> serves(List.of(process, follower), ports.get(0)));
             process.terminate();
-            process.awaitExit(MAKE_TIMEOUT);
-            // One that a power cut has cut off would end each later member with a signal.
-            try (FileChannel written = FileChannel.open(draft, StandardOpenOption.READ)) {
-                written.force(true);
-            }
-            Files.move(draft, archive, StandardCopyOption.ATOMIC_MOVE);
+            process.awaitExit(TIMEOUT);
+        } catch (RuntimeException e) {
+            System.err.println("members start more slowly, because there is no class archive: " + e);
         } finally {
             Directories.delete(home);
         }
     }
 
-    /** @param ports for clients of the two members, then for Raft */
+    /** @param ports the client ports of the two members, followed by their Raft ports */
     private static List<String> arguments(int member, List<Integer> ports, Path home, Certificates certificates) {
         return List.of(
                 "--member.id=n" + member,

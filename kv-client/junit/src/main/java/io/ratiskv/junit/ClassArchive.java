@@ -1,85 +1,79 @@
 package io.ratiskv.junit;
 
+import java.io.File;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
- * The loaded classes of members, kept from one test run to the next by Java's class-data sharing: members start in half the
- * time. While there is none, a member makes it at its end. Java itself checks that an archive fits its jars and its version,
- * and goes on without it if not.
+ * Selects the class data sharing archive with which members start in half the time. If there is none, a member creates it
+ * during a graceful shutdown and names it {@code NAME-BYTES.jsa}. A file of any other size is truncated and would crash
+ * the JVM, so it is never selected.
+ *
+ * @param name the path of the archive, without size and extension
+ * @param possible whether this JVM can create an archive of the members' class path
  */
-final class ClassArchive {
-    private static final List<String> SILENT = List.of("-Xlog:cds=off", "-Xlog:cds+dynamic=off");
-
-    /** A machine that was too busy to make one may have more time then. */
+record ClassArchive(Path name, boolean possible) {
+    /** A failed attempt delays the tests, so it is not repeated for this long. */
     private static final Duration NEXT_ATTEMPT = Duration.ofDays(1);
-
-    private final Path file;
-    private final boolean possible;
-
-    private ClassArchive(Path file, boolean possible) {
-        this.file = file;
-        this.possible = possible;
-    }
 
     static ClassArchive of(MemberJars jars) {
         String java = System.getProperty("java.home");
         String key = java + System.getProperty("java.vm.version") + jars.classPath();
         UUID id = UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8));
-        // A Java that comes without an archive of its own classes makes none, and none is made of directories.
-        boolean possible = jars.packed() && Files.exists(Path.of(java, "lib", "server", "classes.jsa"));
-        return new ClassArchive(jars.directory().resolve("classes-" + id + ".jsa"), possible);
+        // A JVM that is asked to record classes does not start without a base archive or with an agent.
+        String inherited = System.getenv("JAVA_TOOL_OPTIONS") + System.getenv("JDK_JAVA_OPTIONS");
+        boolean possible = jars.packed()
+                && Files.exists(Path.of(java, "lib", "server", "classes.jsa"))
+                && Stream.of("-javaagent", "-agent", "-Xshare:off").noneMatch(inherited::contains);
+        return new ClassArchive(jars.directory().resolve("member-" + id), possible);
     }
 
-    /** Where a member may write a new one at its end; empty if none is needed. */
-    Optional<Path> draft() throws IOException {
-        boolean settled = Files.exists(file)
-                && (Files.size(file) > 0
-                        || Files.getLastModifiedTime(file)
-                                .toInstant()
-                                .isAfter(Instant.now().minus(NEXT_ATTEMPT)));
-        return possible && !settled
-                ? Optional.of(file.resolveSibling("draft-" + UUID.randomUUID() + ".jsa"))
-                : Optional.empty();
+    /** Returns whether a member should be asked to create the archive. */
+    boolean isDue() {
+        long sinceAttemptMillis =
+                System.currentTimeMillis() - attempt().toFile().lastModified();
+        return possible && file().isEmpty() && sinceAttemptMillis > NEXT_ATTEMPT.toMillis();
     }
 
-    static List<String> flagsToMake(Path draft) {
-        return flags("-XX:ArchiveClassesAtExit=" + draft);
+    List<String> flagsToCreate() {
+        return quiet(
+                "-XX:+RecordDynamicDumpInfo",
+                "-Dratiskv.class-archive=" + name,
+                "-Dratiskv.class-archive.ignore-load=true");
     }
 
-    List<String> flagsToUse() throws IOException {
-        return Files.exists(file) && Files.size(file) > 0 ? flags("-XX:SharedArchiveFile=" + file) : List.of();
+    List<String> flagsToUse() {
+        return file().map(file -> quiet("-XX:SharedArchiveFile=" + file)).orElse(List.of());
     }
 
-    /**
-     * The member that was to make it has ended.
-     *
-     * @param whole by itself; else an empty file keeps the next runs from waiting for it as well
-     */
-    void made(Path draft, boolean whole) throws IOException {
-        if (whole && Files.exists(draft)) {
-            // One that a power cut has cut off would end each later member with a signal.
-            try (FileChannel written = FileChannel.open(draft, StandardOpenOption.READ)) {
-                written.force(true);
-            }
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-        } else {
-            Files.deleteIfExists(draft);
-            Files.write(file, new byte[0]);
+    /** Records that the member that was to create the archive has stopped. */
+    void attempted() throws IOException {
+        if (file().isEmpty()) {
+            Files.write(attempt(), new byte[0]);
         }
     }
 
-    private static List<String> flags(String flag) {
-        return List.of(flag, SILENT.get(0), SILENT.get(1));
+    private Path attempt() {
+        return Path.of(name + ".failed");
+    }
+
+    private Optional<File> file() {
+        File[] files = name.toFile().getParentFile().listFiles();
+        return Stream.of(Objects.requireNonNullElse(files, new File[0]))
+                .filter(file -> file.getName().equals(name.getFileName() + "-" + file.length() + ".jsa"))
+                .findFirst();
+    }
+
+    private static List<String> quiet(String... flags) {
+        return Stream.concat(Stream.of(flags), Stream.of("-Xlog:cds=off", "-Xlog:cds+dynamic=off"))
+                .toList();
     }
 }

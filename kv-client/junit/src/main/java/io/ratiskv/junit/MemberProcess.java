@@ -65,16 +65,13 @@ final class MemberProcess {
         }
     }
 
-    /** Asks it to end by itself, and waits; answers whether it has. */
-    boolean stop(Duration within) {
-        if (process == null || isPaused()) {
-            return false;
-        }
-        // Not Process.destroy, which also closes the pipe that keeps it running.
-        process.toHandle().destroy();
-        boolean ended = await(process, within);
+    /** Shuts a running member down gracefully, and kills it if that takes too long. */
+    void stop(Duration timeout) {
+        Process member = running();
+        // Process.destroy would also close the pipe that keeps the member running.
+        member.toHandle().destroy();
+        await(member, timeout);
         kill();
-        return ended;
     }
 
     /**

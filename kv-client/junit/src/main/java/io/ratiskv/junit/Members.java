@@ -6,11 +6,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the processes, ports and data of one running cluster. Not thread-safe; {@link KvCluster} serializes the
@@ -54,8 +52,8 @@ final class Members {
     private final ClassArchive archive = ClassArchive.of(jars);
     private final List<MemberProcess> all = new ArrayList<>();
 
-    /** Of the first member, if it makes the archive at its end. */
-    private @Nullable Path draft;
+    /** Whether the first member creates the class archive when it is stopped. */
+    private boolean createsArchive;
 
     Members(int count, Map<String, String> settings) {
         this.settings = settings;
@@ -74,12 +72,11 @@ final class Members {
     }
 
     void launch() {
-        Optional<Path> missing = newDraft();
+        boolean due = archive.isDue();
         for (MemberProcess member : all) {
-            boolean makes = member == all.get(0) && missing.isPresent();
-            start(member, makes ? ClassArchive.flagsToMake(missing.get()) : flagsToUse());
+            start(member, due && member == all.get(0) ? archive.flagsToCreate() : archive.flagsToUse());
         }
-        draft = missing.orElse(null);
+        createsArchive = due;
     }
 
     void awaitReady() {
@@ -89,7 +86,7 @@ final class Members {
     /** Starts a member with its existing data, and waits until it is ready if a majority is running. */
     void restart(MemberProcess member) {
         kill(member);
-        start(member, flagsToUse());
+        start(member, archive.flagsToUse());
         long serving = all.stream()
                 .filter(other -> other.isRunning() && !other.isPaused())
                 .count();
@@ -101,7 +98,7 @@ final class Members {
     void kill(MemberProcess member) {
         member.kill();
         if (member == all.get(0)) {
-            draft = null;
+            createsArchive = false;
         }
     }
 
@@ -120,39 +117,25 @@ final class Members {
 
     /** Ends everything, and deletes the data. */
     void end() {
-        Path made = draft;
-        draft = null;
-        boolean whole = made != null && all.get(0).stop(ARCHIVING);
-        all.forEach(MemberProcess::kill);
-        if (made != null) {
-            keep(made, whole);
+        if (createsArchive) {
+            createsArchive = false;
+            createArchive(all.get(0));
         }
+        all.forEach(MemberProcess::kill);
         DataDirectories.delete(directory);
         ports.close();
     }
 
-    /** Without it members start more slowly, and no test fails over that. */
-    private void keep(Path made, boolean whole) {
+    /** A failure is only logged, because without the archive members merely start more slowly. */
+    private void createArchive(MemberProcess member) {
+        if (!member.isRunning() || member.isPaused()) {
+            return;
+        }
+        member.stop(ARCHIVING);
         try {
-            archive.made(made, whole);
+            archive.attempted();
         } catch (IOException e) {
-            LOG.log(System.Logger.Level.WARNING, "cannot keep the classes of members for later starts", e);
-        }
-    }
-
-    private List<String> flagsToUse() {
-        try {
-            return archive.flagsToUse();
-        } catch (IOException unreadable) {
-            return List.of();
-        }
-    }
-
-    private Optional<Path> newDraft() {
-        try {
-            return archive.draft();
-        } catch (IOException unreadable) {
-            return Optional.empty();
+            LOG.log(System.Logger.Level.WARNING, "cannot record the failed attempt to create a class archive", e);
         }
     }
 

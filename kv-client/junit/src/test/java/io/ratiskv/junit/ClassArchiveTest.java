@@ -1,7 +1,6 @@
 package io.ratiskv.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,29 +14,35 @@ class ClassArchiveTest {
     Path directory;
 
     private ClassArchive archive;
-    private Path draft;
 
     @BeforeEach
-    void a_member_makes_it() throws IOException {
-        archive = ClassArchive.of(new MemberJars(directory, "a.jar", true));
-        assumeTrue(archive.draft().isPresent(), "this Java makes none");
-        draft = Files.writeString(archive.draft().orElseThrow(), "classes");
+    void there_is_no_archive() {
+        archive = new ClassArchive(directory.resolve("member-9"), true);
+        assertThat(archive.isDue()).isTrue();
     }
 
     @Test
-    void it_is_made_once_and_used_by_later_starts() throws IOException {
-        archive.made(draft, true);
+    void an_archive_is_created_once_and_used_by_later_starts() throws IOException {
+        Path file = Files.writeString(directory.resolve("member-9-7.jsa"), "classes");
+        archive.attempted();
 
-        assertThat(archive.draft()).isEmpty();
-        assertThat(archive.flagsToUse()).anyMatch(flag -> flag.startsWith("-XX:SharedArchiveFile="));
+        assertThat(archive.isDue()).isFalse();
+        assertThat(archive.flagsToUse()).contains("-XX:SharedArchiveFile=" + file);
     }
 
     @Test
-    void one_that_takes_too_long_is_neither_used_nor_waited_for_again() throws IOException {
-        archive.made(draft, false);
+    void a_truncated_archive_is_not_used_and_is_created_again() throws IOException {
+        Files.writeString(directory.resolve("member-9-7.jsa"), "class");
 
-        assertThat(archive.draft()).isEmpty();
         assertThat(archive.flagsToUse()).isEmpty();
-        assertThat(draft).doesNotExist();
+        assertThat(archive.isDue()).isTrue();
+    }
+
+    @Test
+    void a_failed_attempt_is_not_repeated_by_the_next_cluster() throws IOException {
+        archive.attempted();
+
+        assertThat(archive.isDue()).isFalse();
+        assertThat(archive.flagsToUse()).isEmpty();
     }
 }

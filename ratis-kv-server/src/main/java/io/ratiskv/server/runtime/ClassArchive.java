@@ -16,43 +16,47 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 /**
- * The classes that a member loads, kept in a file by Java's class-data sharing: a start then costs half the CPU. While there is no
- * such file, the end of an orderly stop makes it. Java itself checks that it fits its version, options and jars, and goes on
- * without it if not: only speed is ever lost.
+ * Creates a class data sharing (CDS) archive of the classes that this member has loaded, which halves the CPU time of
+ * later starts. It runs at the end of a graceful shutdown. The JVM checks that an archive matches its version, options
+ * and jars, and ignores it otherwise, so an outdated archive only costs time.
  *
- * <p>A file that is cut off would end each start with a signal, though. So the file is named {@code NAME-BYTES.jsa}: whoever
- * starts the process chooses NAME, and hands a file to Java ({@code -XX:SharedArchiveFile}) only if it has so many bytes. Without one
- * Java needs {@code -XX:+RecordDynamicDumpInfo}.
+ * <p>A truncated archive, however, would crash every start. The file is therefore named {@code NAME-BYTES.jsa}. A
+ * launcher chooses NAME, which starts with {@code member-}, and passes it as {@code -Dratiskv.class-archive}. If a file
+ * with that name and exactly that size exists, the launcher passes it as {@code -XX:SharedArchiveFile}. Otherwise it
+ * passes {@code -XX:+RecordDynamicDumpInfo}, which makes this class create the file.
  */
 public final class ClassArchive {
     private static final String RECORDED = "-XX:+RecordDynamicDumpInfo";
 
-    /** With other options, of other installations, or left unfinished: so many files stay, the newest. */
+    /** Set by launchers that wait for the archive with their own timeout, and want it even on a busy machine. */
+    private static final String IGNORE_LOAD = "-Dratiskv.class-archive.ignore-load=true";
+
+    /** The number of newest files to retain, including those of other options or installations and unfinished ones. */
     private static final int KEPT = 4;
 
-    /** Three times what one takes. Java ends the whole process, as failed, if the disk is full. */
+    /** Three times the size of an archive. If the disk fills up, the JVM exits with an error. */
     private static final long FREE_BYTES_MIN = 200_000_000;
 
-    /** On a busier machine the seconds of work that one takes become minutes, and nothing can interrupt them. */
+    /** On a busier machine, writing an archive takes minutes instead of seconds, and cannot be interrupted. */
     private static final double LOAD_MAX = 2;
 
     private final Path directory;
     private final Path name;
     private final List<String> javaOptions;
 
-    /** Writes the classes that are loaded into a file. */
+    /** Writes the loaded classes to a file. */
     @FunctionalInterface
     interface Dump {
         void to(Path file) throws JMException;
     }
 
     /**
-     * @param freeBytes of the disk
-     * @param load how many threads want to run, for each processor; negative if it is not known
+     * @param freeBytes the free disk space
+     * @param load the load average per processor; negative if it is unknown
      */
     record Machine(long freeBytes, double load) {}
 
-    /** @param javaOptions those that this process was started with */
+    /** @param javaOptions the options with which this JVM was started */
     public ClassArchive(Path name, List<String> javaOptions) {
         this.name = name.toAbsolutePath();
         this.directory = Objects.requireNonNull(this.name.getParent());
@@ -60,9 +64,9 @@ public final class ClassArchive {
     }
 
     /**
-     * At the end of a member that has served: takes a second or two. Java prints that it was asked to.
+     * Creates the archive if the launcher asked for one. This takes a second or two, and the JVM prints a message.
      *
-     * @return why the next start takes longer than it could; empty: there is a file, or none was wanted
+     * @return why no archive was created; empty if it was created or not requested
      */
     public Optional<String> make() {
         double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
@@ -75,7 +79,7 @@ public final class ClassArchive {
         if (!javaOptions.contains(RECORDED)) {
             return Optional.empty();
         }
-        if (machine.load() > LOAD_MAX) {
+        if (machine.load() > LOAD_MAX && !javaOptions.contains(IGNORE_LOAD)) {
             return Optional.of(notKept("the machine is busy"));
         }
         if (machine.freeBytes() < FREE_BYTES_MIN) {
@@ -99,8 +103,8 @@ public final class ClassArchive {
     }
 
     private String notKept(String reason) {
-        return "The loaded classes were not kept in " + directory + ", and the next start takes up to twice as"
-                + " long as it could: " + reason;
+        return "No class archive was created in " + directory + ", so the next start takes up to twice as"
+                + " long as it would with one: " + reason;
     }
 
     private static void sync(Path path) throws IOException {

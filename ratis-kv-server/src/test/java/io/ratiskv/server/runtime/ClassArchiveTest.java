@@ -55,6 +55,16 @@ class ClassArchiveTest {
     }
 
     @Test
+    void a_launcher_that_waits_for_it_gets_one_on_a_busy_machine() {
+        List<String> options = List.of("-XX:+RecordDynamicDumpInfo", "-Dratiskv.class-archive.ignore-load=true");
+        ClassArchive archive = new ClassArchive(directory.resolve("member-9"), options);
+
+        assertThat(archive.make(new Machine(Long.MAX_VALUE, 10), ClassArchiveTest::write))
+                .isEmpty();
+        assertThat(directory.resolve("member-9-7.jsa")).hasContent("classes");
+    }
+
+    @Test
     void why_there_is_none_is_told() {
         assertNotMade(
                 IDLE,
