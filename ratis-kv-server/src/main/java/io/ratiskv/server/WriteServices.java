@@ -1,22 +1,28 @@
 package io.ratiskv.server;
 
+import io.ratiskv.server.apply.ReplicatedState;
+import io.ratiskv.server.command.LogFormats;
+import io.ratiskv.server.consensus.NotAppendedException;
+import io.ratiskv.server.live.LiveQueueFacts;
 import io.ratiskv.server.live.LiveQuotaFacts;
 import io.ratiskv.server.live.SpaceMonitor;
 import io.ratiskv.server.propose.FormatGate;
 import io.ratiskv.server.propose.ProposeThread;
 import io.ratiskv.server.propose.WriteBatcher;
 import io.ratiskv.server.quota.StorageAdmission;
+import io.ratiskv.server.raft.LiveState;
 import io.ratiskv.server.runtime.AlarmClock;
 import io.ratiskv.server.runtime.Stops;
 import io.ratiskv.server.runtime.Threads;
-import io.ratiskv.server.upkeep.MemberFormats;
+import io.ratiskv.server.space.MessageAdmission;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.ToIntFunction;
 
 /** Holds the services on the write path: the log format gate, the batcher, and the space and quota checks. */
 record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space, StorageAdmission quotas) {
     static WriteServices open(CoreServices on) {
-        FormatGate formats = MemberFormats.gate(
+        FormatGate formats = formatGate(
                 on.parts().formats(), on.member().state(), on.config().raft().logFormat());
         AlarmClock writesDue = on.alarm(System::nanoTime);
         WriteBatcher writes = new WriteBatcher(
@@ -32,7 +38,9 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
         on.stops().push(writes::close);
         SpaceMonitor space = new SpaceMonitor(
                 on.config().storage(),
-                on.config().queue().maxMessages(Runtime.getRuntime().maxMemory()),
+                new MessageAdmission(
+                        on.config().queue().maxMessages(Runtime.getRuntime().maxMemory()),
+                        new LiveQueueFacts(on.member().state())),
                 on.preGroup().directory().root(),
                 on.member(),
                 on.faults());
@@ -41,6 +49,27 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
                 new StorageAdmission(new LiveQuotaFacts(on.member().state()));
         writes.admitWith(command -> quotas.admit(command).and(() -> space.admitMessages(command, formats.inUse())));
         return new WriteServices(formats, writes, space, quotas);
+    }
+
+    /**
+     * Returns the format gate for a member with this state.
+     *
+     * @param raised the minimum format that the operator has configured; otherwise entries keep the format with which
+     *     the cluster was created
+     */
+    private static FormatGate formatGate(LogFormats formats, LiveState live, int raised) {
+        return new FormatGate(
+                formats,
+                () -> formatOf(formats, live, ReplicatedState::format),
+                () -> Math.max(raised, formatOf(formats, live, ReplicatedState::beganWith)));
+    }
+
+    private static int formatOf(LogFormats formats, LiveState live, ToIntFunction<ReplicatedState> format) {
+        try {
+            return format.applyAsInt(live.get());
+        } catch (NotAppendedException installing) {
+            return formats.oldest(); // This member is not the leader.
+        }
     }
 
     private static ProposeThread proposeThread(Stops stops) {

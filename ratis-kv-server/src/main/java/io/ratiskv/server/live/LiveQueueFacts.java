@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Reports the queues of the live state. While a snapshot is being installed it reports none; the member is not the
  * leader then.
  */
-final class LiveQueueFacts implements QueueFacts {
+public final class LiveQueueFacts implements QueueFacts {
     private final LiveState live;
 
-    LiveQueueFacts(LiveState live) {
+    public LiveQueueFacts(LiveState live) {
         this.live = live;
     }
 

@@ -47,11 +47,14 @@ public final class SpaceMonitor implements AutoCloseable {
     private final MessageAdmission messages;
     private final SpaceReclaimer reclaimer;
 
-    /** @param messagesMax the maximum number of messages in all queues for which this member has memory */
     public SpaceMonitor(
-            StorageConfig config, int messagesMax, Path directory, RatisMember member, FatalFaultHandler faults) {
+            StorageConfig config,
+            MessageAdmission messages,
+            Path directory,
+            RatisMember member,
+            FatalFaultHandler faults) {
         this.member = member;
-        this.messages = new MessageAdmission(messagesMax, new LiveQueueFacts(member.state()));
+        this.messages = messages;
         SpaceLimits limits = new SpaceLimits(config.quotaBytes(), config.minFreeBytes(), config.criticalFreeBytes());
         long compaction = StoreConfig.compactionBytes(config.writeBufferBytes());
         warnOfTooLittle(limits, limits.enoughFreeBytes(config.writeBufferBytes(), compaction));

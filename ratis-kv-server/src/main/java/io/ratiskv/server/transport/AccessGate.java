@@ -89,7 +89,7 @@ final class AccessGate {
     /** Adds open watches to the dry run. They may have been opened days ago by clients that send nothing else. */
     private void lookAtOpenWatches(Permissions now, long nowNanos) {
         for (Connection connection : connections) {
-            for (WatchRequest watch : connection.watches().requests()) {
+            for (WatchRequest watch : connection.watches()) {
                 dryRun.look(now, connection.caller(), RequestNeeds.read(watch.getKey(), watch.getRangeEnd()), nowNanos);
             }
         }
@@ -272,7 +272,7 @@ final class AccessGate {
         if (!reply.connection().mayLogDenial()) {
             reply.refused(Refusal.overloaded(
                     "this connection sends too many forbidden writes",
-                    LoggedDenials.PER_SECOND_MAX,
+                    Connection.LOGGED_DENIALS_PER_SECOND_MAX,
                     limits.retryAfter()));
             return null;
         }

@@ -1,5 +1,6 @@
 package io.ratiskv.server.transport;
 
+import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
@@ -148,9 +149,9 @@ public final class ChannelTls implements AutoCloseable {
         return permissions.shutOut(caller);
     }
 
-    /** The member that has issued this {@link AddressProof}; empty if it is not valid for the address. */
-    Optional<String> issuerOf(String proof, String address) {
-        return AddressProof.issuer(permissions.loginSecret(), proof, address);
+    /** Returns the secret that the members share; empty until a user has a password. */
+    ByteString loginSecret() {
+        return permissions.loginSecret();
     }
 
     /** Returns whether the caller may see this member's metrics. */

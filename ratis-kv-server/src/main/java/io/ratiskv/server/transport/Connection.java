@@ -16,15 +16,23 @@ import io.ratiskv.protocol.Hello;
 import io.ratiskv.protocol.Protocol;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
+import io.ratiskv.protocol.WatchRequest;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.audit.AuditEvent.Actor;
 import io.ratiskv.server.consensus.Refusal;
+import io.ratiskv.server.watch.WatchLink;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +45,8 @@ import org.slf4j.event.Level;
  *
  * <p>Thread: the channel's event loop; {@link #reply} and {@link #requests} are thread-safe.
  */
-final class Connection extends ChannelInboundHandlerAdapter implements FrameReader.Sink {
+final class Connection extends ChannelInboundHandlerAdapter
+        implements FrameReader.Sink, ConnectionCaller.Link, WatchLink {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     // How long a rejected client has to read the reason before its connection is closed.
@@ -48,12 +57,35 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             .build()
             .toByteArray();
 
-    private final FrontEnd frontEnd;
+    /** Denied writes enter the log in case they are retries of applied ones. This limits how many do so. */
+    static final int LOGGED_DENIALS_PER_SECOND_MAX = 100;
+
+    /**
+     * The state that all connections of an endpoint share.
+     *
+     * @param memoryShort called when pending responses use at least half of their budget
+     * @param dispatcher supplies the current dispatcher, which changes once the member has a group
+     * @param open the open connections, to which each connection adds itself
+     */
+    record Shared(
+            FrontEndLimits limits,
+            ConnectionMemory memory,
+            Runnable memoryShort,
+            PortSecurity security,
+            Supplier<Dispatcher> dispatcher,
+            Set<Connection> open,
+            FrontEndObserver observer,
+            LongSupplier nanoTime) {}
+
+    private final Shared shared;
+    private final PortSecurity security;
+    private final FrontEndObserver observer;
     private final FrontEndLimits limits;
     private final FrameReader frames;
     private final OpenRequests requests;
-    private final LoggedDenials denials = new LoggedDenials();
-    private final ConnectionWatches watches = new ConnectionWatches(this);
+    /** The open watches, by request id. */
+    private final Map<Long, WatchRequest> watches = new ConcurrentHashMap<>();
+
     private @Nullable ChannelHandlerContext context;
     private @Nullable ReplyWriter writer;
     private volatile boolean greeted;
@@ -63,13 +95,19 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     private final ConnectionCaller caller;
     private @Nullable Refusal notWelcome;
 
-    Connection(FrontEnd frontEnd, FrontEndLimits limits) {
-        this.frontEnd = frontEnd;
-        this.limits = limits;
+    // Guarded by this.
+    private long denialsSinceNanos;
+    private int denials;
+
+    Connection(Shared shared) {
+        this.shared = shared;
+        this.security = shared.security();
+        this.observer = shared.observer();
+        this.limits = shared.limits();
         this.requests = new OpenRequests(limits.inFlightMax());
-        this.caller = new ConnectionCaller(this, frontEnd);
+        this.caller = new ConnectionCaller(this, security);
         this.frames = new FrameReader(
-                limits.request().frameBytesMax(), frontEnd.memory().frames(), this);
+                limits.request().frameBytesMax(), shared.memory().frames(), this);
     }
 
     ReplyWriter writer() {
@@ -84,16 +122,47 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         return requests;
     }
 
-    ConnectionWatches watches() {
-        return watches;
+    void watchOpened(long requestId, WatchRequest request) {
+        watches.put(requestId, request);
     }
 
-    String clientName() {
+    void watchEnded(long requestId) {
+        watches.remove(requestId);
+    }
+
+    /** Returns a live view of the requests of the open watches. */
+    Collection<WatchRequest> watches() {
+        return watches.values();
+    }
+
+    @Override
+    public void flush() {
+        writer().flush();
+    }
+
+    @Override
+    public boolean isWritable() {
+        return writer().isWritable();
+    }
+
+    @Override
+    public void whenWritable(Runnable resume) {
+        writer().whenWritable(resume);
+    }
+
+    @Override
+    public void later(Runnable task) {
+        writer().later(task);
+    }
+
+    @Override
+    public String clientName() {
         return clientName;
     }
 
     /** Returns the identity of the client, which is known before its first request. */
-    Caller caller() {
+    @Override
+    public Caller caller() {
         return caller.now();
     }
 
@@ -103,55 +172,54 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     }
 
     RequestAudit audit() {
-        return frontEnd.audit();
+        return security.audit();
     }
 
-    /** Returns the client's {@code host:port}. */
-    String remote() {
+    @Override
+    public String remote() {
         ChannelHandlerContext ctx = context;
         return ctx != null && ctx.channel().remoteAddress() instanceof InetSocketAddress remote
                 ? remote.getAddress().getHostAddress() + ":" + remote.getPort()
                 : "?";
     }
 
-    /** Returns the client's IP address. */
-    String address() {
+    @Override
+    public String address() {
         String remote = remote();
         return remote.substring(0, Math.max(0, remote.lastIndexOf(':')));
     }
 
-    void reply(long requestId, byte[] answer) {
+    @Override
+    public void reply(long requestId, byte[] answer) {
         writer().send(requestId, answer);
     }
 
-    /** Limits the size of request frames, within this member's own limit. */
-    void limitFrames(int bytesMax) {
+    @Override
+    public void limitFrames(int bytesMax) {
         frames.limit(Math.min(bytesMax, limits.request().frameBytesMax()));
     }
 
     long nowNanos() {
-        return frontEnd.nowNanos();
+        return shared.nanoTime().getAsLong();
     }
 
-    void close() {
+    @Override
+    public void close() {
         ChannelHandlerContext ctx = context;
         if (ctx != null) {
             ctx.close();
         }
     }
 
-    /**
-     * Assigns the connection one of this caller's slots. If there is none, returns false and closes the connection with
-     * the reason.
-     */
-    boolean takeSlot(Caller known, long requestId) {
+    @Override
+    public boolean takeSlot(Caller known, long requestId) {
         ChannelHandlerContext ctx = context;
         if (closing || ctx == null || !ctx.channel().isActive()) {
             return false;
         }
-        Refusal refusal = frontEnd.takeSlot(this, known);
+        Refusal refusal = security.takeSlot(this, known);
         if (refusal != null && greeted) {
-            frontEnd.observer().refused(refusal.code());
+            observer.refused(refusal.code());
             refuseAndClose(requestId, refusal);
         } else if (notWelcome == null || notWelcome.code() == ErrorCode.OVERLOADED) {
             notWelcome = refusal;
@@ -160,8 +228,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     }
 
     /** Counts a forbidden write that is to enter the log; false if there were too many within a second. */
-    boolean mayLogDenial() {
-        return denials.count(nowNanos());
+    synchronized boolean mayLogDenial() {
+        long now = nowNanos();
+        if (denials == 0 || now - denialsSinceNanos >= TimeUnit.SECONDS.toNanos(1)) {
+            denialsSinceNanos = now;
+            denials = 0;
+        }
+        return ++denials <= LOGGED_DENIALS_PER_SECOND_MAX;
     }
 
     /**
@@ -185,9 +258,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         writer = new ReplyWriter(
                 ctx.channel(),
                 limits,
-                frontEnd.memory(),
-                frontEnd.stalled()::watch,
-                frontEnd.observer(),
+                shared.memory(),
+                shared.memoryShort(),
+                observer,
                 () -> clientName + " at " + remote());
     }
 
@@ -197,9 +270,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             ctx.close();
             return;
         }
-        frontEnd.opened(this);
-        Refusal refusal = caller.isStranger() ? null : frontEnd.takeSlot(this, Caller.NOBODY);
-        if (refusal != null && frontEnd.tls() == null) {
+        shared.open().add(this);
+        observer.connected();
+        Refusal refusal = caller.isStranger() ? null : security.takeSlot(this, Caller.NOBODY);
+        if (refusal != null && security.tls() == null) {
             refuseAndClose(0, refusal);
             return;
         }
@@ -221,8 +295,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         frames.end();
         caller.leave();
         writer().close();
-        frontEnd.closed(this);
-        frontEnd.dispatcher().closed(this);
+        shared.open().remove(this);
+        security.releaseSlot(this);
+        shared.dispatcher().get().closed(this);
     }
 
     @Override
@@ -244,7 +319,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        ChannelTls tls = frontEnd.tls();
+        ChannelTls tls = security.tls();
         if (tls != null && event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
             SslHandler handler = ctx.pipeline().get(SslHandler.class);
             Runnable refused = () -> notWelcome = ConnectionCaller.CERTIFICATE_REFUSED;
@@ -255,7 +330,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             boolean stuck = frames.inFrame() && ctx.channel().config().isAutoRead();
             silentNanos += limits.timeouts().frame().toNanos();
             boolean idle =
-                    silentNanos >= limits.timeouts().idle().toNanos() && requests.count() == 0 && watches.open() == 0;
+                    silentNanos >= limits.timeouts().idle().toNanos() && requests.count() == 0 && watches.isEmpty();
             if (stuck || idle) {
                 String why = stuck ? "it stopped in the middle of a frame" : "it is idle";
                 LOG.info("closing {} ({}): {}", ctx.channel().remoteAddress(), clientName, why);
@@ -283,7 +358,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         if (closing) {
             return;
         }
-        frontEnd.observer().received(Protocol.LENGTH_BYTES + body.length);
+        observer.received(Protocol.LENGTH_BYTES + body.length);
         Request request;
         try {
             request = Frames.request(body);
@@ -320,7 +395,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
                         limits.memory().partialFrameBytesMax(),
                         limits.retryAfter());
         };
-        frontEnd.observer().refused(refusal.code());
+        observer.refused(refusal.code());
         if (greeted) {
             reply(requestId, Errors.encoded(refusal));
         } else {
@@ -336,10 +411,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     private void accept(Request request, byte[] body) {
         if (request.hasLogin()) {
             ChannelHandlerContext ctx = context;
-            caller.login(request, ctx == null ? null : ctx.pipeline().get(SslHandler.class));
+            caller.login(
+                    request,
+                    ctx == null ? null : ctx.pipeline().get(SslHandler.class),
+                    shared.dispatcher().get().passwords(),
+                    nowNanos());
             return;
         }
-        if (frontEnd.isSecured() && caller().equals(Caller.NOBODY)) {
+        if (security.isSecured() && caller().equals(Caller.NOBODY)) {
             caller.refused(ConnectionCaller.UNKNOWN);
             refuse(request, ConnectionCaller.UNKNOWN);
             return;
@@ -363,24 +442,23 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
                             limits.retryAfter()));
             return;
         }
-        frontEnd.dispatcher()
-                .dispatch(
-                        request,
-                        new PendingReply(this, request, frontEnd.observer(), frontEnd.audit(), frontEnd.nowNanos()));
+        shared.dispatcher()
+                .get()
+                .dispatch(request, new PendingReply(this, request, observer, security.audit(), nowNanos()));
     }
 
     private void refuse(Request request, Refusal refusal) {
-        frontEnd.observer().refused(refusal.code());
+        observer.refused(refusal.code());
         reply(request.getRequestId(), Errors.encoded(refusal));
     }
 
     private void greet(long requestId, Hello hello) {
         Refusal refusal = notWelcome;
-        if (refusal == null && frontEnd.isSecured() && !caller.isEncrypted()) {
+        if (refusal == null && security.isSecured() && !caller.isEncrypted()) {
             refusal = ConnectionCaller.WITHOUT_TLS;
         }
         if (refusal == null) {
-            refusal = frontEnd.dispatcher().refuseHello(hello);
+            refusal = shared.dispatcher().get().refuseHello(hello);
         }
         if (refusal != null) {
             caller.refused(refusal);
@@ -389,7 +467,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         }
         greeted = true;
         clientName = hello.getClientName();
-        reply(requestId, frontEnd.dispatcher().welcome(hello).toByteArray());
+        reply(requestId, shared.dispatcher().get().welcome(hello).toByteArray());
     }
 
     private void malformed(long requestId, String what) {
@@ -408,8 +486,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         refuseAndClose(requestId, refusal, Duration.ZERO);
     }
 
-    /** @param after the delay before the refusal is sent, during which no further requests are accepted */
-    void refuseAndClose(long requestId, Refusal refusal, Duration after) {
+    @Override
+    public void refuseAndClose(long requestId, Refusal refusal, Duration after) {
         ChannelHandlerContext ctx = context;
         if (ctx == null) {
             return;

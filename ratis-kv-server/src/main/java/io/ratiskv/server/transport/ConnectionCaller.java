@@ -46,8 +46,33 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     /** The timeout of the read barrier during a login. Clients time out after two seconds. */
     private static final Duration FRESH_MAX = Duration.ofMillis(500);
 
-    private final Connection connection;
-    private final FrontEnd frontEnd;
+    /** The connection that is being authenticated. */
+    public interface Link {
+        /** Returns the client's {@code host:port}. */
+        String remote();
+
+        /** Returns the client's IP address. */
+        String address();
+
+        /** Limits the size of request frames, within this member's own limit. */
+        void limitFrames(int bytesMax);
+
+        /** Assigns the connection one of this caller's slots. If there is none, returns false and rejects the connection. */
+        boolean takeSlot(Caller caller, long requestId);
+
+        void reply(long requestId, byte[] response);
+
+        /** Stops accepting requests, sends the refusal after the delay, and then closes the connection. */
+        void refuseAndClose(long requestId, Refusal refusal, Duration delay);
+
+        /** Runs a task on the connection's event loop. */
+        void later(Runnable task);
+
+        void close();
+    }
+
+    private final Link connection;
+    private final PortSecurity port;
     private volatile Caller now = Caller.NOBODY;
     private volatile String via = "";
     /** The address of the browser for which a console has logged in; empty for all other connections. */
@@ -58,9 +83,9 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     private String address = "";
     private @Nullable PasswordLogin login;
 
-    ConnectionCaller(Connection connection, FrontEnd frontEnd) {
+    ConnectionCaller(Link connection, PortSecurity port) {
         this.connection = connection;
-        this.frontEnd = frontEnd;
+        this.port = port;
     }
 
     Caller now() {
@@ -99,7 +124,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
 
     /** Logs that the connection is rejected. */
     private void logRefusal(String reason, String why) {
-        ChannelTls tls = frontEnd.tls();
+        ChannelTls tls = port.tls();
         if (tls != null) {
             tls.refusalLog().refused(reason, forwardedAddress.isEmpty() ? connection.remote() : forwardedAddress, why);
         }
@@ -124,10 +149,10 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     /** Registers a new connection, and returns false if too many are unauthenticated. */
     boolean enter() {
         address = connection.address();
-        stranger = frontEnd.isSecured();
-        if (stranger && !frontEnd.strangers().enter(this)) {
+        stranger = port.isSecured();
+        if (stranger && !port.unauthenticated().enter(this)) {
             stranger = false;
-            frontEnd.observer().refused(ErrorCode.OVERLOADED);
+            port.countRefusal(ErrorCode.OVERLOADED);
             logRefusal(PLACE, "too many connections from this address have not logged in");
             return false;
         }
@@ -141,7 +166,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     void leave() {
         if (stranger) {
             stranger = false;
-            frontEnd.strangers().leave(this);
+            port.unauthenticated().leave(this);
         }
     }
 
@@ -156,14 +181,14 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         if (isShutOut()) {
             // Its requests are denied with the reason, and it keeps the limits and the timeout of an unauthenticated
             // connection.
-            frontEnd.audit().notLoggedIn(connection.address(), shown.name(), true, ErrorCode.PERMISSION_DENIED);
+            port.audit().notLoggedIn(connection.address(), shown.name(), true, ErrorCode.PERMISSION_DENIED);
             return;
         }
         opened(shown, 0);
     }
 
     private boolean isShutOut() {
-        ChannelTls tls = frontEnd.tls();
+        ChannelTls tls = port.tls();
         return tls != null && tls.shutOut(now);
     }
 
@@ -178,7 +203,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
      * Handles one step of a password login, or a member's request to act on behalf of a user. The latter needs no
      * proof, because a member has full access anyway.
      */
-    void login(Request request, @Nullable SslHandler tls) {
+    void login(Request request, @Nullable SslHandler tls, @Nullable UserPasswords passwords, long nowNanos) {
         String user = request.getLogin().getOnBehalfOf();
         if (now.isMember() && !user.isEmpty()) {
             via = now.name();
@@ -202,25 +227,17 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         }
         if (login == null) {
             acceptProvenAddress(request.getLogin());
-            login = new PasswordLogin(this, clientAddress(), frontEnd.refusedLogins());
+            login = new PasswordLogin(this, clientAddress(), port.refusedLogins());
         }
-        login.next(
-                request,
-                tls == null ? null : binding(tls),
-                frontEnd.dispatcher().passwords(),
-                frontEnd.nowNanos() + FRESH_MAX.toNanos());
+        login.next(request, tls == null ? null : binding(tls), passwords, nowNanos + FRESH_MAX.toNanos());
     }
 
     /** An address without a valid proof is ignored, not refused: this member may not have applied the login secret yet. */
     private void acceptProvenAddress(LoginRequest first) {
-        ChannelTls tls = frontEnd.tls();
-        if (tls != null) {
-            tls.issuerOf(first.getClientAddressProof(), first.getClientAddress())
-                    .ifPresent(member -> {
-                        via = member;
-                        forwardedAddress = first.getClientAddress();
-                    });
-        }
+        port.issuerOf(first.getClientAddressProof(), first.getClientAddress()).ifPresent(member -> {
+            via = member;
+            forwardedAddress = first.getClientAddress();
+        });
     }
 
     private static ChannelBinding binding(SslHandler tls) {
@@ -229,7 +246,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
 
     @Override
     public void later(Runnable step) {
-        connection.writer().later(step);
+        connection.later(step);
     }
 
     @Override
@@ -240,7 +257,7 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
         now = caller;
         leave();
         connection.limitFrames(Protocol.FRAME_BYTES_MAX);
-        frontEnd.audit().loggedIn(actor());
+        port.audit().loggedIn(actor());
         return true;
     }
 
@@ -252,9 +269,9 @@ final class ConnectionCaller implements PasswordLogin.Door, Strangers.Stranger {
     @Override
     public void shut(long requestId, Refusal refusal, Duration after) {
         PasswordLogin tried = login;
-        frontEnd.observer().refused(refusal.code());
+        port.countRefusal(refusal.code());
         refused(refusal);
-        frontEnd.audit()
+        port.audit()
                 .notLoggedIn(
                         clientAddress(),
                         tried == null ? "" : tried.user(),

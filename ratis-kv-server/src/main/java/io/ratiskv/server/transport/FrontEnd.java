@@ -7,10 +7,9 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
-import io.ratiskv.server.access.Caller;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.audit.AuditLog;
-import io.ratiskv.server.consensus.Refusal;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -36,19 +35,11 @@ public final class FrontEnd implements AutoCloseable {
 
     private final NetLoops loops;
     private final FrontEndLimits limits;
-    private final LongSupplier nanoTime;
-    private final FrontEndObserver observer;
     private volatile Dispatcher dispatcher;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final ConnectionMemory memory;
-    private final StalledReaders stalled;
-    private final @Nullable ChannelTls tls;
     private final Channel listening;
-    private volatile Permissions permissions = Permissions.UNUSED;
-    private final ConnectionSlots slots;
-    private final Strangers strangers;
-    private final RefusedLogins refusedLogins = new RefusedLogins();
-    private volatile RequestAudit audit = new RequestAudit(AuditLog.NONE);
+    private final PortSecurity security;
 
     private FrontEnd(
             NetLoops loops,
@@ -59,27 +50,26 @@ public final class FrontEnd implements AutoCloseable {
             FrontEndObserver observer,
             @Nullable ChannelTls tls)
             throws IOException {
-        this.observer = observer;
-        this.tls = tls;
         this.loops = loops;
         this.limits = limits;
-        this.nanoTime = nanoTime;
         this.dispatcher = first;
         this.memory = ConnectionMemory.of(limits);
-        this.slots = new ConnectionSlots(limits.connectionsMax(), limits.retryAfter());
-        this.strangers = new Strangers(limits.connectionsMax(), nanoTime);
-        this.stalled = new StalledReaders(
+        this.security =
+                new PortSecurity(tls, limits.connectionsMax(), limits.retryAfter(), nanoTime, observer::refused);
+        StalledReaders stalled = new StalledReaders(
                 connections, memory.answers(), loops.group(), limits.reply().stallMax());
+        Connection.Shared shared = new Connection.Shared(
+                limits, memory, stalled::watch, security, () -> dispatcher, connections, observer, nanoTime);
         ServerBootstrap server =
                 loops.server().option(ChannelOption.SO_BACKLOG, tls == null ? BACKLOG : AcceptPause.BACKLOG);
         if (tls != null) {
-            server.handler(beforeHandshakes(tls));
+            server.handler(beforeHandshakes(tls, security.unauthenticated()));
         }
         ChannelFuture bound = server.option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                .childHandler(new FrameChannelInitializer(limits, tls, () -> new Connection(this, limits)))
+                .childHandler(accepted(shared))
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -91,7 +81,7 @@ public final class FrontEnd implements AutoCloseable {
     }
 
     /** Returns the handlers that protect the listening socket when clients arrive faster than handshakes complete. */
-    private ChannelHandler beforeHandshakes(ChannelTls with) {
+    private static ChannelHandler beforeHandshakes(ChannelTls with, Strangers strangers) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel port) {
@@ -99,6 +89,22 @@ public final class FrontEnd implements AutoCloseable {
                         .addLast(new AbandonedConnections(
                                 () -> strangers.addresses() >= AcceptPause.ADDRESSES_MIN, with::abandoned))
                         .addLast(new AcceptPause(with::handshakesWaiting, strangers::recent, strangers::addresses));
+            }
+        };
+    }
+
+    /** Returns the initializer of accepted sockets: idle detection, TLS detection and the {@link Connection}. */
+    private static ChannelHandler accepted(Connection.Shared shared) {
+        long frameTimeoutMillis = shared.limits().timeouts().frame().toMillis();
+        ChannelTls tls = shared.security().tls();
+        return new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                channel.pipeline().addLast(new IdleStateHandler(frameTimeoutMillis, 0, 0, TimeUnit.MILLISECONDS));
+                if (tls != null) {
+                    channel.pipeline().addLast(new FirstByte(tls));
+                }
+                channel.pipeline().addLast(new Connection(shared));
             }
         };
     }
@@ -145,11 +151,6 @@ public final class FrontEnd implements AutoCloseable {
         return new FrontEnd(loops, limits, preGroupEndpoint, address, nanoTime, observer, tls);
     }
 
-    /** Who answers requests now. */
-    Dispatcher dispatcher() {
-        return dispatcher;
-    }
-
     /** Starts serving all requests, including those on existing connections. */
     public void serve(RequestServices services) {
         dispatcher = new RequestDispatcher(services, limits, connections);
@@ -157,19 +158,11 @@ public final class FrontEnd implements AutoCloseable {
 
     /** Sets the audit log. */
     public void auditTo(AuditLog log) {
-        audit = new RequestAudit(log);
-    }
-
-    RequestAudit audit() {
-        return audit;
+        security.auditTo(log);
     }
 
     Strangers strangers() {
-        return strangers;
-    }
-
-    RefusedLogins refusedLogins() {
-        return refusedLogins;
+        return security.unauthenticated();
     }
 
     /** Runs the listener if a network thread terminates unexpectedly. */
@@ -184,9 +177,8 @@ public final class FrontEnd implements AutoCloseable {
 
     /** Applies new permissions, and closes the connections of callers that have lost all access. */
     public void accessChanged(Permissions now) {
-        permissions = now;
-        if (tls != null) {
-            tls.accessChanged(now);
+        security.accessChanged(now);
+        if (security.tls() != null) {
             connections.forEach(connection -> connection.accessChanged(now));
         }
     }
@@ -205,29 +197,6 @@ public final class FrontEnd implements AutoCloseable {
 
     ConnectionMemory memory() {
         return memory;
-    }
-
-    StalledReaders stalled() {
-        return stalled;
-    }
-
-    FrontEndObserver observer() {
-        return observer;
-    }
-
-    /** Null: no connection uses it. */
-    @Nullable
-    ChannelTls tls() {
-        return tls;
-    }
-
-    /** Whether connections need TLS, and requests somebody who is known. */
-    boolean isSecured() {
-        return tls != null && (permissions.areRequired() || !tls.acceptsPlaintext());
-    }
-
-    long nowNanos() {
-        return nanoTime.getAsLong();
     }
 
     /**
@@ -253,26 +222,10 @@ public final class FrontEnd implements AutoCloseable {
         close(Duration.ZERO);
     }
 
-    void opened(Connection connection) {
-        connections.add(connection);
-        observer.connected();
-    }
-
-    /** See {@link ConnectionSlots#take}. */
-    @Nullable
-    Refusal takeSlot(Connection connection, Caller caller) {
-        return slots.take(connection, caller, permissions);
-    }
-
-    void closed(Connection connection) {
-        connections.remove(connection);
-        slots.release(connection);
-    }
-
     private boolean isQuiet() {
         return connections.stream()
                 .allMatch(c -> c.requests().count() == 0
-                        && c.watches().open() == 0
+                        && c.watches().isEmpty()
                         && c.writer().pendingBytes() == 0);
     }
 }

@@ -148,7 +148,7 @@ final class PendingReply implements WriteReply, RequestOrigin {
 
     /** Returns the identity of the client. */
     Caller caller() {
-        return connection.watches().caller();
+        return connection.caller();
     }
 
     Connection connection() {

@@ -61,7 +61,7 @@ final class RequestDispatcher implements Dispatcher {
 
     @Override
     public void closed(Connection connection) {
-        services.watches().closed(connection.watches());
+        services.watches().closed(connection);
     }
 
     @Override
@@ -318,7 +318,7 @@ final class RequestDispatcher implements Dispatcher {
         services.watches()
                 .open(
                         request.getWatch(),
-                        connection.watches(),
+                        connection,
                         request.getRequestId(),
                         deadlineNanos(request, reply),
                         new StreamedWatch(connection, request));
@@ -328,7 +328,7 @@ final class RequestDispatcher implements Dispatcher {
         services.watches()
                 .control(
                         request.getWatchControl(),
-                        reply.connection().watches(),
+                        reply.connection(),
                         found -> reply.answered(Response.newBuilder()
                                 .setWatchControl(
                                         WatchControlResponse.newBuilder().setFound(found))));

@@ -26,7 +26,7 @@ final class StreamedWatch implements WatchReply {
     @Override
     public void created() {
         created = true;
-        connection.watches().opened(requestId, request);
+        connection.watchOpened(requestId, request);
         connection.requests().answering();
         connection.requests().answered();
     }
@@ -40,7 +40,7 @@ final class StreamedWatch implements WatchReply {
     public void ended(byte[] answer) {
         if (created) {
             connection.reply(requestId, answer);
-            connection.watches().ended(requestId);
+            connection.watchEnded(requestId);
         } else {
             connection.requests().answering();
             connection.reply(requestId, answer);

@@ -1,13 +1,10 @@
 package io.ratiskv.server.upkeep;
 
-import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.command.LogFormats;
 import io.ratiskv.server.consensus.Leadership;
 import io.ratiskv.server.consensus.Leadership.Peer;
 import io.ratiskv.server.consensus.Leadership.Voters;
-import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.propose.FormatGate;
-import io.ratiskv.server.raft.LiveState;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -47,27 +44,6 @@ public final class MemberFormats {
         this.gate = gate;
         this.oldest = formats.oldest();
         this.own = formats.newest();
-    }
-
-    /**
-     * Returns the format gate for a member with this state.
-     *
-     * @param raised the minimum format that the operator has configured; otherwise entries keep the format with which
-     *     the cluster was created
-     */
-    public static FormatGate gate(LogFormats formats, LiveState live, int raised) {
-        return new FormatGate(
-                formats,
-                () -> of(formats, live, ReplicatedState::format),
-                () -> Math.max(raised, of(formats, live, ReplicatedState::beganWith)));
-    }
-
-    private static int of(LogFormats formats, LiveState live, ToIntFunction<ReplicatedState> format) {
-        try {
-            return format.applyAsInt(live.get());
-        } catch (NotAppendedException installing) {
-            return formats.oldest(); // This member is not the leader.
-        }
     }
 
     /** Polls the other members if this member is the leader and a newer format could be used. */
