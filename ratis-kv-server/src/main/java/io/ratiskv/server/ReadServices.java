@@ -8,6 +8,7 @@ import io.ratiskv.server.live.AppliedRelay;
 import io.ratiskv.server.live.LiveAccess;
 import io.ratiskv.server.live.LiveHistory;
 import io.ratiskv.server.live.LiveStateReader;
+import io.ratiskv.server.peer.MemberConnections;
 import io.ratiskv.server.raft.LiveState;
 import io.ratiskv.server.read.ReadBarrier;
 import io.ratiskv.server.read.ReadLimits;
@@ -15,7 +16,6 @@ import io.ratiskv.server.read.ReadPool;
 import io.ratiskv.server.read.ReadService;
 import io.ratiskv.server.read.StateReader;
 import io.ratiskv.server.runtime.AlarmClock;
-import io.ratiskv.server.transport.MemberConnections;
 import io.ratiskv.server.watch.WatchService;
 import java.util.List;
 

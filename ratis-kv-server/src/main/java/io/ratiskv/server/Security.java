@@ -11,7 +11,7 @@ import io.ratiskv.server.runtime.Stops;
 import io.ratiskv.server.runtime.Threads;
 import io.ratiskv.server.tls.ClusterHosts;
 import io.ratiskv.server.tls.MemberTls;
-import io.ratiskv.server.transport.ChannelTls;
+import io.ratiskv.server.transport.tls.ChannelTls;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

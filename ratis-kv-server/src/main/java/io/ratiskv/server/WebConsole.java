@@ -8,7 +8,7 @@ import io.ratiskv.server.config.HttpConfig;
 import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.membership.Group;
 import io.ratiskv.server.runtime.Stops;
-import io.ratiskv.server.transport.AddressProof;
+import io.ratiskv.server.transport.auth.AddressProof;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

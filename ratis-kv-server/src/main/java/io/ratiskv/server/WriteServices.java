@@ -2,10 +2,10 @@ package io.ratiskv.server;
 
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.command.LogFormats;
+import io.ratiskv.server.compaction.SpaceMonitor;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.live.LiveQueueFacts;
 import io.ratiskv.server.live.LiveQuotaFacts;
-import io.ratiskv.server.live.SpaceMonitor;
 import io.ratiskv.server.propose.FormatGate;
 import io.ratiskv.server.propose.ProposeThread;
 import io.ratiskv.server.propose.WriteBatcher;

@@ -44,11 +44,12 @@ class PackageDependenciesTest {
                     "monitoring",
                     Set.of(
                             "access",
-                            "admin",
                             "apply",
                             "backup",
+                            "compaction",
                             "config",
                             "consensus",
+                            "http",
                             "live",
                             "membership",
                             "metrics",
@@ -63,21 +64,7 @@ class PackageDependenciesTest {
                             "tls",
                             "trace",
                             "transport",
-                            "watch")),
-            entry(
-                    "upkeep",
-                    Set.of(
-                            "access",
-                            "apply",
-                            "command",
-                            "config",
-                            "consensus",
-                            "propose",
-                            "raft",
-                            "runtime",
-                            "storage",
-                            "tls",
-                            "transport",
+                            "transport.tls",
                             "watch")),
             entry(
                     "live",
@@ -86,7 +73,7 @@ class PackageDependenciesTest {
                             "apply",
                             "backup",
                             "command",
-                            "config",
+                            "compaction",
                             "consensus",
                             "deliver",
                             "membership",
@@ -102,23 +89,46 @@ class PackageDependenciesTest {
                             "transport",
                             "watch")),
             entry(
+                    "compaction",
+                    Set.of(
+                            "access",
+                            "apply",
+                            "command",
+                            "config",
+                            "consensus",
+                            "mvcc",
+                            "propose",
+                            "raft",
+                            "runtime",
+                            "space",
+                            "storage")),
+            entry("failover", Set.of("consensus", "peer", "tls")),
+            entry(
+                    "peer",
+                    Set.of("command", "consensus", "membership", "read", "runtime", "transport", "transport.tls")),
+            entry("http", Set.of("access", "transport.tls")),
+            entry(
                     "transport",
                     Set.of(
-                            "propose",
-                            "read",
-                            "watch",
-                            "deliver",
                             "access",
-                            "admin",
-                            "tls",
-                            "membership",
                             "audit",
                             "backup",
-                            "consensus",
-                            "runtime",
                             "command",
-                            "mvcc")),
-            entry("audit", Set.of("runtime")),
+                            "consensus",
+                            "deliver",
+                            "membership",
+                            "mvcc",
+                            "propose",
+                            "read",
+                            "runtime",
+                            "transport.auth",
+                            "transport.tls",
+                            "watch")),
+            entry(
+                    "transport.auth",
+                    Set.of("access", "audit", "command", "consensus", "propose", "tls", "transport.tls")),
+            entry("transport.tls", Set.of("access", "runtime", "tls")),
+            entry("audit", Set.of("access", "runtime")),
             entry("restore", Set.of("raft", "raft.disk", "apply", "command")),
             entry(
                     "raft",
@@ -155,7 +165,6 @@ class PackageDependenciesTest {
             entry("mvcc", Set.of("storage")),
             entry("storage", Set.of()),
             entry("metrics", Set.of()),
-            entry("admin", Set.of()),
             entry("trace", Set.of()),
             entry("config", Set.of()));
 
@@ -213,7 +222,12 @@ class PackageDependenciesTest {
     static final ArchRule prometheus_is_used_only_in_metrics = usedOnlyIn("metrics", "io.prometheus..");
 
     @ArchTest
-    static final ArchRule netty_is_used_only_in_transport = usedOnlyIn("transport", "io.netty..");
+    static final ArchRule netty_is_used_only_in_the_packages_with_sockets = noClasses()
+            .that()
+            .resideOutsideOfPackages(below("transport"), below("peer"), below("http"))
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.netty..");
 
     @ArchTest
     static final ArchRule protobuf_stops_above_the_data = noClasses()

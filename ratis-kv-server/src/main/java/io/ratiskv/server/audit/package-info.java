@@ -4,7 +4,7 @@
  *
  * <p>Invariant: events contain no values or secrets, and no request waits for an event to be written.
  *
- * <p>Not here: deciding which requests are audited ({@code transport}).
+ * <p>Not here: deciding whether a request is permitted ({@code access}, {@code transport}).
  */
 @NullMarked
 package io.ratiskv.server.audit;

@@ -8,6 +8,7 @@ import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.apply.StateFigures;
 import io.ratiskv.server.apply.StateSummary;
+import io.ratiskv.server.compaction.SpaceMonitor;
 import io.ratiskv.server.consensus.FailoverState;
 import io.ratiskv.server.consensus.Leadership.Peer;
 import io.ratiskv.server.consensus.LogStatus;

@@ -1,10 +1,11 @@
 /**
- * Adapters between the store that is live in this member and those who read it: reads, watches, backups, status and the
- * space monitor. Read {@link LiveStateReader} first, then {@link EventRelay}.
+ * Adapts this member's live store to its readers: reads, watches, permission checks, backups and status. Start with
+ * {@link LiveStateReader}, then {@link EventRelay}.
  *
- * <p>Invariant: the store may be replaced at any time, when a snapshot is installed; nothing here keeps one. A store that
- * cannot be read ends the process.
- * <p>Not here: replacing the store ({@code raft}), deciding how fresh a read is ({@code read}).
+ * <p>Invariant: installing a snapshot may replace the store at any time, so nothing here keeps a reference to one. A
+ * store that cannot be read terminates the process.
+ *
+ * <p>Not here: replacing the store ({@code raft}), and deciding how fresh a read must be ({@code read}).
  */
 @NullMarked
 package io.ratiskv.server.live;

@@ -1,11 +1,11 @@
 package io.ratiskv.server.monitoring;
 
-import io.ratiskv.server.admin.Health;
 import io.ratiskv.server.apply.StateFigures;
 import io.ratiskv.server.apply.StateSummary;
 import io.ratiskv.server.backup.BackupService;
+import io.ratiskv.server.compaction.SpaceMonitor;
 import io.ratiskv.server.consensus.LogStatus;
-import io.ratiskv.server.live.SpaceMonitor;
+import io.ratiskv.server.http.Health;
 import io.ratiskv.server.metrics.RatisMetrics;
 import io.ratiskv.server.metrics.RatisMetrics.Sample;
 import io.ratiskv.server.metrics.ServerMetrics;

@@ -1,10 +1,10 @@
 package io.ratiskv.server.monitoring;
 
-import io.ratiskv.server.admin.Check;
-import io.ratiskv.server.admin.Health;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.consensus.NotAppendedException;
+import io.ratiskv.server.http.Check;
+import io.ratiskv.server.http.Health;
 import io.ratiskv.server.raft.RatisMember;
 import io.ratiskv.server.raft.disk.LogWrites;
 import java.time.Duration;

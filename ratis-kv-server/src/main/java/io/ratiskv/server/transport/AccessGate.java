@@ -20,6 +20,7 @@ import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.read.ReadService;
+import io.ratiskv.server.transport.auth.UserPasswords;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

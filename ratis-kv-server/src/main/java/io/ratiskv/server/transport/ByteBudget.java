@@ -3,11 +3,11 @@ package io.ratiskv.server.transport;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A byte limit that all connections share. Thread-safe. */
-final class ByteBudget {
+public final class ByteBudget {
     private final long bytesMax;
     private final AtomicLong held = new AtomicLong();
 
-    ByteBudget(long bytesMax) {
+    public ByteBudget(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 

@@ -20,7 +20,11 @@ import io.ratiskv.protocol.WatchRequest;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.audit.AuditEvent.Actor;
+import io.ratiskv.server.audit.RequestAudit;
 import io.ratiskv.server.consensus.Refusal;
+import io.ratiskv.server.transport.auth.ConnectionAuthenticator;
+import io.ratiskv.server.transport.auth.PortSecurity;
+import io.ratiskv.server.transport.tls.ChannelTls;
 import io.ratiskv.server.watch.WatchLink;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -46,7 +50,7 @@ import org.slf4j.event.Level;
  * <p>Thread: the channel's event loop; {@link #reply} and {@link #requests} are thread-safe.
  */
 final class Connection extends ChannelInboundHandlerAdapter
-        implements FrameReader.Sink, ConnectionCaller.Link, WatchLink {
+        implements FrameReader.Sink, ConnectionAuthenticator.Link, WatchLink {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     // How long a rejected client has to read the reason before its connection is closed.
@@ -92,7 +96,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     private boolean closing;
     private long silentNanos;
     private volatile String clientName = "?";
-    private final ConnectionCaller caller;
+    private final ConnectionAuthenticator caller;
     private @Nullable Refusal notWelcome;
 
     // Guarded by this.
@@ -105,7 +109,7 @@ final class Connection extends ChannelInboundHandlerAdapter
         this.observer = shared.observer();
         this.limits = shared.limits();
         this.requests = new OpenRequests(limits.inFlightMax());
-        this.caller = new ConnectionCaller(this, security);
+        this.caller = new ConnectionAuthenticator(this, security);
         this.frames = new FrameReader(
                 limits.request().frameBytesMax(), shared.memory().frames(), this);
     }
@@ -322,7 +326,7 @@ final class Connection extends ChannelInboundHandlerAdapter
         ChannelTls tls = security.tls();
         if (tls != null && event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
             SslHandler handler = ctx.pipeline().get(SslHandler.class);
-            Runnable refused = () -> notWelcome = ConnectionCaller.CERTIFICATE_REFUSED;
+            Runnable refused = () -> notWelcome = ConnectionAuthenticator.CERTIFICATE_REFUSED;
             caller.secured(tls.callerOf(ctx.channel(), handler, refused));
         }
         // Nothing has arrived for the frame timeout. Between requests that is allowed, until the idle timeout.
@@ -419,8 +423,8 @@ final class Connection extends ChannelInboundHandlerAdapter
             return;
         }
         if (security.isSecured() && caller().equals(Caller.NOBODY)) {
-            caller.refused(ConnectionCaller.UNKNOWN);
-            refuse(request, ConnectionCaller.UNKNOWN);
+            caller.refused(ConnectionAuthenticator.UNKNOWN);
+            refuse(request, ConnectionAuthenticator.UNKNOWN);
             return;
         }
         if (request.hasCancel()) {
@@ -455,7 +459,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     private void greet(long requestId, Hello hello) {
         Refusal refusal = notWelcome;
         if (refusal == null && security.isSecured() && !caller.isEncrypted()) {
-            refusal = ConnectionCaller.WITHOUT_TLS;
+            refusal = ConnectionAuthenticator.WITHOUT_TLS;
         }
         if (refusal == null) {
             refusal = shared.dispatcher().get().refuseHello(hello);

@@ -8,7 +8,7 @@ package io.ratiskv.server.transport;
  * @param buffers the direct memory for responses that are being written to sockets. While it is exhausted, responses
  *     are sent in slices of {@link #SLICE_BYTES}, one per connection at a time
  */
-record ConnectionMemory(ByteBudget frames, AnswerBudget answers, ByteBudget buffers) {
+record ConnectionMemory(ByteBudget frames, ResponseBudget answers, ByteBudget buffers) {
     /** Frames up to this size are not counted: the number of connections bounds them. */
     static final int FREE_FRAME_BYTES = 16 * 1024;
 
@@ -18,7 +18,7 @@ record ConnectionMemory(ByteBudget frames, AnswerBudget answers, ByteBudget buff
     static ConnectionMemory of(FrontEndLimits limits) {
         return new ConnectionMemory(
                 new ByteBudget(limits.memory().partialFrameBytesMax()),
-                new AnswerBudget(limits.memory().pendingReplyBytesMax()),
+                new ResponseBudget(limits.memory().pendingReplyBytesMax()),
                 new ByteBudget(limits.memory().bufferBytesMax()));
     }
 }

@@ -4,6 +4,7 @@ import io.ratiskv.protocol.Hello;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.server.consensus.Refusal;
+import io.ratiskv.server.transport.auth.UserPasswords;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: the channel's event loop.
  */
-final class FrameReader {
+public final class FrameReader {
     /** Receives the frames in order of arrival. */
-    interface Sink {
+    public interface Sink {
         /** A whole frame, without its length. */
         void frame(byte[] body);
 
@@ -24,7 +24,7 @@ final class FrameReader {
     }
 
     /** Why a frame was skipped. */
-    enum Reason {
+    public enum Reason {
         TOO_LARGE,
         NO_ROOM
     }
@@ -43,7 +43,7 @@ final class FrameReader {
     private @Nullable Reason skipping;
     private boolean ended;
 
-    FrameReader(int frameBytesMax, ByteBudget budget, Sink sink) {
+    public FrameReader(int frameBytesMax, ByteBudget budget, Sink sink) {
         this.frameBytesMax = frameBytesMax;
         this.budget = budget;
         this.sink = sink;
@@ -64,7 +64,7 @@ final class FrameReader {
     }
 
     /** Consumes all of {@code in}, but does not release it. */
-    void read(ByteBuf in) {
+    public void read(ByteBuf in) {
         while (!ended && in.isReadable()) {
             if (lengthBytesRead < Protocol.LENGTH_BYTES) {
                 length = (length << Byte.SIZE) | in.readUnsignedByte();
@@ -80,7 +80,7 @@ final class FrameReader {
     }
 
     /** Stops reading and releases any partial frame. */
-    void end() {
+    public void end() {
         ended = true;
         if (body != null) {
             release(length);

@@ -15,7 +15,7 @@ import io.ratiskv.protocol.Response;
  * Encodes and decodes frames. Requests are decoded without copying, and responses that are already encoded are only
  * given a header.
  */
-final class Frames {
+public final class Frames {
     /** The tag of field 1 as a varint, with which every Request and Response that has an id starts. */
     static final byte REQUEST_ID_TAG = 8;
 
@@ -37,7 +37,7 @@ final class Frames {
         return request;
     }
 
-    static Response response(byte[] body) throws InvalidProtocolBufferException {
+    public static Response response(byte[] body) throws InvalidProtocolBufferException {
         return Response.parseFrom(body);
     }
 
@@ -65,7 +65,7 @@ final class Frames {
     }
 
     /** Writes a request frame. */
-    static void writeRequest(ByteBuf out, Request request) {
+    public static void writeRequest(ByteBuf out, Request request) {
         byte[] body = request.toByteArray();
         out.writeInt(body.length).writeBytes(body);
     }

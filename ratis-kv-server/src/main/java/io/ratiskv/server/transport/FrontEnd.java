@@ -10,6 +10,12 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.audit.AuditLog;
+import io.ratiskv.server.transport.auth.PortSecurity;
+import io.ratiskv.server.transport.auth.UnauthenticatedConnections;
+import io.ratiskv.server.transport.tls.AbandonedConnections;
+import io.ratiskv.server.transport.tls.AcceptPause;
+import io.ratiskv.server.transport.tls.ChannelTls;
+import io.ratiskv.server.transport.tls.TlsDetector;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -81,7 +87,7 @@ public final class FrontEnd implements AutoCloseable {
     }
 
     /** Returns the handlers that protect the listening socket when clients arrive faster than handshakes complete. */
-    private static ChannelHandler beforeHandshakes(ChannelTls with, Strangers strangers) {
+    private static ChannelHandler beforeHandshakes(ChannelTls with, UnauthenticatedConnections strangers) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel port) {
@@ -102,7 +108,7 @@ public final class FrontEnd implements AutoCloseable {
             protected void initChannel(Channel channel) {
                 channel.pipeline().addLast(new IdleStateHandler(frameTimeoutMillis, 0, 0, TimeUnit.MILLISECONDS));
                 if (tls != null) {
-                    channel.pipeline().addLast(new FirstByte(tls));
+                    channel.pipeline().addLast(new TlsDetector(tls));
                 }
                 channel.pipeline().addLast(new Connection(shared));
             }
@@ -161,7 +167,7 @@ public final class FrontEnd implements AutoCloseable {
         security.auditTo(log);
     }
 
-    Strangers strangers() {
+    UnauthenticatedConnections strangers() {
         return security.unauthenticated();
     }
 

@@ -61,14 +61,14 @@ public final class NetLoops implements AutoCloseable {
         }
     }
 
-    EventLoopGroup group() {
+    public EventLoopGroup group() {
         return group;
     }
 
     /**
      * Returns a bootstrap for the client port, whose sockets buffer at most {@link #UNSENT_BYTES_MAX} of unsent data.
      */
-    ServerBootstrap server() {
+    public ServerBootstrap server() {
         ServerBootstrap server = new ServerBootstrap().group(group);
         return epoll
                 ? server.channel(EpollServerSocketChannel.class)
@@ -81,7 +81,7 @@ public final class NetLoops implements AutoCloseable {
     }
 
     /** Connects to an address on this loop. */
-    ChannelFuture connect(
+    public ChannelFuture connect(
             EventLoop loop, InetSocketAddress address, int timeoutMillis, Supplier<ChannelHandler> handler) {
         return new Bootstrap()
                 .group(loop)

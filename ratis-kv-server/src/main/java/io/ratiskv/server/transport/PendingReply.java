@@ -5,6 +5,7 @@ import io.ratiskv.protocol.QuotaErrors;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.server.access.Caller;
+import io.ratiskv.server.audit.RequestAudit;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.consensus.RequestOrigin;
 import io.ratiskv.server.propose.WriteReply;

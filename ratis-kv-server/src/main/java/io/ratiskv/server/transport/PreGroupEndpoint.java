@@ -7,6 +7,7 @@ import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.consensus.Refusal;
+import io.ratiskv.server.transport.auth.UserPasswords;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

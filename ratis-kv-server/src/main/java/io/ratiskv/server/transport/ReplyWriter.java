@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends the responses of one connection. All responses that have accumulated when the event loop runs are sent with one
  * flush. Responses that the client has not read are counted. Above the high-water mark, or above the connection's share
- * of the {@link AnswerBudget}, no further requests are read; above a hard limit, the connection is closed.
+ * of the {@link ResponseBudget}, no further requests are read; above a hard limit, the connection is closed.
  *
  * <p>Thread: {@link #drain} and {@link #close} run on the channel's event loop; the other methods are thread-safe.
  */

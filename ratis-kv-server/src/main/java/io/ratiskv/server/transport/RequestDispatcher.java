@@ -14,6 +14,7 @@ import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.read.StateReader;
+import io.ratiskv.server.transport.auth.UserPasswords;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;

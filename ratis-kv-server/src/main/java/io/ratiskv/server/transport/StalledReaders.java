@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes connections that read none of their responses while the {@link AnswerBudget} is nearly full, starting with
+ * Closes connections that read none of their responses while the {@link ResponseBudget} is nearly full, starting with
  * those that hold the most. A connection that reads about 100 KiB during the stall timeout stays open.
  *
  * <p>Checks run only while the budget is at least half full. A stall is measured in checks rather than in time, because
@@ -32,14 +32,15 @@ final class StalledReaders {
     private record Reader(Connection connection, long heldBytes, long takenBytes, int stalledChecks) {}
 
     private final Collection<Connection> connections;
-    private final AnswerBudget answers;
+    private final ResponseBudget answers;
     private final EventLoopGroup loops;
     private final long checkMillis;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile Map<Connection, Reader> readers = Map.of();
 
     /** @param stallMax how long a connection may read nothing */
-    StalledReaders(Collection<Connection> connections, AnswerBudget answers, EventLoopGroup loops, Duration stallMax) {
+    StalledReaders(
+            Collection<Connection> connections, ResponseBudget answers, EventLoopGroup loops, Duration stallMax) {
         this.connections = connections;
         this.answers = answers;
         this.loops = loops;

@@ -1,10 +1,12 @@
 /**
- * The member's sockets for clients and for other members' questions: the only package with Netty. Read {@link FrontEnd}
- * first, then {@code Connection} and {@code RequestDispatcher}.
+ * Serves the client port: frames, connections, memory limits and the dispatch of requests. Start with {@link FrontEnd},
+ * then {@code Connection} and {@code RequestDispatcher}.
  *
- * <p>Invariant: every request that was read gets exactly one final answer, or its connection ends; memory is bounded
- * whatever the other side sends or does not read.
- * <p>Never here: deciding what a request means ({@code apply}), how fresh a read is ({@code read}), blocking on anything.
+ * <p>Invariant: every request that was read receives exactly one final response, or its connection is closed. Memory is
+ * bounded regardless of what a client sends or fails to read.
+ *
+ * <p>Not here: identifying the client ({@code transport.auth}), TLS ({@code transport.tls}), the meaning of a request
+ * ({@code apply}), the freshness of a read ({@code read}), and anything that blocks.
  */
 @NullMarked
 package io.ratiskv.server.transport;

@@ -2,9 +2,9 @@ package io.ratiskv.server.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ratiskv.server.admin.Check;
 import io.ratiskv.server.consensus.LogStatus;
 import io.ratiskv.server.consensus.LogStatus.Role;
+import io.ratiskv.server.http.Check;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -24,6 +24,7 @@ import io.ratiskv.server.access.SomePermissions;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.tls.CertificateDirectory;
+import io.ratiskv.server.transport.tls.ChannelTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -38,7 +38,7 @@ class ConnectionMemoryTest extends FrontEndStories {
     void answers_on_their_way_to_many_slow_readers_take_no_more_buffers_than_there_are_and_arrive_whole()
             throws Exception {
         ConnectionMemory memory = new ConnectionMemory(
-                new ByteBudget(1 << 20), new AnswerBudget(Long.MAX_VALUE), new ByteBudget(BUFFER_BYTES));
+                new ByteBudget(1 << 20), new ResponseBudget(Long.MAX_VALUE), new ByteBudget(BUFFER_BYTES));
         byte[] answer = new byte[300_000];
         for (int i = 0; i < answer.length; i++) {
             answer[i] = (byte) (i / 7);

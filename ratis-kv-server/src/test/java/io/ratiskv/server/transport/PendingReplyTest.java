@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.protocol.Request;
 import io.ratiskv.server.audit.AuditLog;
+import io.ratiskv.server.audit.RequestAudit;
 import org.junit.jupiter.api.Test;
 
 class PendingReplyTest {

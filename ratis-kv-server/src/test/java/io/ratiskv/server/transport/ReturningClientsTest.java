@@ -8,6 +8,7 @@ import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.tls.TestCertificates;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.tls.CertificateDirectory;
+import io.ratiskv.server.transport.tls.ChannelTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -45,18 +45,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** A real endpoint with real services behind it, over a fake log and a fake state: one member, always leading alone. */
-final class TestMember implements AutoCloseable {
+public final class TestMember implements AutoCloseable {
     final FakeLog log = new FakeLog();
     final FakeState state = new FakeState();
-    final FakeLeadership group;
-    final FrontEnd frontEnd;
+    public final FakeLeadership group;
+    public final FrontEnd frontEnd;
     final RequestServices services;
     final ReadService reads;
     final WatchService watches;
     final FakeHistory history = new FakeHistory();
     final FakeAccess access = new FakeAccess();
     volatile Optional<Refusal> gate = Optional.empty();
-    volatile OptionalLong term = OptionalLong.of(1);
+    public volatile OptionalLong term = OptionalLong.of(1);
     volatile LogPosition lastEntry = LogPosition.EMPTY;
 
     private final NetLoops loops = new NetLoops(2);
@@ -70,7 +70,7 @@ final class TestMember implements AutoCloseable {
         this("n1", 0, limits, batchLimits);
     }
 
-    TestMember(String id, int port, FrontEndLimits limits, BatchLimits batchLimits) throws IOException {
+    public TestMember(String id, int port, FrontEndLimits limits, BatchLimits batchLimits) throws IOException {
         this(id, port, limits, batchLimits, WatchLimits.defaults());
     }
 
@@ -130,7 +130,7 @@ final class TestMember implements AutoCloseable {
         return new AlarmClock(AlarmClock.Scheduler.of(timer), System::nanoTime);
     }
 
-    static BatchLimits quietly() {
+    public static BatchLimits quietly() {
         BatchLimits d = BatchLimits.defaults();
         return new BatchLimits(
                 d.batch(),
@@ -161,7 +161,7 @@ final class TestMember implements AutoCloseable {
         loops.close();
     }
 
-    static Duration soon() {
+    public static Duration soon() {
         return Duration.ofSeconds(60);
     }
 

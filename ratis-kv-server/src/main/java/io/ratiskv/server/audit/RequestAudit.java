@@ -1,0 +1,166 @@
+package io.ratiskv.server.audit;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
+import io.ratiskv.protocol.Error;
+import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.Request;
+import io.ratiskv.protocol.Response;
+import io.ratiskv.server.audit.AuditEvent.Action;
+import io.ratiskv.server.audit.AuditEvent.Actor;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates audit events from requests and their responses.
+ *
+ * <p>Thread-safe.
+ */
+public final class RequestAudit {
+    private static final Set<Integer> REFUSALS =
+            Set.of(ErrorCode.PERMISSION_DENIED_VALUE, ErrorCode.UNAUTHENTICATED_VALUE);
+
+    private static final Action LOGIN = Action.on("login", "", "");
+
+    private final AuditLog log;
+
+    public RequestAudit(AuditLog log) {
+        this.log = log;
+    }
+
+    /**
+     * Returns whether the request is audited regardless of its outcome, in which case it must be retained until it
+     * completes.
+     */
+    public boolean wants(Request request) {
+        return switch (request.getBodyCase()) {
+            case PUT, DELETE_RANGE, TXN, COMMIT, PROTECT, QUEUE, LEASE_REVOKE -> log.covers(AuditLevel.WRITES);
+            case COMPACT, SNAPSHOT, MEMBERSHIP, ACCESS -> log.covers(AuditLevel.CHANGES);
+            // Requests for the chunks of a backup are not audited.
+            case BACKUP -> request.getBackup().hasOpen() && log.covers(AuditLevel.CHANGES);
+            case HELLO,
+                    LOGIN,
+                    CANCEL,
+                    RANGE,
+                    OPEN_SESSION,
+                    CLOSE_SESSION,
+                    RESOLVE,
+                    STATUS,
+                    HASH,
+                    TERM,
+                    READ_INDEX,
+                    WATCH,
+                    WATCH_CONTROL,
+                    LEASE_GRANT,
+                    LEASE_KEEP_ALIVE,
+                    LEASE_TIME_TO_LIVE,
+                    LEASE_LIST,
+                    PROTECTED_RANGES,
+                    WATCH_LIST,
+                    IDENTIFY,
+                    CONSUMER,
+                    QUEUE_LIST,
+                    TAKE,
+                    QUEUE_STATUS,
+                    PEEK,
+                    TOPIC_LIST,
+                    ACCESS_QUERY,
+                    BODY_NOT_SET -> false;
+        };
+    }
+
+    /** Records a successful login. */
+    public void loggedIn(Actor actor) {
+        if (log.covers(AuditLevel.CHANGES)) {
+            log.record(new AuditEvent(actor, LOGIN, AuditEvent.OK), 0);
+        }
+    }
+
+    /**
+     * Records a failed login. Each existing user gets its own line. Unknown names are merged into one line, because a
+     * client can invent any number of them.
+     *
+     * @param name the attempted user name; empty if the login failed before one was sent
+     */
+    public void notLoggedIn(String address, String name, boolean isUser, ErrorCode why) {
+        if (!log.covers(AuditLevel.CHANGES)) {
+            return;
+        }
+        if (isUser || name.isEmpty()) {
+            log.record(new AuditEvent(new Actor(false, name, address), LOGIN, word(why)), 0);
+        } else {
+            log.record(new AuditEvent(new Actor(false, "", address), LOGIN, word(why)), name);
+        }
+    }
+
+    /**
+     * Records a completed request, if it is audited or was denied.
+     *
+     * @param who called only if an event is recorded
+     * @param wanted the request if {@link #wants} returned true; null if it is audited only when denied
+     */
+    public void answered(Supplier<Actor> who, Request.BodyCase body, @Nullable Request wanted, byte[] response) {
+        if (wanted == null && !(log.covers(AuditLevel.CHANGES) && isRefusal(response))) {
+            return;
+        }
+        Response answer = parse(response);
+        Error error = answer.getError();
+        if (REFUSALS.contains(error.getCodeValue())) {
+            Action action = new Action(word(body), "", error.getField(), error.getKey(), ByteString.EMPTY);
+            log.record(new AuditEvent(who.get(), action, word(error.getCode())), 0);
+        } else if (wanted != null) {
+            String outcome = answer.hasError() ? word(error.getCode()) : AuditEvent.OK;
+            Actor actor = who.get();
+            for (Action action : AuditedActions.of(wanted, answer)) {
+                log.record(new AuditEvent(actor, action, outcome), revision(answer));
+            }
+        }
+    }
+
+    /**
+     * Decodes only the first field of a response and of its error, because most responses are not denials and need not
+     * be parsed.
+     */
+    private static boolean isRefusal(byte[] response) {
+        int tag = Response.ERROR_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+        if (response.length < 2 || response[0] != (byte) (tag | 0x80) || response[1] != (byte) (tag >> 7)) {
+            return false;
+        }
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(response, 2, response.length - 2);
+            in.readRawVarint32();
+            return in.readTag() == (Error.CODE_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT)
+                    && REFUSALS.contains(in.readEnum());
+        } catch (IOException e) {
+            throw new IllegalStateException("this member produced an invalid response", e);
+        }
+    }
+
+    private static Response parse(byte[] response) {
+        try {
+            return Response.parseFrom(response);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("this member produced an invalid response", e);
+        }
+    }
+
+    private static long revision(Response answer) {
+        return switch (answer.getBodyCase()) {
+            case PUT -> answer.getPut().getRevision();
+            case DELETE_RANGE -> answer.getDeleteRange().getRevision();
+            case TXN -> answer.getTxn().getRevision();
+            case COMMIT -> answer.getCommit().getRevision();
+            case LEASE_REVOKE -> answer.getLeaseRevoke().getRevision();
+            default -> 0;
+        };
+    }
+
+    public static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+}

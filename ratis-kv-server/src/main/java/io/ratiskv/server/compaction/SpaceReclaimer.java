@@ -1,0 +1,180 @@
+package io.ratiskv.server.compaction;
+
+import io.ratiskv.server.apply.StateSpace;
+import io.ratiskv.server.consensus.NotAppendedException;
+import io.ratiskv.server.raft.LiveState;
+import io.ratiskv.server.raft.SnapshotTaker;
+import io.ratiskv.server.runtime.FatalFaultHandler;
+import io.ratiskv.server.runtime.PeriodicTask;
+import io.ratiskv.server.runtime.Threads;
+import io.ratiskv.server.space.EarlyCompaction;
+import io.ratiskv.server.space.SpaceLevel;
+import io.ratiskv.server.space.SpaceReport;
+import io.ratiskv.server.storage.StoreClosedException;
+import io.ratiskv.server.storage.StoreException;
+import io.ratiskv.server.storage.StoreSize;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reclaims disk space while it is low. A round rewrites the tables from which {@link Housekeeping} has deleted rows,
+ * and then takes a snapshot, which releases the log and the tables that older snapshots retained. {@link ReclaimPace}
+ * decides when a round runs. A round rewrites as much as the free space allows, and the next one continues. Between
+ * rounds, {@link EarlyCompaction} decides whether history must be compacted too.
+ *
+ * <p>Runs on its own thread, {@code space}.
+ */
+public final class SpaceReclaimer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
+    private static final long LOOK_EVERY_MILLIS = 500;
+    private static final long SNAPSHOT_SECONDS_MAX = 60;
+
+    private final LiveState live;
+    private final SnapshotTaker snapshots;
+    private final Supplier<SpaceReport> space;
+    private final FatalFaultHandler faults;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(Threads.named("space"));
+    private final LongAdder rounds = new LongAdder();
+    private final LongAdder givenBackBytes = new LongAdder();
+    private SpaceLevel levelBefore = SpaceLevel.ROOMY;
+    private long scrubbedBefore;
+    private Set<String> tablesBefore = Set.of();
+    private final ReclaimPace pace = new ReclaimPace(System.nanoTime());
+    private long snapshotNanos = System.nanoTime();
+    private final EarlyCompaction early;
+    private @Nullable SpaceReport reportAfterRound;
+    private volatile long compactRevisionNeeded;
+
+    SpaceReclaimer(LiveState live, SnapshotTaker snapshots, Supplier<SpaceReport> space, FatalFaultHandler faults) {
+        this.live = live;
+        this.snapshots = snapshots;
+        this.space = space;
+        this.faults = faults;
+        this.early = new EarlyCompaction(space.get().limits());
+    }
+
+    void start() {
+        PeriodicTask.every(thread, LOOK_EVERY_MILLIS, "reclaim space", this::look);
+    }
+
+    /** Rounds since the process started. */
+    public long rounds() {
+        return rounds.sum();
+    }
+
+    /** Returns the number of bytes that all rounds have reclaimed. */
+    public long givenBackBytes() {
+        return givenBackBytes.sum();
+    }
+
+    /** See {@link EarlyCompaction#revisionNeeded}. Thread: any. */
+    long compactRevisionNeeded() {
+        return compactRevisionNeeded;
+    }
+
+    /** Does not wait for a running round, which stops when the store is closed. */
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+
+    private void look() {
+        SpaceReport now = space.get();
+        SpaceLevel level = now.level();
+        boolean worse = level.compareTo(levelBefore) > 0;
+        levelBefore = level;
+        snapshots.spaceIsShort(level.isAtLeast(SpaceLevel.PRESSED), level.isAtLeast(SpaceLevel.FULL));
+        snapshots.diskIsShort(now.diskLevel().isAtLeast(SpaceLevel.PRESSED));
+        if (!level.isAtLeast(SpaceLevel.PRESSED)) {
+            early.roomy(now.figures());
+            compactRevisionNeeded = 0;
+            return;
+        }
+        try {
+            StateSpace state = live.get().space();
+            long scrubbed = state.scrubbedChanges();
+            boolean full = level.isAtLeast(SpaceLevel.FULL);
+            boolean held = full && !state.tables().containsAll(tablesBefore);
+            ReclaimPace.Look found = new ReclaimPace.Look(
+                    state.size().usedBytes(),
+                    early.reclaimableBytes(state.history()),
+                    full,
+                    worse,
+                    held || scrubbed != scrubbedBefore);
+            if (pace.due(found, System.nanoTime())) {
+                scrubbedBefore = scrubbed;
+                round(state);
+                return;
+            }
+            if (isNewerThanLastRound(now)) {
+                compactRevisionNeeded = early.revisionNeeded(now.figures().withStore(state.size()), state.history());
+            }
+            if (worse) {
+                levelBefore = SpaceLevel.ROOMY; // Trigger a round when the pause is over.
+            }
+            if (held && System.nanoTime() - snapshotNanos >= ReclaimPace.ANYHOW_NANOS) {
+                tablesBefore = state.tables();
+                takeSnapshot();
+            }
+        } catch (NotAppendedException | StoreClosedException e) {
+            LOG.debug("Cannot reclaim space at the moment: {}", e.toString());
+        } catch (StoreException e) {
+            faults.halt("The store could not be compacted. Repair the disk, then restart this member.", e);
+        }
+    }
+
+    /** An older report still includes the space that the round reclaimed, and would cause a needless compaction. */
+    @SuppressWarnings("ReferenceEquality") // each measurement is a new object, and may equal the one before
+    private boolean isNewerThanLastRound(SpaceReport report) {
+        return report != reportAfterRound;
+    }
+
+    private void round(StateSpace state) {
+        long begun = System.nanoTime();
+        StoreSize before = state.size();
+        Set<String> begunWith = state.tables();
+        long scrubbedRevision = state.history().scrubbedRevision();
+        boolean history = state.rewriteHistory();
+        long revision = state.history().revision();
+        boolean all = state.rewriteKeys() && history;
+        early.keysRewritten(revision);
+        // Tables that were skipped for lack of space can be rewritten once the snapshot has released the replaced ones.
+        tablesBefore = all ? state.tables() : begunWith;
+        takeSnapshot();
+        StoreSize after = state.size();
+        long ended = System.nanoTime();
+        // Compare tables only: the snapshot turns buffered data into a table, which is smaller. History that was not
+        // yet deleted when the round started is not a leftover, but a reason for the next round.
+        long leftBytes = state.history().bytes(0, scrubbedRevision);
+        pace.ended(begun, ended, before.tableBytes(), after.tableBytes(), leftBytes);
+        reportAfterRound = space.get();
+        rounds.increment();
+        givenBackBytes.add(Math.max(0, before.usedBytes() - after.usedBytes()));
+        LOG.info(
+                "Reclaimed space: the store now uses {} bytes, previously {}; took {} ms.",
+                after.usedBytes(),
+                before.usedBytes(),
+                (ended - begun) / 1_000_000);
+    }
+
+    private void takeSnapshot() {
+        snapshotNanos = System.nanoTime();
+        try {
+            snapshots.takeNow().get(SNAPSHOT_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // The next round tries again.
+            LOG.info("Could not take a snapshot to reclaim space: {}", e.toString());
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package io.ratiskv.server.failover;
+
+import io.ratiskv.server.command.LogPosition;
+import io.ratiskv.server.consensus.FailoverState;
+import io.ratiskv.server.consensus.Leadership;
+import io.ratiskv.server.consensus.Leadership.Peer;
+import io.ratiskv.server.consensus.Leadership.Voters;
+import io.ratiskv.server.consensus.LogStatus;
+import io.ratiskv.server.consensus.LogStatus.Role;
+import io.ratiskv.server.consensus.MemberId;
+import io.ratiskv.server.peer.MemberConnections.MemberUnavailableException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts an election as soon as the leader's process has crashed, without waiting for the election timeout.
+ *
+ * <p>The host of a crashed process refuses connections. So does a firewall, or the wrong host behind a stale name, and such an
+ * election skips pre-vote, so it would depose a healthy leader. A follower therefore starts it only if all of this holds:
+ *
+ * <ol>
+ *   <li>the leader's client port refuses its connection;
+ *   <li>the leader is silent: no Raft message has arrived since the first refusal, apart from those that were in flight;
+ *   <li>a majority of the voters, itself included, respond and have no connection to the leader either;
+ *   <li>its log is the most up-to-date among those that respond (the least id among equals), so that one election suffices;
+ *   <li>it has not started such an election within the last election timeout.
+ * </ol>
+ *
+ * <p>Everything else, such as a paused process or dropped packets, is left to the election timeout. Safety does not depend on any of
+ * this: a wrong guess costs one election (Raft paper, 5.2 and 5.4.1).
+ *
+ * <p>Thread: {@link #look} on {@code timer}; the rest on the net loops and the executor, one probe at a time.
+ */
+public final class FastFailover {
+    private static final Logger LOG = LoggerFactory.getLogger(FastFailover.class);
+
+    /** A leader under load sends more often than this. It is short because every failover waits for it. */
+    static final Duration SILENCE_MIN = Duration.ofMillis(5);
+
+    /** The other members, through their client ports. */
+    public interface Others {
+        /** Whether there is a connection to this member now. */
+        boolean connected(Peer peer);
+
+        /** Connects if necessary; fails with {@link MemberUnavailableException}. */
+        CompletableFuture<FailoverState> stateOf(Peer peer);
+    }
+
+    /** This member's Raft division. */
+    public interface Raft {
+        /** The time since this follower last handled a message from its leader. */
+        Duration leaderSilence();
+
+        /** Starts an election without pre-vote, unless this member follows another leader by now; returns whether it did. */
+        boolean standInPlaceOf(String leaderId) throws IOException;
+    }
+
+    private record Report(String memberId, LogPosition lastEntry, boolean reachesLeader) {
+        static final Comparator<Report> PREFERENCE =
+                Comparator.comparing(Report::lastEntry).thenComparing(Report::memberId, Comparator.reverseOrder());
+    }
+
+    /** Since when the leader of a term has refused every connection. */
+    private record Refused(long term, long sinceNanos) {}
+
+    private final Leadership leadership;
+    private final Others others;
+    private final Raft raft;
+    private final Executor executor;
+    private final long electionTimeoutNanos;
+    private final LongSupplier nanoTime;
+    private final AtomicBoolean probing = new AtomicBoolean();
+    // Nearly always the connection to this leader is still open, and nothing else needs to be checked.
+    private @Nullable Peer lastLeader;
+    private volatile @Nullable Refused refused;
+    private volatile long notBeforeNanos;
+
+    /**
+     * @param executor starts the election, which writes the vote to disk
+     * @param electionTimeout the shortest one; heartbeats are sent at half of it
+     */
+    public FastFailover(
+            Leadership leadership,
+            Others others,
+            Raft raft,
+            Executor executor,
+            Duration electionTimeout,
+            LongSupplier nanoTime) {
+        this.leadership = leadership;
+        this.others = others;
+        this.raft = raft;
+        this.executor = executor;
+        this.electionTimeoutNanos = electionTimeout.toNanos();
+        this.nanoTime = nanoTime;
+        this.notBeforeNanos = nanoTime.getAsLong();
+    }
+
+    /** Keeps a connection to the leader, if another member leads, and acts if it is refused. Never blocks. */
+    public void look() {
+        LogStatus status = leadership.status();
+        if (status.role() != Role.FOLLOWER) {
+            return;
+        }
+        Peer last = lastLeader;
+        if (last != null && last.memberId().equals(status.leaderId()) && others.connected(last)) {
+            refused = null;
+            return;
+        }
+        Optional<Peer> leader = otherVoters(leadership.voters())
+                .filter(peer -> peer.memberId().equals(status.leaderId()))
+                .findFirst();
+        lastLeader = leader.orElse(null);
+        if (leader.isPresent() && !others.connected(leader.get()) && probing.compareAndSet(false, true)) {
+            probe(leader.get(), status.term());
+        }
+    }
+
+    private void probe(Peer leader, long term) {
+        // Started from a stage, so that a synchronous exception also completes the probe.
+        CompletableFuture.completedFuture(leader)
+                .thenCompose(others::stateOf)
+                .handle((state, failure) -> isRefusal(failure))
+                .thenCompose(isRefused -> isRefused && isDue(term)
+                        ? poll(leader).thenAcceptAsync(reports -> decide(leader, reports), executor)
+                        : CompletableFuture.<Void>completedFuture(null))
+                .whenComplete((done, failure) -> {
+                    probing.set(false);
+                    if (failure != null) {
+                        LOG.warn(
+                                "Fast failover from {} failed; the election timeout applies",
+                                MemberId.nameOf(leader.memberId()),
+                                failure);
+                    }
+                });
+    }
+
+    private static boolean isRefusal(@Nullable Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof MemberUnavailableException unavailable && unavailable.refused();
+    }
+
+    /** Notes a refusal; returns whether the leader is silent and this member may start another election. */
+    private boolean isDue(long term) {
+        long now = nanoTime.getAsLong();
+        Refused first = refused;
+        if (first == null || first.term() != term) {
+            first = new Refused(term, now);
+            refused = first;
+        }
+        Duration silence = raft.leaderSilence();
+        long heardAfterRefusalNanos = now - silence.toNanos() - first.sinceNanos();
+        // Half a heartbeat interval, for messages of a crashed leader that were still queued or being written to disk.
+        long inFlightNanos = electionTimeoutNanos / 4;
+        return silence.compareTo(SILENCE_MIN) >= 0
+                && heardAfterRefusalNanos < inFlightNanos
+                && now - notBeforeNanos >= 0;
+    }
+
+    /** The reports of the other followers that respond. */
+    private CompletableFuture<List<Report>> poll(Peer leader) {
+        List<CompletableFuture<Optional<Report>>> asked = otherVoters(leadership.voters())
+                .filter(peer -> !peer.memberId().equals(leader.memberId()))
+                .map(peer -> others.stateOf(peer)
+                        .thenApply(state ->
+                                Optional.of(new Report(peer.memberId(), state.lastEntry(), state.reachesLeader())))
+                        .exceptionally(unreachable -> Optional.empty()))
+                .toList();
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+                .thenApply(all ->
+                        asked.stream().flatMap(report -> report.join().stream()).toList());
+    }
+
+    private void decide(Peer leader, List<Report> reports) {
+        Voters voters = leadership.voters();
+        Report own = new Report(voters.self(), leadership.lastEntry(), false);
+        Set<String> withoutLeader = new HashSet<>(Set.of(own.memberId()));
+        reports.stream()
+                .filter(report -> !report.reachesLeader())
+                .forEach(report -> withoutLeader.add(report.memberId()));
+        if (!voters.isMajority(withoutLeader)
+                || !reports.stream().allMatch(other -> Report.PREFERENCE.compare(own, other) > 0)) {
+            return;
+        }
+        try {
+            if (raft.standInPlaceOf(leader.memberId())) {
+                notBeforeNanos = nanoTime.getAsLong() + electionTimeoutNanos;
+                LOG.info(
+                        "The leader {} is gone: standing in its place for election",
+                        MemberId.nameOf(leader.memberId()));
+            }
+        } catch (IOException e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    /** During a membership change, the voters of both configurations. */
+    private static Stream<Peer> otherVoters(Voters voters) {
+        return Stream.concat(voters.current().stream(), voters.previous().stream())
+                .distinct()
+                .filter(peer -> !peer.memberId().equals(voters.self()));
+    }
+}

@@ -1,0 +1,32 @@
+package io.ratiskv.server.http;
+
+import ch.qos.logback.core.encoder.JsonEscapeUtil;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Renders health checks as text, one per line, or as JSON. */
+final class HealthPage {
+    private HealthPage() {}
+
+    static String text(List<Check> checks) {
+        boolean all = checks.stream().allMatch(Check::passed);
+        return (all ? "ok" : "not ok") + "\n"
+                + checks.stream()
+                        .map(check -> (check.passed() ? "[+] " : "[-] ") + check.name() + ": " + check.detail() + "\n")
+                        .collect(Collectors.joining());
+    }
+
+    static String json(List<Check> checks) {
+        boolean all = checks.stream().allMatch(Check::passed);
+        return "{\"ok\":" + all + ",\"checks\":["
+                + checks.stream()
+                        .map(check -> "{\"name\":" + quoted(check.name()) + ",\"ok\":" + check.passed() + ",\"detail\":"
+                                + quoted(check.detail()) + "}")
+                        .collect(Collectors.joining(","))
+                + "]}\n";
+    }
+
+    private static String quoted(String text) {
+        return '"' + JsonEscapeUtil.jsonEscapeString(text) + '"';
+    }
+}

@@ -1,0 +1,288 @@
+package io.ratiskv.server.transport.auth;
+
+import io.netty.handler.ssl.SslHandler;
+import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.LoginRequest;
+import io.ratiskv.protocol.LoginResponse;
+import io.ratiskv.protocol.Protocol;
+import io.ratiskv.protocol.Request;
+import io.ratiskv.protocol.Response;
+import io.ratiskv.protocol.login.ChannelBinding;
+import io.ratiskv.server.access.Caller;
+import io.ratiskv.server.audit.AuditEvent.Actor;
+import io.ratiskv.server.audit.RequestAudit;
+import io.ratiskv.server.consensus.Refusal;
+import io.ratiskv.server.transport.tls.ChannelTls;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates a connection. On a secured member, a connection is anonymous, and subject to tight limits, until a
+ * certificate or a password identifies its user. The identity then lasts until the connection closes. The only
+ * exception is that a member may switch its own connection to a user on whose behalf it acts.
+ *
+ * <p>Thread: the channel's event loop; {@link #now} and {@link #isEncrypted} are thread-safe.
+ */
+public final class ConnectionAuthenticator implements PasswordLogin.Door, UnauthenticatedConnections.Stranger {
+    public static final Refusal WITHOUT_TLS = refusal(
+            "tls",
+            "this member serves connections with TLS only: give the client its certificates, in Java with"
+                    + " KvClient.builder().certificates(directory), on the command line with kvctl"
+                    + " --certificates directory");
+
+    public static final Refusal CERTIFICATE_REFUSED = refusal(
+            "certificate",
+            "this certificate was revoked, or its CA is no longer trusted: ask the cluster's operator"
+                    + " for a new one");
+
+    public static final Refusal UNKNOWN = refusal(
+            "login",
+            "the connection is not authenticated: log in, or give the client a certificate that names"
+                    + " a user (security.user-name; by default exactly one common name), signed by an authority"
+                    + " in the members' clients-ca.crt");
+
+    /** The logged reason for closing a connection because too many are unauthenticated. */
+    private static final String PLACE = "place";
+
+    /** The timeout of the read barrier during a login. Clients time out after two seconds. */
+    private static final Duration FRESH_MAX = Duration.ofMillis(500);
+
+    /** The connection that is being authenticated. */
+    public interface Link {
+        /** Returns the client's {@code host:port}. */
+        String remote();
+
+        /** Returns the client's IP address. */
+        String address();
+
+        /** Limits the size of request frames, within this member's own limit. */
+        void limitFrames(int bytesMax);
+
+        /** Assigns the connection one of this caller's slots. If there is none, returns false and rejects the connection. */
+        boolean takeSlot(Caller caller, long requestId);
+
+        void reply(long requestId, byte[] response);
+
+        /** Stops accepting requests, sends the refusal after the delay, and then closes the connection. */
+        void refuseAndClose(long requestId, Refusal refusal, Duration delay);
+
+        /** Runs a task on the connection's event loop. */
+        void later(Runnable task);
+
+        void close();
+    }
+
+    private final Link connection;
+    private final PortSecurity port;
+    private volatile Caller now = Caller.NOBODY;
+    private volatile String via = "";
+    /** The address of the browser for which a console has logged in; empty for all other connections. */
+    private volatile String forwardedAddress = "";
+
+    private volatile boolean encrypted;
+    private boolean stranger;
+    private String address = "";
+    private @Nullable PasswordLogin login;
+
+    public ConnectionAuthenticator(Link connection, PortSecurity port) {
+        this.connection = connection;
+        this.port = port;
+    }
+
+    public Caller now() {
+        return now;
+    }
+
+    public boolean isEncrypted() {
+        return encrypted;
+    }
+
+    /** Returns whether the connection has yet to authenticate. */
+    public boolean isStranger() {
+        return stranger;
+    }
+
+    /** Returns the client as the audit log names it. */
+    public Actor actor() {
+        return new Actor(now.isMember(), now.name(), clientAddress(), via);
+    }
+
+    private String clientAddress() {
+        return forwardedAddress.isEmpty() ? connection.address() : forwardedAddress;
+    }
+
+    @Override
+    public String address() {
+        return address;
+    }
+
+    /** Closes the connection to make room for another. */
+    @Override
+    public void close() {
+        logRefusal(PLACE, "it has not logged in, and its slot is needed for another connection");
+        connection.close();
+    }
+
+    /** Logs that the connection is rejected. */
+    private void logRefusal(String reason, String why) {
+        ChannelTls tls = port.tls();
+        if (tls != null) {
+            tls.refusalLog().refused(reason, forwardedAddress.isEmpty() ? connection.remote() : forwardedAddress, why);
+        }
+    }
+
+    /** Logs a refusal if the connection is unauthenticated. */
+    public void refused(Refusal refusal) {
+        if (stranger) {
+            logRefusal(
+                    refusal.field().isEmpty() ? RequestAudit.word(refusal.code()) : refusal.field(), refusal.message());
+        }
+    }
+
+    /** Closes the connection unless it has authenticated by now. */
+    public void endIfStranger() {
+        if (stranger) {
+            logRefusal("time", "it has not logged in within the timeout");
+            connection.close();
+        }
+    }
+
+    /** Registers a new connection, and returns false if too many are unauthenticated. */
+    public boolean enter() {
+        address = connection.address();
+        stranger = port.isSecured();
+        if (stranger && !port.unauthenticated().enter(this)) {
+            stranger = false;
+            port.countRefusal(ErrorCode.OVERLOADED);
+            logRefusal(PLACE, "too many connections from this address have not logged in");
+            return false;
+        }
+        if (stranger) {
+            connection.limitFrames(Protocol.HELLO_FRAME_BYTES_MAX);
+        }
+        return true;
+    }
+
+    /** Stops counting the connection as unauthenticated, because it has authenticated or closed. */
+    public void leave() {
+        if (stranger) {
+            stranger = false;
+            port.unauthenticated().leave(this);
+        }
+    }
+
+    /** Records a completed TLS handshake, and authenticates the connection if its certificate identifies a caller. */
+    public void secured(Caller shown) {
+        encrypted = true;
+        if (shown.equals(Caller.NOBODY)) {
+            return;
+        }
+        now = shown; // Set first, so that either a concurrent change of permissions sees it or the check below sees
+        // the change.
+        if (isShutOut()) {
+            // Its requests are denied with the reason, and it keeps the limits and the timeout of an unauthenticated
+            // connection.
+            port.audit().notLoggedIn(connection.address(), shown.name(), true, ErrorCode.PERMISSION_DENIED);
+            return;
+        }
+        opened(shown, 0);
+    }
+
+    private boolean isShutOut() {
+        ChannelTls tls = port.tls();
+        return tls != null && tls.shutOut(now);
+    }
+
+    /** Authenticates the connection if a change of permissions has made its certificate's name a user. */
+    public void lookAgain() {
+        if (stranger && now.isUser() && !isShutOut()) {
+            opened(now, 0);
+        }
+    }
+
+    /**
+     * Handles one step of a password login, or a member's request to act on behalf of a user. The latter needs no
+     * proof, because a member has full access anyway.
+     */
+    public void login(Request request, @Nullable SslHandler tls, @Nullable UserPasswords passwords, long nowNanos) {
+        String user = request.getLogin().getOnBehalfOf();
+        if (now.isMember() && !user.isEmpty()) {
+            via = now.name();
+            forwardedAddress = request.getLogin().getClientAddress();
+            if (!opened(Caller.certificate(user), request.getRequestId())) {
+                return;
+            }
+            answer(
+                    request.getRequestId(),
+                    Response.newBuilder()
+                            .setLogin(LoginResponse.getDefaultInstance())
+                            .build());
+            return;
+        }
+        if (!now.equals(Caller.NOBODY)) {
+            shut(
+                    request.getRequestId(),
+                    refusal("login", "this connection is already authenticated as " + now),
+                    Duration.ZERO);
+            return;
+        }
+        if (login == null) {
+            acceptProvenAddress(request.getLogin());
+            login = new PasswordLogin(this, clientAddress(), port.refusedLogins());
+        }
+        login.next(request, tls == null ? null : binding(tls), passwords, nowNanos + FRESH_MAX.toNanos());
+    }
+
+    /** An address without a valid proof is ignored, not refused: this member may not have applied the login secret yet. */
+    private void acceptProvenAddress(LoginRequest first) {
+        port.issuerOf(first.getClientAddressProof(), first.getClientAddress()).ifPresent(member -> {
+            via = member;
+            forwardedAddress = first.getClientAddress();
+        });
+    }
+
+    private static ChannelBinding binding(SslHandler tls) {
+        return ChannelBinding.of((X509Certificate) tls.engine().getSession().getLocalCertificates()[0]);
+    }
+
+    @Override
+    public void later(Runnable step) {
+        connection.later(step);
+    }
+
+    @Override
+    public boolean opened(Caller caller, long requestId) {
+        if (!connection.takeSlot(caller, requestId)) {
+            return false;
+        }
+        now = caller;
+        leave();
+        connection.limitFrames(Protocol.FRAME_BYTES_MAX);
+        port.audit().loggedIn(actor());
+        return true;
+    }
+
+    @Override
+    public void answer(long requestId, Response response) {
+        connection.reply(requestId, response.toByteArray());
+    }
+
+    @Override
+    public void shut(long requestId, Refusal refusal, Duration after) {
+        PasswordLogin tried = login;
+        port.countRefusal(refusal.code());
+        refused(refusal);
+        port.audit()
+                .notLoggedIn(
+                        clientAddress(),
+                        tried == null ? "" : tried.user(),
+                        tried != null && tried.isUser(),
+                        refusal.code());
+        connection.refuseAndClose(requestId, refusal, after);
+    }
+
+    static Refusal refusal(String field, String message) {
+        return new Refusal(ErrorCode.UNAUTHENTICATED, message, field, 0, 0, 0, 0, null, null);
+    }
+}

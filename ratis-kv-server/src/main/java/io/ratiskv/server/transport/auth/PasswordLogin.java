@@ -1,0 +1,160 @@
+package io.ratiskv.server.transport.auth;
+
+import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.LoginResponse;
+import io.ratiskv.protocol.PasswordVerifier;
+import io.ratiskv.protocol.Request;
+import io.ratiskv.protocol.Response;
+import io.ratiskv.protocol.login.ChannelBinding;
+import io.ratiskv.protocol.login.ScramException;
+import io.ratiskv.protocol.login.ScramServer;
+import io.ratiskv.server.access.Caller;
+import io.ratiskv.server.consensus.Refusal;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the SCRAM password login of one connection, which takes two requests. After a failure, the client must
+ * reconnect.
+ *
+ * <p>Thread: the channel's event loop.
+ */
+final class PasswordLogin {
+    /** The connection that is logging in. */
+    interface Door {
+        /**
+         * Authenticates the connection as this caller after a successful login.
+         *
+         * @return false if there are too many connections, in which case the request has been rejected
+         */
+        boolean opened(Caller caller, long requestId);
+
+        void answer(long requestId, Response response);
+
+        /** Sends the refusal after the given delay, and then closes the connection. */
+        void shut(long requestId, Refusal refusal, Duration after);
+
+        /** Runs a step on the channel's event loop. */
+        void later(Runnable step);
+    }
+
+    private final Door door;
+    private final String address;
+    private final LoginBackoff refusals;
+    private @Nullable ScramServer client;
+    private @Nullable PasswordVerifier verifier;
+    private ScramServer.@Nullable Challenge asked;
+    private @Nullable UserPasswords passwords;
+    private boolean answered;
+
+    /** @param address the client's IP address */
+    PasswordLogin(Door door, String address, LoginBackoff refusals) {
+        this.door = door;
+        this.address = address;
+        this.refusals = refusals;
+    }
+
+    /** Returns the user name of the attempt; empty before the first request. */
+    String user() {
+        return client == null ? "" : client.user();
+    }
+
+    /** Returns whether that name belongs to a user that this member knows. */
+    boolean isUser() {
+        return passwords != null && passwords.isUser(user());
+    }
+
+    /**
+     * Handles the next login request.
+     *
+     * @param binding the connection's channel binding; null if it has no TLS
+     * @param now the password verifiers; null if this member does not know the users yet
+     * @param deadlineNanos the deadline for checking that this member's verifiers are up to date
+     */
+    void next(Request request, @Nullable ChannelBinding binding, @Nullable UserPasswords now, long deadlineNanos) {
+        if (answered) {
+            return;
+        }
+        long id = request.getRequestId();
+        if (binding == null) {
+            shut(id, "tls", "passwords are accepted over TLS only");
+            return;
+        }
+        passwords = now;
+        if (now == null) {
+            unavailable(id, "this member is starting");
+            return;
+        }
+        String message = request.getLogin().getScram();
+        try {
+            if (client == null || verifier == null || asked == null) {
+                client = ScramServer.begin(message, binding);
+                verifier = now.of(client.user());
+                asked = client.challenge(verifier);
+                answer(id, asked.message());
+            } else {
+                answered = true;
+                finish(id, new Attempt(client.user(), verifier, now), asked.check(message), deadlineNanos);
+            }
+        } catch (ScramException e) {
+            shut(id, "login", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** @param verifier the verifier against which the password was checked */
+    private record Attempt(String user, PasswordVerifier verifier, UserPasswords passwords) {
+        boolean isOutdated() {
+            return !passwords.of(user).equals(verifier);
+        }
+    }
+
+    private void finish(long id, Attempt attempt, Optional<String> proof, long deadlineNanos) {
+        if (proof.isPresent() && !attempt.isOutdated()) {
+            refusals.accepted(address, attempt.user());
+            if (door.opened(Caller.password(attempt.user()), id)) {
+                answer(id, proof.get());
+            }
+            return;
+        }
+        // The password may be correct and this member's state stale.
+        attempt.passwords()
+                .whenFresh(
+                        deadlineNanos,
+                        () -> door.later(() -> refuse(id, attempt)),
+                        refusal -> door.later(
+                                () -> unavailable(id, "this member cannot verify the password: " + refusal.message())));
+    }
+
+    private void refuse(long id, Attempt attempt) {
+        String user = attempt.user();
+        if (attempt.isOutdated()) {
+            unavailable(id, "the password of '" + user + "' has just changed: log in again");
+        } else {
+            door.shut(
+                    id,
+                    refusal("credentials", "wrong password, or user '" + user + "' cannot log in with one"),
+                    refusals.refused(address, user));
+        }
+    }
+
+    private void unavailable(long id, String message) {
+        door.shut(id, Refusal.of(ErrorCode.UNAVAILABLE, message), Duration.ZERO);
+    }
+
+    private void answer(long id, String scram) {
+        door.answer(
+                id,
+                Response.newBuilder()
+                        .setLogin(LoginResponse.newBuilder().setScram(scram))
+                        .build());
+    }
+
+    private void shut(long id, String field, String message) {
+        door.shut(id, refusal(field, message), Duration.ZERO);
+    }
+
+    private static Refusal refusal(String field, String message) {
+        return new Refusal(ErrorCode.UNAUTHENTICATED, message, field, 0, 0, 0, 0, null, null);
+    }
+}

@@ -1,0 +1,175 @@
+package io.ratiskv.server.transport.tls;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import io.ratiskv.protocol.tls.Authority;
+import io.ratiskv.protocol.tls.CertificateNames;
+import io.ratiskv.protocol.tls.LiveCertificates.Callers;
+import io.ratiskv.server.access.Caller;
+import io.ratiskv.server.access.Permissions;
+import io.ratiskv.server.tls.HandshakeFailure;
+import io.ratiskv.server.tls.MemberTls;
+import io.ratiskv.server.tls.RefusalLog;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Optional;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+/**
+ * Adds TLS to Netty channels, both accepted ones and those to other members, and identifies their peers.
+ *
+ * <p>Thread: the network threads, and that of {@link HandshakeSteps}.
+ */
+public final class ChannelTls implements AutoCloseable {
+    private final MemberTls tls;
+    private volatile Permissions permissions = Permissions.UNUSED;
+    private final HandshakeSteps steps = new HandshakeSteps();
+    private final Optional<NativeTls> faster;
+
+    public ChannelTls(MemberTls tls) {
+        this.tls = tls;
+        this.faster = NativeTls.load(tls);
+    }
+
+    /** Returns whether plaintext connections are accepted, and are opened to members that lack TLS. */
+    public boolean acceptsPlaintext() {
+        return tls.acceptsPlaintext();
+    }
+
+    /** Returns the TLS handler for an accepted connection. */
+    public SslHandler accepted(Channel channel) {
+        return counted(channel, new SslHandler(tls.certificates().engineFrom(Callers.ANYBODY), steps.of(channel)));
+    }
+
+    /**
+     * Returns the TLS handler for an accepted connection, using {@link NativeTls} if the client's first bytes allow it.
+     */
+    SslHandler accepted(Channel channel, ByteBuf firstBytes) {
+        return faster.filter(library -> library.serves(firstBytes))
+                .map(library -> counted(channel, library.handler(channel.alloc(), steps.of(channel))))
+                .orElseGet(() -> accepted(channel));
+    }
+
+    /** Counts and logs a failure of the handler's handshake. */
+    private SslHandler counted(Channel channel, SslHandler handler) {
+        String address = address(channel); // The address is unavailable once the channel is closed.
+        handler.handshakeFuture().addListener(done -> {
+            if (!done.isSuccess()) {
+                tls.refused(
+                        HandshakeFailure.of(done.cause()), address, "no TLS: " + HandshakeFailure.text(done.cause()));
+            }
+        });
+        return handler;
+    }
+
+    /** Records a client that disconnected before its handshake could start. */
+    public void abandoned(Channel channel) {
+        tls.refused(HandshakeFailure.UNFINISHED, address(channel), "it disconnected while waiting to be accepted");
+    }
+
+    public int handshakesWaiting() {
+        return steps.waiting();
+    }
+
+    /** Returns the TLS handler for a connection to the member at this host. */
+    public SslHandler to(Channel channel, String host, int port) {
+        return new SslHandler(tls.certificates().engineTo(host, port), steps.of(channel));
+    }
+
+    /**
+     * Identifies the peer after the handshake. The connection is closed as soon as the peer's certificate is no longer
+     * accepted.
+     */
+    public Caller callerOf(Channel channel, SslHandler handler) {
+        return callerOf(channel, handler, channel::close);
+    }
+
+    /** @param refused runs instead of closing the connection if the certificate is already rejected */
+    public Caller callerOf(Channel channel, SslHandler handler, Runnable refused) {
+        X509Certificate[] shown = shown(handler);
+        if (shown.length == 0) {
+            return Caller.NOBODY;
+        }
+        Optional<Authority> signer = tls.check().admit(channel, shown, channel::close);
+        channel.closeFuture().addListener(closed -> tls.check().closed(channel));
+        if (signer.isEmpty()) {
+            tls.refused(HandshakeFailure.REVOKED, address(channel), tls.check().whyRefused(shown));
+            refused.run();
+            return Caller.NOBODY;
+        }
+        return switch (signer.get()) {
+            case MEMBERS ->
+                Caller.member(CertificateNames.commonName(shown[0])
+                        .or(() -> CertificateNames.of(shown[0]).stream().findFirst())
+                        .orElse("without a name"));
+            case USERS -> userOf(channel, shown[0]);
+        };
+    }
+
+    /** A caller whose certificate names no user may still log in with a password. */
+    private Caller userOf(Channel channel, X509Certificate certificate) {
+        Optional<String> name = tls.userNames().of(certificate);
+        if (name.isEmpty()) {
+            tls.refusalLog()
+                    .refused("user name", address(channel), tls.userNames().whyNone(certificate));
+        }
+        return name.map(Caller::certificate).orElse(Caller.NOBODY);
+    }
+
+    /** Closes a connection to another member once that member's certificate is no longer accepted. */
+    public void watchDialed(Channel channel, SslHandler handler) {
+        if (tls.check().admitDialed(channel, shown(handler), channel::close)) {
+            channel.closeFuture().addListener(closed -> tls.check().closed(channel));
+        } else {
+            channel.close();
+        }
+    }
+
+    /** Returns the log for unauthenticated peers that are rejected after their handshake, or without one. */
+    public RefusalLog refusalLog() {
+        return tls.refusalLog();
+    }
+
+    /** Formats the peer's address for the log. */
+    static String address(Channel channel) {
+        return String.valueOf(channel.remoteAddress());
+    }
+
+    /** Applies new permissions, and closes the connections whose certificates they revoke. */
+    public void accessChanged(Permissions now) {
+        permissions = now;
+        tls.check().refuse(now::isRevoked);
+    }
+
+    /** Returns whether the caller is denied all access. */
+    public boolean shutOut(Caller caller) {
+        return permissions.shutOut(caller);
+    }
+
+    /** Returns the secret that the members share; empty until a user has a password. */
+    public ByteString loginSecret() {
+        return permissions.loginSecret();
+    }
+
+    /** Returns whether the caller may see this member's metrics. */
+    public boolean mayObserve(Caller caller) {
+        return permissions.mayObserve(caller);
+    }
+
+    private static X509Certificate[] shown(SslHandler handler) {
+        try {
+            Certificate[] chain = handler.engine().getSession().getPeerCertificates();
+            return Arrays.copyOf(chain, chain.length, X509Certificate[].class);
+        } catch (SSLPeerUnverifiedException none) {
+            return new X509Certificate[0];
+        }
+    }
+
+    @Override
+    public void close() {
+        steps.close();
+    }
+}

@@ -1,0 +1,179 @@
+package io.ratiskv.server.compaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.ratiskv.protocol.CompactRequest;
+import io.ratiskv.protocol.DeleteRangeRequest;
+import io.ratiskv.protocol.PutRequest;
+import io.ratiskv.server.apply.StateLimits;
+import io.ratiskv.server.command.Command;
+import io.ratiskv.server.command.CommandBatch;
+import io.ratiskv.server.command.LogFormat;
+import io.ratiskv.server.fakes.FreePorts;
+import io.ratiskv.server.raft.RaftMemberConfig;
+import io.ratiskv.server.raft.RaftParts;
+import io.ratiskv.server.raft.RatisMember;
+import io.ratiskv.server.raft.disk.DataDirectory;
+import io.ratiskv.server.raft.disk.MemberAddresses;
+import io.ratiskv.server.space.SpaceFigures;
+import io.ratiskv.server.space.SpaceLevel;
+import io.ratiskv.server.space.SpaceLimits;
+import io.ratiskv.server.space.SpacePolicy;
+import io.ratiskv.server.space.SpaceReport;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.ratis.util.ExitUtils;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A member whose disk others have filled, over real Ratis. */
+class SpaceReclaimerIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** More than two of the shortest pauses between rounds. */
+    private static final Duration WATCHED = Duration.ofSeconds(5);
+
+    private static final SpaceReport FULL = new SpaceReport(
+            SpaceLevel.ROOMY, SpaceLevel.FULL, new SpaceLimits(0, 0, 0), new SpaceFigures(0, 0, 0, 0, 0), 0);
+
+    @TempDir
+    Path root;
+
+    private final List<String> faults = new CopyOnWriteArrayList<>();
+
+    @Test
+    void the_store_is_not_rewritten_again_and_again_for_nothing() throws Exception {
+        ExitUtils.disableSystemExit();
+        try (DataDirectory directory = DataDirectory.open(root, "test", "n1");
+                RatisMember member = start(directory);
+                SpaceReclaimer reclaimer = new SpaceReclaimer(
+                        member.state(), member.snapshots(), () -> FULL, (sentence, cause) -> faults.add(sentence))) {
+            await().atMost(PATIENCE).until(() -> member.log().status().leaderReady());
+            for (int i = 0; i < 100; i++) {
+                put(member, "key " + i, 10_000);
+            }
+            member.snapshots().takeNow().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            reclaimer.start();
+            await().atMost(PATIENCE).until(() -> reclaimer.rounds() > 0);
+
+            // Leases end, and history goes: a little is always freed, also on a full disk.
+            long until = System.nanoTime() + WATCHED.toNanos();
+            await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(() -> {
+                put(member, "small", 1);
+                propose(
+                        member,
+                        Command.newBuilder()
+                                .setCompact(CompactRequest.newBuilder()
+                                        .setRevision(member.state().get().revision())));
+                member.state().get().scrub(100);
+                return System.nanoTime() >= until;
+            });
+
+            assertThat(reclaimer.rounds()).isEqualTo(1);
+            assertThat(faults).isEmpty();
+        }
+    }
+
+    @Test
+    void a_large_delete_is_relieved_by_rewriting_and_history_goes_only_when_that_is_not_enough() throws Exception {
+        ExitUtils.disableSystemExit();
+        SpacePolicy policy = new SpacePolicy(new SpaceLimits(32 << 20, 0, 0), 0);
+        try (DataDirectory directory = DataDirectory.open(root, "test", "n1");
+                RatisMember member = start(directory)) {
+            await().atMost(PATIENCE).until(() -> member.log().status().leaderReady());
+            SpaceFigures unlimitedDisk = new SpaceFigures(0, 0, 0, Long.MAX_VALUE, 0);
+            Supplier<SpaceReport> space = () -> {
+                synchronized (policy) {
+                    return policy.evaluate(
+                            unlimitedDisk.withStore(member.state().get().space().size()));
+                }
+            };
+            fill(member, "deleted", 16);
+            propose(
+                    member,
+                    Command.newBuilder()
+                            .setDeleteRange(DeleteRangeRequest.newBuilder()
+                                    .setKey(ByteString.copyFromUtf8("d"))
+                                    .setRangeEnd(ByteString.copyFromUtf8("e"))));
+            long deletion = member.state().get().revision();
+            member.state().get().flush();
+            assertThat(space.get().level()).isNotEqualTo(SpaceLevel.ROOMY);
+
+            try (SpaceReclaimer reclaimer = new SpaceReclaimer(
+                    member.state(), member.snapshots(), space, (sentence, cause) -> faults.add(sentence))) {
+                reclaimer.start();
+                await().atMost(PATIENCE).until(() -> reclaimer.rounds() > 0);
+                assertThat(space.get().level()).isEqualTo(SpaceLevel.ROOMY);
+                assertThat(reclaimer.compactRevisionNeeded()).isZero();
+
+                fill(member, "kept", 14);
+                await().atMost(PATIENCE).until(() -> reclaimer.compactRevisionNeeded() == deletion);
+            }
+            assertThat(faults).isEmpty();
+        }
+    }
+
+    /** With values that cannot be compressed. */
+    private static void fill(RatisMember member, String prefix, int mebibytes) throws Exception {
+        Random random = new Random(1);
+        for (int i = 0; i < 2 * mebibytes; i++) {
+            byte[] value = new byte[1 << 19];
+            random.nextBytes(value);
+            propose(
+                    member,
+                    Command.newBuilder()
+                            .setPut(PutRequest.newBuilder()
+                                    .setKey(ByteString.copyFromUtf8(prefix + i))
+                                    .setValue(ByteString.copyFrom(value))));
+        }
+        member.state().get().flush();
+    }
+
+    private RatisMember start(DataDirectory directory) throws Exception {
+        int port = FreePorts.free();
+        return RatisMember.start(
+                new RaftMemberConfig(
+                        "test",
+                        "n1",
+                        List.of(new MemberAddresses("n1", "127.0.0.1:" + port, "127.0.0.1:1")),
+                        new RaftMemberConfig.Bind("127.0.0.1", port),
+                        new RaftMemberConfig.Timeouts(
+                                Duration.ofMillis(150),
+                                Duration.ofMillis(300),
+                                Duration.ofSeconds(5),
+                                Duration.ofMinutes(1)),
+                        new RaftMemberConfig.Snapshots(1_000_000, 1L << 40, 2),
+                        new RaftMemberConfig.Log(8L << 20, 0, 4L << 20),
+                        true),
+                directory,
+                StateLimits.defaults(),
+                (index, revision) -> {},
+                RaftParts.STANDARD,
+                (sentence, cause) -> faults.add(sentence));
+    }
+
+    private static void put(RatisMember member, String key, int bytes) throws Exception {
+        propose(
+                member,
+                Command.newBuilder()
+                        .setPut(PutRequest.newBuilder()
+                                .setKey(ByteString.copyFromUtf8(key))
+                                .setValue(ByteString.copyFrom(new byte[bytes]))));
+    }
+
+    private static void propose(RatisMember member, Command.Builder command) throws Exception {
+        member.log()
+                .propose(CommandBatch.newBuilder()
+                        .setFormat(LogFormat.VERSION)
+                        .addCommands(command)
+                        .build())
+                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+}

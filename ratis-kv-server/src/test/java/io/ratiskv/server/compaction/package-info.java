@@ -1,0 +1,4 @@
+@NullMarked
+package io.ratiskv.server.compaction;
+
+import org.jspecify.annotations.NullMarked;

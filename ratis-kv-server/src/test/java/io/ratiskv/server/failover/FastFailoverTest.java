@@ -1,0 +1,254 @@
+package io.ratiskv.server.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ratiskv.server.command.LogPosition;
+import io.ratiskv.server.consensus.FailoverState;
+import io.ratiskv.server.consensus.Leadership.Peer;
+import io.ratiskv.server.consensus.LogStatus;
+import io.ratiskv.server.consensus.LogStatus.Role;
+import io.ratiskv.server.fakes.FakeLeadership;
+import io.ratiskv.server.peer.MemberConnections.MemberUnavailableException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class FastFailoverTest {
+    private static final LogPosition BEHIND = new LogPosition(3, 9);
+    private static final LogPosition LAST = new LogPosition(3, 10);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
+    private final Group group = new Group();
+    private final FakeLeadership leadership = new FakeLeadership(following("n1"), "n2", "n1", "n2", "n3");
+    private final List<String> stoodFor = new ArrayList<>();
+    private final FastFailover failover = failover(leadership);
+    private long nanos;
+    private long leaderHeardNanos = -FastFailover.SILENCE_MIN.toNanos();
+
+    FastFailoverTest() {
+        leadership.endsWith(LAST);
+        group.ends.put("n1", LAST);
+        group.ends.put("n3", LAST);
+    }
+
+    @Test
+    void a_leader_whose_connection_is_refused_is_followed_at_once() {
+        group.refuse("n1");
+        failover.look();
+        assertThat(stoodFor).containsExactly("n1");
+    }
+
+    @Test
+    void a_connection_to_the_leader_is_made_ahead_of_its_loss_and_then_left_alone() {
+        failover.look();
+        assertThat(group.connected).containsExactly("n1");
+        failover.look();
+        assertThat(group.asked).containsExactly("n1");
+        assertThat(stoodFor).isEmpty();
+    }
+
+    @Test
+    void a_question_that_could_not_be_asked_is_asked_again() {
+        group.refuse("n1");
+        group.broken = true;
+        failover.look();
+        assertThat(stoodFor).isEmpty();
+
+        group.broken = false;
+        failover.look();
+        assertThat(stoodFor).containsExactly("n1");
+    }
+
+    @Test
+    void silence_is_left_to_the_election_timeout() {
+        group.failing.put("n1", false);
+        failover.look();
+        assertThat(stoodFor).isEmpty();
+    }
+
+    @Test
+    void the_member_with_more_of_the_log_goes_first() {
+        group.refuse("n1");
+        leadership.endsWith(BEHIND);
+        failover.look();
+        assertThat(stoodFor).isEmpty();
+
+        group.ends.put("n3", BEHIND);
+        leadership.endsWith(LAST);
+        failover.look();
+        assertThat(stoodFor).containsExactly("n1");
+    }
+
+    @Test
+    void a_later_term_counts_for_more_than_a_longer_log() {
+        group.refuse("n1");
+        group.ends.put("n3", new LogPosition(4, 2));
+        failover.look();
+        assertThat(stoodFor).isEmpty();
+    }
+
+    @Test
+    void among_equals_only_the_least_id_stands() {
+        FakeLeadership other = new FakeLeadership(following("n1"), "n3", "n1", "n2", "n3");
+        other.endsWith(LAST);
+        group.ends.put("n2", LAST);
+        group.refuse("n1");
+        failover(other).look();
+        assertThat(stoodFor).isEmpty();
+    }
+
+    @Test
+    void a_member_that_reaches_no_majority_starts_no_election() {
+        group.refuse("n1");
+        group.refuse("n3");
+        failover.look();
+        assertThat(stoodFor).isEmpty();
+    }
+
+    @Test
+    void an_unreachable_minority_does_not_prevent_it() {
+        FakeLeadership five = new FakeLeadership(following("n1"), "n2", "n1", "n2", "n3", "n4", "n5");
+        five.endsWith(LAST);
+        group.ends.put("n4", LAST);
+        group.refuse("n1");
+        group.failing.put("n5", false);
+        failover(five).look();
+        assertThat(stoodFor).containsExactly("n1");
+    }
+
+    @Test
+    void a_leader_that_the_majority_still_reaches_is_not_deposed() {
+        group.refuse("n1");
+        group.reachingLeader.add("n3");
+        failover.look();
+        assertThat(stoodFor).isEmpty();
+
+        group.reachingLeader.clear();
+        failover.look();
+        assertThat(stoodFor).containsExactly("n1");
+    }
+
+    @Test
+    void a_leader_that_keeps_sending_is_not_deposed_even_between_two_heartbeats() {
+        group.refuse("n1");
+        leaderHeardNanos = nanos;
+        failover.look();
+
+        nanos += ELECTION_TIMEOUT.toNanos() / 2;
+        leaderHeardNanos = nanos;
+        nanos += ELECTION_TIMEOUT.toNanos() / 2 - 1;
+        failover.look();
+        assertThat(stoodFor).isEmpty();
+    }
+
+    @Test
+    void a_message_that_was_in_flight_when_the_leader_crashed_does_not_prevent_it() {
+        group.refuse("n1");
+        leaderHeardNanos = nanos;
+        failover.look();
+
+        nanos += ELECTION_TIMEOUT.toNanos() / 10;
+        leaderHeardNanos = nanos;
+        nanos += FastFailover.SILENCE_MIN.toNanos();
+        failover.look();
+        assertThat(stoodFor).containsExactly("n1");
+    }
+
+    @Test
+    void an_earlier_refusal_is_forgotten_once_the_leader_has_accepted_a_connection() {
+        group.refuse("n1");
+        leaderHeardNanos = nanos;
+        failover.look();
+        group.failing.clear();
+        failover.look();
+        failover.look();
+
+        nanos += ELECTION_TIMEOUT.toNanos() * 60;
+        leaderHeardNanos = nanos - FastFailover.SILENCE_MIN.toNanos();
+        group.connected.clear();
+        group.refuse("n1");
+        failover.look();
+        assertThat(stoodFor).containsExactly("n1");
+    }
+
+    @Test
+    void it_starts_at_most_one_election_per_election_timeout() {
+        group.refuse("n1");
+        failover.look();
+        nanos += ELECTION_TIMEOUT.toNanos() - 1;
+        failover.look();
+        assertThat(stoodFor).hasSize(1);
+
+        nanos++;
+        failover.look();
+        assertThat(stoodFor).hasSize(2);
+    }
+
+    @Test
+    void leaders_and_candidates_look_at_nobody() {
+        group.refuse("n1");
+        leadership.become(new LogStatus(Role.LEADER, 3, true, "n2", "host-n2:7100", 10, 10));
+        failover.look();
+        leadership.become(new LogStatus(Role.CANDIDATE, 3, false, null, null, 10, 10));
+        failover.look();
+        assertThat(group.asked).isEmpty();
+    }
+
+    private FastFailover failover(FakeLeadership member) {
+        FastFailover.Raft raft = new FastFailover.Raft() {
+            @Override
+            public Duration leaderSilence() {
+                return Duration.ofNanos(nanos - leaderHeardNanos);
+            }
+
+            @Override
+            public boolean standInPlaceOf(String leaderId) {
+                return stoodFor.add(leaderId);
+            }
+        };
+        return new FastFailover(member, group, raft, Runnable::run, ELECTION_TIMEOUT, () -> nanos);
+    }
+
+    private static LogStatus following(String leader) {
+        return new LogStatus(Role.FOLLOWER, 3, false, leader, "host-" + leader + ":7100", 10, 10);
+    }
+
+    private static final class Group implements FastFailover.Others {
+        private final Map<String, LogPosition> ends = new HashMap<>();
+        private final Map<String, Boolean> failing = new HashMap<>();
+        private final Set<String> connected = new HashSet<>();
+        private final Set<String> reachingLeader = new HashSet<>();
+        private final List<String> asked = new ArrayList<>();
+        private boolean broken;
+
+        void refuse(String member) {
+            failing.put(member, true);
+        }
+
+        @Override
+        public boolean connected(Peer peer) {
+            return connected.contains(peer.memberId());
+        }
+
+        @Override
+        public CompletableFuture<FailoverState> stateOf(Peer peer) {
+            if (broken) {
+                throw new InternalError("on purpose");
+            }
+            asked.add(peer.memberId());
+            Boolean refused = failing.get(peer.memberId());
+            if (refused != null) {
+                return CompletableFuture.failedFuture(new MemberUnavailableException(peer, "is gone", refused));
+            }
+            connected.add(peer.memberId());
+            return CompletableFuture.completedFuture(
+                    new FailoverState(ends.get(peer.memberId()), reachingLeader.contains(peer.memberId())));
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package io.ratiskv.server.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ratiskv.protocol.tls.TestCertificates;
+import io.ratiskv.server.consensus.LogStatus;
+import io.ratiskv.server.consensus.LogStatus.Role;
+import io.ratiskv.server.fakes.FakeLeadership;
+import io.ratiskv.server.tls.CertificateDirectory;
+import io.ratiskv.server.tls.MemberTls;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** n1 with n2 and n3; it is known which of them uses TLS on other connections. */
+class RaftLinksTest {
+    @TempDir
+    Path root;
+
+    private final Map<String, Boolean> secure = new HashMap<>();
+    private final List<String> done = new ArrayList<>();
+    private final FakeLeadership leadership = new FakeLeadership(inTerm(2), "n1", "n1", "n2", "n3");
+    private boolean allAnswer = true;
+    private MemberTls tls;
+
+    private static LogStatus inTerm(long term) {
+        return new LogStatus(Role.LEADER, term, true, "n1", "host-n1:7100", 61, 61);
+    }
+
+    private RaftLinks links(boolean acceptsPlaintext) throws IOException {
+        return links(acceptsPlaintext, false);
+    }
+
+    private RaftLinks links(boolean acceptsPlaintext, boolean required) throws IOException {
+        tls = new CertificateDirectory(root).open("n1", acceptsPlaintext);
+        tls.require(required);
+        return new RaftLinks(
+                leadership,
+                tls,
+                peer -> Optional.ofNullable(secure.get(peer.memberId())),
+                new RaftLinks.Raft() {
+                    @Override
+                    public void dialWithTls(boolean with) {
+                        done.add(with ? "tls" : "plain");
+                    }
+
+                    @Override
+                    public void reconnect(String raftId) {
+                        done.add(raftId);
+                    }
+                },
+                () -> allAnswer,
+                Runnable::run);
+    }
+
+    private static void look(RaftLinks links) {
+        for (int i = 0; i < 10; i++) {
+            links.look();
+        }
+    }
+
+    @Test
+    void raft_turns_to_tls_once_no_other_member_lacks_it_and_back_for_one_that_does() throws IOException {
+        RaftLinks links = links(true);
+        secure.put("n2", false);
+        secure.put("n3", true);
+        look(links);
+        assertThat(done).isEmpty();
+
+        secure.put("n2", true);
+        look(links);
+        assertThat(done).containsExactly("tls", "n2", "n3");
+
+        secure.put("n3", false);
+        look(links);
+        assertThat(done).containsExactly("tls", "n2", "n3", "plain", "n3");
+    }
+
+    @Test
+    void raft_uses_tls_alone_once_permissions_are_required() throws IOException {
+        RaftLinks links = links(true);
+        secure.put("n2", false);
+        secure.put("n3", true);
+        tls.require(true);
+        look(links);
+        assertThat(done).containsExactly("tls", "n2", "n3");
+    }
+
+    @Test
+    void raft_turns_to_tls_if_a_member_finds_permissions_required_when_it_starts() throws IOException {
+        RaftLinks links = links(true, true);
+        look(links);
+        assertThat(done).containsExactly("tls", "n2", "n3");
+    }
+
+    @Test
+    void a_member_that_cannot_be_reached_does_not_hold_tls_up() throws IOException {
+        RaftLinks links = links(true);
+        secure.put("n2", true);
+        look(links);
+        assertThat(done).startsWith("tls");
+        secure.clear();
+        look(links);
+        assertThat(done).doesNotContain("plain");
+    }
+
+    /** It has its majority with those who are left. */
+    @Test
+    void a_leader_gives_no_connection_up_for_tls_while_another_member_restarts() throws IOException {
+        RaftLinks links = links(true);
+        secure.put("n2", true);
+        secure.put("n3", false);
+        look(links);
+        assertThat(done).isEmpty();
+
+        secure.remove("n3");
+        look(links);
+        assertThat(done).as("n3 has answered a moment ago, but it stops").containsExactly("tls");
+
+        secure.put("n3", true);
+        allAnswer = false;
+        look(links);
+        assertThat(done).containsExactly("tls");
+
+        allAnswer = true;
+        look(links);
+        assertThat(done).containsExactly("tls", "n2", "n3");
+
+        secure.put("n3", false);
+        allAnswer = false;
+        look(links);
+        assertThat(done).as("it cannot answer over TLS").endsWith("plain", "n3");
+    }
+
+    /** Whoever comes after a leader that was lost needs its connections at once. */
+    @Test
+    void no_connection_is_given_up_for_tls_while_leaders_change() throws IOException {
+        RaftLinks links = links(true);
+        secure.putAll(Map.of("n2", true, "n3", true));
+        for (int term = 3; term < 20; term++) {
+            leadership.become(inTerm(term));
+            links.look();
+            links.look();
+        }
+        assertThat(done).containsExactly("tls");
+
+        look(links);
+        assertThat(done).containsExactly("tls", "n2", "n3");
+    }
+
+    @Test
+    void replaced_certificates_are_shown_to_one_member_after_the_other() throws IOException {
+        RaftLinks links = links(false);
+        secure.putAll(Map.of("n2", true, "n3", true));
+        look(links);
+        assertThat(done).isEmpty();
+
+        TestCertificates.writeMembersCa(
+                root.resolve("n1"), CertificateDirectory.MEMBERS, TestCertificates.authority("next"));
+        CertificateDirectory.look(tls);
+        links.look();
+        assertThat(done).containsExactly("n2");
+        look(links);
+        assertThat(done).containsExactly("n2", "n3");
+    }
+
+    @Test
+    void a_member_whose_certificate_is_revoked_loses_the_connections_that_are_open() throws IOException {
+        RaftLinks links = links(false);
+        tls.check().isRevoked(CertificateDirectory.MEMBERS.localMember("n3").certificate());
+        tls.check().refuse(fingerprint -> false);
+        look(links);
+        assertThat(done).isEmpty();
+
+        tls.check().refuse(fingerprint -> true);
+        look(links);
+        assertThat(done).containsExactly("n2", "n3");
+    }
+}

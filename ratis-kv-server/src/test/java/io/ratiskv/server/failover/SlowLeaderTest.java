@@ -1,0 +1,50 @@
+package io.ratiskv.server.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class SlowLeaderTest {
+    private boolean holdsUp = true;
+    private boolean taken = true;
+    private int asked;
+    private int handedOver;
+    private long nowNanos;
+    private final SlowLeader leader = new SlowLeader(
+            () -> {
+                asked++;
+                return holdsUp;
+            },
+            () -> {
+                handedOver++;
+                return taken;
+            },
+            Runnable::run,
+            () -> nowNanos);
+
+    @Test
+    void a_leader_whose_disk_holds_the_others_up_hands_over_at_once() {
+        leader.look();
+        assertThat(handedOver).isOne();
+    }
+
+    @Test
+    void one_whose_disk_does_not_leads_on() {
+        holdsUp = false;
+        leader.look();
+        assertThat(handedOver).isZero();
+    }
+
+    @Test
+    void one_that_nobody_took_over_from_tries_again_after_a_pause() {
+        taken = false;
+        leader.look();
+        nowNanos += SlowLeader.PAUSE.toNanos() - 1;
+        leader.look();
+        assertThat(handedOver).isOne();
+        assertThat(asked).as("asked in the pause, too").isEqualTo(2);
+        nowNanos++;
+        leader.look();
+        assertThat(handedOver).isEqualTo(2);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.ratiskv.server.failover;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,431 @@
+package io.ratiskv.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ratiskv.protocol.console.MemberConsole;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class HttpEndpointTest {
+    private final Health health = new Health();
+    private final HttpClient client = HttpClient.newHttpClient();
+    private volatile String metrics = "a_metric 1\n";
+    private volatile Supplier<String> scrape = () -> metrics;
+    private final AdminPages pages = new AdminPages(health, () -> scrape.get());
+    private final EchoConsole console = new EchoConsole();
+    private HttpEndpoint endpoint;
+
+    @BeforeEach
+    void open() throws IOException {
+        endpoint = open(0, true);
+    }
+
+    private HttpEndpoint open(int port, boolean toAnybody) throws IOException {
+        return HttpEndpoint.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                HttpAudience.plain(pages, toAnybody, Optional.of(console)));
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        endpoint.close();
+        pages.close();
+    }
+
+    @Test
+    void a_member_that_recovers_is_live_but_has_not_started() throws Exception {
+        assertThat(get("/livez").statusCode()).isEqualTo(200);
+        assertThat(get("/startupz").statusCode()).isEqualTo(503);
+        assertThat(get("/startupz").body()).startsWith("not ok\n[-] started: recovering");
+        assertThat(get("/readyz").statusCode()).isEqualTo(503);
+    }
+
+    @Test
+    void a_probe_says_each_thing_it_looked_at() throws Exception {
+        health.started();
+        health.lookAt(source(
+                List.of(Check.of("applying", true, "entry 5 of 5")),
+                List.of(Check.of("leader", false, "none is known"), Check.of("disk", true, "has room"))));
+        assertThat(get("/livez").body()).isEqualTo("ok\n[+] fault: none\n[+] applying: entry 5 of 5\n");
+        HttpResponse<String> ready = get("/readyz");
+        assertThat(ready.statusCode()).isEqualTo(503);
+        assertThat(ready.body()).isEqualTo("""
+                        not ok
+                        [+] started: clients are served
+                        [-] leader: none is known
+                        [+] disk: has room
+                        """);
+    }
+
+    @Test
+    void json_has_the_same() throws Exception {
+        health.started();
+        health.lookAt(source(List.of(), List.of(Check.of("disk", false, "says \"full\"\n\\o/\u0001"))));
+        HttpResponse<String> ready = get("/readyz?format=json");
+        assertThat(ready.statusCode()).isEqualTo(503);
+        assertThat(ready.headers().firstValue("Content-Type")).contains("application/json");
+        assertThat(ready.body())
+                .isEqualTo("{\"ok\":false,\"checks\":["
+                        + "{\"name\":\"started\",\"ok\":true,\"detail\":\"clients are served\"},"
+                        + "{\"name\":\"disk\",\"ok\":false,\"detail\":\"says \\\"full\\\"\\n\\\\o/\\u0001\"}]}\n");
+    }
+
+    @Test
+    void a_member_that_stops_is_live_and_not_ready() throws Exception {
+        health.started();
+        assertThat(get("/readyz").statusCode()).isEqualTo(200);
+        health.draining();
+        assertThat(get("/readyz").statusCode()).isEqualTo(503);
+        assertThat(get("/livez").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void a_fault_that_only_a_restart_mends_ends_its_life() throws Exception {
+        health.fault("the log cannot be written");
+        assertThat(get("/livez").statusCode()).isEqualTo(503);
+        assertThat(get("/livez").body()).contains("[-] fault: the log cannot be written");
+    }
+
+    @Test
+    void metrics_come_as_prometheus_wants_them() throws Exception {
+        HttpResponse<String> page = get("/metrics");
+        assertThat(page.statusCode()).isEqualTo(200);
+        assertThat(page.headers().firstValue("Content-Type")).contains("text/plain; version=0.0.4; charset=utf-8");
+        assertThat(page.body()).isEqualTo("a_metric 1\n");
+    }
+
+    @Test
+    void nobody_on_the_way_keeps_an_answer() throws Exception {
+        for (String page : List.of("/livez", "/readyz", "/startupz", "/metrics")) {
+            assertThat(get(page).headers().firstValue("Cache-Control")).as(page).contains("no-store");
+        }
+    }
+
+    @Test
+    void whoever_wants_the_head_alone_gets_status_and_type() throws Exception {
+        HttpRequest head = HttpRequest.newBuilder(uri("/readyz?format=json"))
+                .method("HEAD", HttpRequest.BodyPublishers.noBody())
+                .build();
+        HttpResponse<String> answer = client.send(head, HttpResponse.BodyHandlers.ofString());
+        assertThat(answer.statusCode()).isEqualTo(503);
+        assertThat(answer.headers().firstValue("Content-Type")).contains("application/json");
+        assertThat(answer.body()).isEmpty();
+    }
+
+    @Test
+    void nothing_else_is_there() throws Exception {
+        assertThat(get("/").statusCode()).isEqualTo(404);
+        assertThat(get("/livez/more").statusCode()).isEqualTo(404);
+        HttpRequest post = HttpRequest.newBuilder(uri("/livez"))
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+        assertThat(client.send(post, HttpResponse.BodyHandlers.ofString()).statusCode())
+                .isEqualTo(405);
+    }
+
+    @Test
+    void a_failing_page_is_an_error_of_its_own_only() throws Exception {
+        scrape = () -> {
+            throw new IllegalStateException("no");
+        };
+        assertThat(get("/metrics").statusCode()).isEqualTo(500);
+        assertThat(get("/livez").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void more_than_it_can_take_is_turned_away_and_then_it_serves_again() throws Exception {
+        CountDownLatch goOn = hangingScrapes();
+        List<CompletableFuture<Integer>> answers = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            answers.add(client.sendAsync(request("/metrics"), HttpResponse.BodyHandlers.ofString())
+                    .thenApply(HttpResponse::statusCode));
+        }
+        // Those that do not fit into the queue are refused while the others wait.
+        CompletableFuture.anyOf(answers.toArray(CompletableFuture[]::new)).get(30, TimeUnit.SECONDS);
+        goOn.countDown();
+        CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)).get(30, TimeUnit.SECONDS);
+        assertThat(answers.stream().map(CompletableFuture::join)).contains(503).contains(200);
+        assertThat(get("/metrics").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void scrapes_that_wait_for_the_disk_keep_no_probe_from_its_answer() throws Exception {
+        CountDownLatch goOn = hangingScrapes();
+        try (Callers scrapes = new Callers()) {
+            for (int i = 0; i < 5; i++) {
+                scrapes.call("GET /metrics HTTP/1.1\r\n\r\n");
+            }
+            assertThat(getSoon("/livez").statusCode()).isEqualTo(200);
+        }
+        assertThat(goOn.getCount()).isEqualTo(1);
+        goOn.countDown();
+    }
+
+    @Test
+    void callers_that_send_half_a_request_keep_nobody_from_an_answer() throws Exception {
+        try (Callers slow = new Callers()) {
+            for (int i = 0; i < HttpEndpoint.CONNECTIONS_MAX - 1; i++) {
+                slow.call("GET /metrics HTTP/1.1\r\nHost: ");
+            }
+            assertThat(getSoon("/readyz").statusCode()).isEqualTo(503);
+            assertThat(getSoon("/metrics").statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void the_oldest_of_too_many_callers_goes_first() throws Exception {
+        try (Callers slow = new Callers()) {
+            Socket oldest = slow.call("GET");
+            for (int i = 0; i < HttpEndpoint.CONNECTIONS_MAX; i++) {
+                slow.call("GET");
+            }
+            assertThat(oldest.getInputStream().read()).isEqualTo(-1);
+            assertThat(getSoon("/livez").statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void who_does_not_take_the_answer_keeps_nobody_from_theirs() throws Exception {
+        metrics = "a_metric 1\n".repeat(500_000);
+        try (Callers slow = new Callers()) {
+            for (int i = 0; i < 4; i++) {
+                slow.call("GET /metrics HTTP/1.1\r\n\r\n");
+            }
+            assertThat(getSoon("/metrics").body()).hasSameSizeAs(metrics);
+        }
+    }
+
+    @Test
+    void a_request_may_come_in_pieces() throws Exception {
+        try (Callers slow = new Callers()) {
+            Socket caller = slow.call("GET /li");
+            for (String piece : List.of("vez HTTP/1.0\r", "\nHost: here\r\n", "\r\n")) {
+                caller.getOutputStream().write(piece.getBytes(StandardCharsets.US_ASCII));
+                caller.getOutputStream().flush();
+            }
+            assertThat(text(caller)).startsWith("HTTP/1.1 200 OK\r\n").endsWith("\r\n\r\nok\n[+] fault: none\n");
+        }
+    }
+
+    @Test
+    void whoever_has_nothing_more_to_send_is_answered() throws Exception {
+        CountDownLatch goOn = hangingScrapes();
+        try (Callers callers = new Callers()) {
+            Socket caller = callers.call("GET /metrics HTTP/1.0\r\n\r\n");
+            caller.shutdownOutput();
+            Socket half = callers.call("GET /metrics");
+            half.shutdownOutput();
+            assertThat(text(half)).isEmpty();
+            Socket withoutEnd = callers.call("GET /metrics HTTP/1.1\r\nHost: here\r\n");
+            withoutEnd.shutdownOutput();
+            assertThat(text(withoutEnd)).isEmpty();
+            goOn.countDown();
+            assertThat(text(caller)).startsWith("HTTP/1.1 200 OK").endsWith("late\n");
+        }
+    }
+
+    @Test
+    void what_is_no_request_is_answered_at_once() throws Exception {
+        try (Callers wrong = new Callers()) {
+            assertThat(text(wrong.call("\u0016\u0003\u0001 a greeting of TLS")))
+                    .startsWith("HTTP/1.1 400")
+                    .contains("without TLS");
+            assertThat(text(wrong.call("GET /livez HTTP/2.0\r\n\r\n"))).startsWith("HTTP/1.1 400");
+            assertThat(text(wrong.call("HELO there\r\n\r\n"))).startsWith("HTTP/1.1 400");
+            assertThat(text(wrong.call("GET /livez HTTP/1.1\r\nCookie: " + "x".repeat(HttpExchange.HEAD_BYTES_MAX))))
+                    .startsWith("HTTP/1.1 431");
+            assertThat(text(wrong.call("POST /livez HTTP/1.1\r\nContent-Length: 9\r\n\r\nsome body")))
+                    .startsWith("HTTP/1.1 405")
+                    .contains("Allow: GET, HEAD\r\n");
+        }
+    }
+
+    @Test
+    void strangers_are_answered_whether_a_probe_is_positive_and_nothing_else() throws Exception {
+        endpoint.close();
+        endpoint = open(0, false);
+
+        assertThat(get("/livez").body()).isEqualTo("ok\n");
+        assertThat(get("/readyz").statusCode()).isEqualTo(503);
+        assertThat(get("/readyz?format=json").body()).isEqualTo("not ok\n");
+        assertThat(get("/metrics").statusCode()).isEqualTo(403);
+    }
+
+    @Test
+    void a_port_that_is_taken_is_named() {
+        assertThatThrownBy(() -> open(endpoint.address().getPort(), true))
+                .isInstanceOf(BindException.class)
+                .hasMessageContaining("http.listen")
+                .hasMessageContaining(Integer.toString(endpoint.address().getPort()));
+    }
+
+    @Test
+    void the_console_receives_the_body_of_the_first_request_and_all_later_requests() throws Exception {
+        try (Callers browsers = new Callers()) {
+            String post = "POST /console/api/x HTTP/1.1\r\nContent-Length: 4\r\n\r\n";
+            Socket browser = browsers.call(post + "gr\u00fc\u00df");
+            assertEchoed(browser, "gr\u00fc\u00df");
+            browser.getOutputStream().write((post + "more").getBytes(StandardCharsets.US_ASCII));
+            assertEchoed(browser, "more");
+        }
+        assertThat(get("/consoles").statusCode()).isEqualTo(404);
+    }
+
+    private static void assertEchoed(Socket browser, String body) throws IOException {
+        byte[] expected = (EchoConsole.HEAD + body).getBytes(StandardCharsets.ISO_8859_1);
+        assertThat(browser.getInputStream().readNBytes(expected.length)).isEqualTo(expected);
+    }
+
+    @Test
+    void a_port_with_the_console_accepts_its_long_request_lines_but_no_bare_line_feeds() throws Exception {
+        try (Callers callers = new Callers()) {
+            assertEchoed(callers.call("GET /console/?key=" + "x".repeat(40_000) + " HTTP/1.1\r\n\r\n"), "");
+            assertThat(text(callers.call("GET /" + "x".repeat(MemberConsole.LINE_BYTES_MAX + 1))))
+                    .startsWith("HTTP/1.1 431");
+            assertThat(text(callers.call("GET /console/ HTTP/1.1\n\n"))).startsWith("HTTP/1.1 400");
+        }
+    }
+
+    @Test
+    void a_port_without_the_console_accepts_bare_line_feeds_but_no_long_request_lines() throws Exception {
+        endpoint.close();
+        endpoint = HttpEndpoint.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                HttpAudience.plain(pages, true, Optional.empty()));
+        try (Callers callers = new Callers()) {
+            assertThat(text(callers.call("GET /livez HTTP/1.0\n\n"))).startsWith("HTTP/1.1 200");
+            assertThat(text(callers.call("GET /" + "x".repeat(HttpExchange.HEAD_BYTES_MAX + 1))))
+                    .startsWith("HTTP/1.1 431");
+        }
+    }
+
+    @Test
+    void only_the_first_of_pipelined_requests_is_served() throws Exception {
+        try (Callers callers = new Callers()) {
+            assertThat(text(callers.call("HEAD /livez HTTP/1.1\r\n\r\nGET /metrics HTTP/1.1\r\n\r\n")))
+                    .containsOnlyOnce("HTTP/1.1 ")
+                    .endsWith("\r\n\r\n");
+        }
+    }
+
+    @Test
+    void open_consoles_take_no_connection_from_probes() throws Exception {
+        try (Callers browsers = new Callers()) {
+            Socket first = browsers.call("GET /console/ HTTP/1.1\r\n\r\n");
+            for (int i = 0; i < 2 * HttpEndpoint.CONNECTIONS_MAX; i++) {
+                browsers.call("GET /console/ HTTP/1.1\r\n\r\n").getInputStream().read();
+            }
+            assertThat(getSoon("/livez").statusCode()).isEqualTo(200);
+            assertThat(first.getInputStream().read()).isEqualTo('H');
+        }
+    }
+
+    @Test
+    void what_everybody_could_see_is_hidden_and_shown_again() throws Exception {
+        assertThat(get("/metrics").statusCode()).isEqualTo(200);
+        pages.hide(true);
+        assertThat(get("/metrics").statusCode()).isEqualTo(403);
+        pages.hide(false);
+        assertThat(get("/metrics").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void the_console_is_closed_without_tls_once_the_cluster_is_secured() throws Exception {
+        pages.hide(true);
+
+        assertThat(get("/console/").statusCode()).isEqualTo(403);
+        assertThat(get("/console/").body()).contains("served over HTTPS");
+    }
+
+    /** Lets each scrape wait until the answer is counted down. */
+    private CountDownLatch hangingScrapes() {
+        CountDownLatch goOn = new CountDownLatch(1);
+        scrape = () -> {
+            try {
+                assertThat(goOn.await(30, TimeUnit.SECONDS)).isTrue();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            return "late\n";
+        };
+        return goOn;
+    }
+
+    /** Callers that send anything, and are gone at the end. */
+    private final class Callers implements AutoCloseable {
+        private final List<Socket> sockets = new ArrayList<>();
+
+        Socket call(String words) throws IOException {
+            Socket socket = new Socket(
+                    endpoint.address().getAddress(), endpoint.address().getPort());
+            sockets.add(socket);
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream().write(words.getBytes(StandardCharsets.ISO_8859_1));
+            return socket;
+        }
+
+        @Override
+        public void close() throws IOException {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    private static String text(Socket caller) throws IOException {
+        return new String(caller.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    private static Health.Source source(List<Check> liveness, List<Check> readiness) {
+        return new Health.Source() {
+            @Override
+            public List<Check> liveness() {
+                return liveness;
+            }
+
+            @Override
+            public List<Check> readiness() {
+                return readiness;
+            }
+        };
+    }
+
+    private HttpResponse<String> get(String path) throws IOException, InterruptedException {
+        return client.send(request(path), HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** As a probe asks: a later answer is none. */
+    private HttpResponse<String> getSoon(String path) throws IOException, InterruptedException {
+        HttpRequest request =
+                HttpRequest.newBuilder(uri(path)).timeout(Duration.ofSeconds(5)).build();
+        return client.send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    private HttpRequest request(String path) {
+        return HttpRequest.newBuilder(uri(path)).timeout(Duration.ofSeconds(60)).build();
+    }
+
+    private URI uri(String path) {
+        return URI.create("http://127.0.0.1:" + endpoint.address().getPort() + path);
+    }
+}

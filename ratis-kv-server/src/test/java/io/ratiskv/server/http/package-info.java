@@ -1,0 +1,4 @@
+@NullMarked
+package io.ratiskv.server.http;
+
+import org.jspecify.annotations.NullMarked;

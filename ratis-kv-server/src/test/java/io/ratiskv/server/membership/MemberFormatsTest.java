@@ -1,0 +1,115 @@
+package io.ratiskv.server.membership;
+
+import static io.ratiskv.server.fakes.FakeLeadership.peers;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ratiskv.server.command.LogFormats;
+import io.ratiskv.server.consensus.Leadership.Voters;
+import io.ratiskv.server.consensus.LogStatus;
+import io.ratiskv.server.consensus.LogStatus.Role;
+import io.ratiskv.server.fakes.FakeLeadership;
+import io.ratiskv.server.propose.FormatGate;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The leader n1 of n1, n2 and n3; it reads formats 2 and 3. */
+class MemberFormatsTest {
+    private static final LogFormats NEXT = new LogFormats(2, 3, command -> 2);
+
+    private final Map<String, Integer> reads = new HashMap<>(Map.of("n2", 3, "n3", 3));
+    private final FakeLeadership leadership = new FakeLeadership(leading(true), "n1", "n1", "n2", "n3");
+    private final Map<String, Integer> said = new HashMap<>();
+    private int applied = 2;
+    private int asked;
+    private Runnable meanwhile = () -> {};
+    private final FormatGate gate = new FormatGate(NEXT, () -> applied, () -> 2);
+    private final MemberFormats formats = new MemberFormats(
+            leadership,
+            peer -> {
+                asked++;
+                meanwhile.run();
+                return reads.containsKey(peer.memberId())
+                        ? CompletableFuture.completedFuture(reads.get(peer.memberId()))
+                        : CompletableFuture.failedFuture(new IllegalStateException("down"));
+            },
+            peer -> said.getOrDefault(peer.memberId(), 0),
+            gate,
+            NEXT);
+
+    @Test
+    void the_new_format_may_be_written_once_all_members_read_it() {
+        formats.look();
+        assertThat(gate.newest()).isEqualTo(3);
+    }
+
+    @Test
+    void one_older_member_or_one_that_is_silent_keeps_everybody_at_the_old_format() {
+        reads.put("n3", 2);
+        formats.look();
+        assertThat(gate.newest()).isEqualTo(2);
+
+        reads.remove("n3");
+        formats.look();
+        assertThat(gate.newest()).isEqualTo(2);
+    }
+
+    @Test
+    void a_silent_member_counts_by_what_it_has_said_before_if_that_still_holds() {
+        reads.remove("n3");
+        said.put("n3", 3);
+        formats.look();
+        assertThat(gate.newest()).isEqualTo(3);
+    }
+
+    @Test
+    void one_that_leaves_counts_until_it_has_left() {
+        reads.put("n4", 2);
+        leadership.become(new Voters("n1", peers("n1", "n2", "n3"), peers("n1", "n2", "n4")));
+        formats.look();
+        assertThat(gate.newest()).isEqualTo(2);
+
+        leadership.become(new Voters("n1", peers("n1", "n2", "n3"), List.of()));
+        formats.look();
+        assertThat(gate.newest()).isEqualTo(3);
+    }
+
+    @Test
+    void what_members_reported_before_another_one_was_taken_in_does_not_count_for_it() {
+        meanwhile = () -> {
+            gate.membersChange();
+            gate.membersChanged();
+        };
+        formats.look();
+        assertThat(gate.newest()).isEqualTo(2);
+    }
+
+    @Test
+    void a_member_that_goes_back_to_the_older_version_is_noticed() {
+        formats.look();
+        reads.put("n2", 2);
+        formats.look();
+        assertThat(gate.newest()).isEqualTo(2);
+    }
+
+    @Test
+    void who_does_not_lead_knows_nothing_of_the_others() {
+        formats.look();
+        leadership.become(leading(false));
+        formats.look();
+        assertThat(gate.newest()).isEqualTo(2);
+    }
+
+    @Test
+    void nobody_is_asked_any_more_once_the_new_format_is_in_use() {
+        applied = 3;
+        formats.look();
+        assertThat(asked).isZero();
+    }
+
+    private static LogStatus leading(boolean ready) {
+        return new LogStatus(Role.LEADER, 2, ready, "n1", "host-n1:7100", 61, 61);
+    }
+}

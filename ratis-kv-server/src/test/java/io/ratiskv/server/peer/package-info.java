@@ -1,0 +1,4 @@
+@NullMarked
+package io.ratiskv.server.peer;
+
+import org.jspecify.annotations.NullMarked;

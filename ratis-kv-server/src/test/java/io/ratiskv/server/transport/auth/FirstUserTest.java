@@ -1,0 +1,80 @@
+package io.ratiskv.server.transport.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.ratiskv.server.command.LogFormats;
+import io.ratiskv.server.consensus.LogClock;
+import io.ratiskv.server.fakes.FakeLog;
+import io.ratiskv.server.fakes.LogLines;
+import io.ratiskv.server.fakes.TaskQueue;
+import io.ratiskv.server.propose.BatchLimits;
+import io.ratiskv.server.propose.FormatGate;
+import io.ratiskv.server.propose.WriteBatcher;
+import io.ratiskv.server.propose.WriteObserver;
+import io.ratiskv.server.runtime.Alarm;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class FirstUserTest {
+    @RegisterExtension
+    private final LogLines lines = LogLines.of(FirstUser.class);
+
+    private final FakeLog log = new FakeLog();
+    private final TaskQueue propose = new TaskQueue();
+    private final int oldest = LogFormats.OURS.oldest();
+    private final FormatGate gate = new FormatGate(LogFormats.OURS, () -> oldest, () -> oldest);
+    private boolean beginning;
+    private boolean open;
+    private final FirstUser firstUser = new FirstUser(
+            () -> beginning,
+            () -> open,
+            log::status,
+            new WriteBatcher(
+                    log,
+                    new LogClock(() -> 0, System::nanoTime),
+                    BatchLimits.defaults(),
+                    propose,
+                    System::nanoTime,
+                    WriteObserver.NONE,
+                    gate,
+                    Alarm.NONE));
+
+    private void look() {
+        firstUser.look();
+        firstUser.look();
+        propose.runAll();
+    }
+
+    private List<String> warnings() {
+        return lines.all().stream()
+                .filter(line -> line.getLevel() == Level.WARN)
+                .map(ILoggingEvent::getFormattedMessage)
+                .toList();
+    }
+
+    @Test
+    void a_new_cluster_says_once_that_it_waits_for_a_member_that_does_not_answer() {
+        beginning = true;
+        gate.everybodyReads(oldest, gate.changes());
+        look();
+        assertThat(log.proposals()).isEmpty();
+        assertThat(warnings()).singleElement().asString().contains("until all members have responded");
+
+        gate.everybodyReads(LogFormats.OURS.newest(), gate.changes());
+        look();
+        assertThat(log.proposal(0).batch().getCommands(0).getAccess().getBegin())
+                .isTrue();
+    }
+
+    @Test
+    void a_cluster_that_has_data_and_no_users_says_so_once_and_gets_none() {
+        open = true;
+        look();
+
+        assertThat(log.proposals()).isEmpty();
+        assertThat(warnings()).singleElement().asString().contains("has data and no users");
+    }
+}

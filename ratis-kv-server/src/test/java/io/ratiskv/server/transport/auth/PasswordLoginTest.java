@@ -1,0 +1,159 @@
+package io.ratiskv.server.transport.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.LoginRequest;
+import io.ratiskv.protocol.PasswordVerifier;
+import io.ratiskv.protocol.Request;
+import io.ratiskv.protocol.Response;
+import io.ratiskv.protocol.login.ChannelBinding;
+import io.ratiskv.protocol.login.PasswordKeys;
+import io.ratiskv.protocol.login.PasswordSalt;
+import io.ratiskv.protocol.login.ScramClient;
+import io.ratiskv.protocol.login.ScramException;
+import io.ratiskv.server.access.Caller;
+import io.ratiskv.server.access.Permissions;
+import io.ratiskv.server.access.SomePermissions;
+import io.ratiskv.server.consensus.Refusal;
+import io.ratiskv.server.tls.CertificateDirectory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class PasswordLoginTest {
+    @Test
+    void wrong_passwords_are_answered_later_and_later_but_not_longer_than_a_client_waits() {
+        LoginBackoff refusals = new LoginBackoff();
+        assertThat(refusals.refused("10.0.0.7", "ann")).isEqualTo(Duration.ofMillis(50));
+        assertThat(refusals.refused("10.0.0.7", "ann")).isEqualTo(Duration.ofMillis(100));
+        for (int i = 0; i < 100; i++) {
+            assertThat(refusals.refused("10.0.0.7", "ann")).isLessThanOrEqualTo(LoginBackoff.DELAY_MAX);
+        }
+        assertThat(refusals.refused("10.0.0.7", "ann")).isEqualTo(LoginBackoff.DELAY_MAX);
+        assertThat(refusals.refused("10.0.0.8", "ann")).as("from elsewhere").isEqualTo(Duration.ofMillis(50));
+        assertThat(refusals.refused("10.0.0.7", "bob")).as("somebody else").isEqualTo(Duration.ofMillis(50));
+        refusals.accepted("10.0.0.7", "ann");
+        assertThat(refusals.refused("10.0.0.7", "ann")).isEqualTo(Duration.ofMillis(50));
+    }
+
+    @Test
+    void whoever_does_not_exist_is_asked_the_same_by_each_member_as_a_user_would_be() {
+        PasswordVerifier ann = PasswordKeys.of("pencil", PasswordSalt.random()).verifier();
+        Permissions shared = SomePermissions.withPasswords(Map.of("ann", ann), UserPasswords.newSecret());
+        UserPasswords passwords = new UserPasswords(() -> shared, (deadline, ready, refused) -> ready.run());
+        UserPasswords elsewhere = new UserPasswords(() -> shared, (deadline, ready, refused) -> ready.run());
+        assertThat(passwords.of("ann")).isEqualTo(ann);
+        PasswordVerifier nobody = passwords.of("nobody");
+        assertThat(nobody).isEqualTo(elsewhere.of("nobody")).isNotEqualTo(passwords.of("nobody else"));
+        assertThat(nobody.getSalt().size()).isEqualTo(ann.getSalt().size());
+        assertThat(nobody.getIterations()).isEqualTo(ann.getIterations());
+    }
+
+    @Test
+    void a_member_that_does_not_know_the_newest_password_does_not_call_it_wrong() throws ScramException {
+        assertThat(login("new", "old", "new").code()).isEqualTo(ErrorCode.UNAVAILABLE);
+        assertThat(login("wrong", "old", "old").code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
+        assertThat(login("old", "old", "old")).isNull();
+    }
+
+    @Test
+    void a_password_that_is_changed_during_a_login_opens_nothing_any_more() throws ScramException {
+        Map<String, PasswordVerifier> users = new HashMap<>(Map.of("ann", verifier("old")));
+        Door door = new Door();
+        Attempt attempt = new Attempt(users, door, () -> {});
+        ScramClient.Proof proof = attempt.begin("old");
+        users.put("ann", verifier("new"));
+        attempt.send(proof.message());
+        assertThat(door.opened).isNull();
+        assertThat(door.refusal).extracting(Refusal::code).isEqualTo(ErrorCode.UNAVAILABLE);
+    }
+
+    /** Answers why it was refused; null: it was not. */
+    private static @Nullable Refusal login(String password, String known, String newest) throws ScramException {
+        Map<String, PasswordVerifier> users = new HashMap<>(Map.of("ann", verifier(known)));
+        Door door = new Door();
+        Attempt attempt = new Attempt(users, door, () -> {
+            if (!newest.equals(known)) {
+                users.put("ann", verifier(newest));
+            }
+        });
+        attempt.send(attempt.begin(password).message());
+        assertThat(door.opened == null).isNotEqualTo(door.refusal == null);
+        return door.refusal;
+    }
+
+    private static PasswordVerifier verifier(String password) {
+        return PasswordKeys.of(
+                        password,
+                        new PasswordSalt(ByteString.copyFromUtf8("0123456789abcdef"), PasswordSalt.ITERATIONS_MIN))
+                .verifier();
+    }
+
+    private static final class Attempt {
+        private static final ChannelBinding HERE =
+                ChannelBinding.of(CertificateDirectory.MEMBERS.member("n0").certificate());
+
+        private final Door door;
+        private final PasswordLogin login;
+        private final UserPasswords passwords;
+
+        /** @param catchUp what this member does before it is up to date */
+        Attempt(Map<String, PasswordVerifier> users, Door door, Runnable catchUp) {
+            this.door = door;
+            this.login = new PasswordLogin(door, "10.0.0.7", new LoginBackoff());
+            this.passwords = new UserPasswords(
+                    () -> SomePermissions.withPasswords(users, ByteString.EMPTY), (deadline, ready, refused) -> {
+                        catchUp.run();
+                        ready.run();
+                    });
+        }
+
+        ScramClient.Proof begin(String password) throws ScramException {
+            ScramClient client = new ScramClient("ann", HERE);
+            send(client.first());
+            ScramClient.Challenge challenge =
+                    client.challenge(door.answers.get(0).getLogin().getScram());
+            return client.prove(challenge, PasswordKeys.of(password, challenge.salt()));
+        }
+
+        void send(String scram) {
+            Request request = Request.newBuilder()
+                    .setLogin(LoginRequest.newBuilder().setScram(scram))
+                    .build();
+            login.next(request, HERE, passwords, 0);
+        }
+    }
+
+    private static final class Door implements PasswordLogin.Door {
+        private final List<Response> answers = new ArrayList<>();
+        private @Nullable Caller opened;
+        private @Nullable Refusal refusal;
+
+        @Override
+        public boolean opened(Caller caller, long requestId) {
+            opened = caller;
+            return true;
+        }
+
+        @Override
+        public void answer(long requestId, Response response) {
+            answers.add(response);
+        }
+
+        @Override
+        public void shut(long requestId, Refusal why, Duration after) {
+            refusal = why;
+        }
+
+        @Override
+        public void later(Runnable step) {
+            step.run();
+        }
+    }
+}

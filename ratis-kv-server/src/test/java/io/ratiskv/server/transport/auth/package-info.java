@@ -1,0 +1,4 @@
+@NullMarked
+package io.ratiskv.server.transport.auth;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,218 @@
+package io.ratiskv.server.transport.tls;
+
+import static io.ratiskv.server.tls.CertificateDirectory.MEMBERS;
+import static io.ratiskv.server.tls.CertificateDirectory.USERS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.ratiskv.protocol.tls.LiveCertificates;
+import io.ratiskv.protocol.tls.TestCertificates;
+import io.ratiskv.server.access.Caller;
+import io.ratiskv.server.tls.CertificateDirectory;
+import io.ratiskv.server.tls.MemberTls;
+import io.ratiskv.server.transport.NetLoops;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which callers BoringSSL serves, and that they get what Java's TLS gives. */
+@EnabledOnOs(OS.LINUX)
+class NativeTlsTest {
+    private static final List<String> COMMON = List.of("secp256r1", "RSA", "secp384r1");
+    private static final List<String> KINDS = List.of("secp256r1", "RSA", "secp384r1", "secp521r1", "Ed25519");
+    private static final int PATIENCE_MS = 60_000;
+
+    /** A handshake as the member has seen it. */
+    private record Served(boolean natively, Caller caller) {}
+
+    @TempDir
+    Path root;
+
+    private final NetLoops loops = new NetLoops(1);
+    private final Queue<Served> served = new ConcurrentLinkedQueue<>();
+    private CertificateDirectory files;
+    private MemberTls tls;
+    private ChannelTls channels;
+    private int port;
+    private Certificate shown;
+
+    @BeforeEach
+    void listen() throws IOException {
+        files = new CertificateDirectory(root);
+        tls = files.open("n1", false);
+        channels = new ChannelTls(tls);
+        shown = tls.certificates().current().certificate().orElseThrow();
+        ServerBootstrap server = loops.server().childHandler(new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                channel.pipeline().addLast(new TlsDetector(channels), new OneByteOnceSecured());
+            }
+        });
+        Channel listening = server.bind(InetAddress.getLoopbackAddress(), 0)
+                .syncUninterruptibly()
+                .channel();
+        port = ((InetSocketAddress) listening.localAddress()).getPort();
+    }
+
+    @AfterEach
+    void close() {
+        loops.close();
+        channels.close();
+    }
+
+    @Test
+    void every_kind_of_key_meets_every_other_and_two_common_ones_do_so_natively() throws IOException {
+        List<TestCertificates> users = KINDS.stream()
+                .map(kind -> USERS.issue(TestCertificates.keys(kind), "CN=" + kind, false, Duration.ofDays(1)))
+                .toList();
+        for (String ofMember : KINDS) {
+            MEMBERS.localMember("n1", TestCertificates.keys(ofMember)).writeOwn(root.resolve("n1"));
+            CertificateDirectory.look(tls);
+            for (int i = 0; i < KINDS.size(); i++) {
+                String ofUser = KINDS.get(i);
+                assertThat(connect(files.client(users.get(i))))
+                        .as("%s connects to %s", ofUser, ofMember)
+                        .isEqualTo(
+                                new Served(COMMON.containsAll(List.of(ofMember, ofUser)), Caller.certificate(ofUser)));
+            }
+        }
+    }
+
+    @Test
+    void authorities_may_have_any_kind_of_key() throws IOException {
+        for (String kind : List.of("secp521r1", "Ed25519")) {
+            TestCertificates members = TestCertificates.authority("members", TestCertificates.keys(kind));
+            TestCertificates users = TestCertificates.authority("users", TestCertificates.keys(kind));
+            members.localMember("n1").writeOwn(root.resolve("n1"));
+            TestCertificates.writeMembersCa(root.resolve("n1"), members);
+            TestCertificates.writeUsersCa(root.resolve("n1"), users);
+            CertificateDirectory.look(tls);
+            users.user("ann").writeOwn(root.resolve("ann"));
+            TestCertificates.writeMembersCa(root.resolve("ann"), members);
+
+            assertThat(connect(LiveCertificates.ofClient(root.resolve("ann"))))
+                    .as(kind)
+                    .isEqualTo(new Served(true, Caller.certificate("ann")));
+        }
+    }
+
+    @Test
+    void a_client_without_a_certificate_is_served_natively_as_nobody() throws IOException {
+        assertThat(connect(files.client())).isEqualTo(new Served(true, Caller.NOBODY));
+    }
+
+    @Test
+    void a_program_that_offers_nothing_gets_javas_tls() throws IOException {
+        SSLContext ordinary = USERS.user("ann").ordinaryContext(MEMBERS);
+
+        assertThat(connect(ordinary, ordinary.getDefaultSSLParameters()))
+                .isEqualTo(new Served(false, Caller.certificate("ann")));
+    }
+
+    @Test
+    void a_replaced_certificate_is_shown_from_the_next_connection_on() throws IOException {
+        LiveCertificates client = files.client();
+        connect(client);
+        TestCertificates next = MEMBERS.localMember("n1").writeOwn(root.resolve("n1"));
+        CertificateDirectory.look(tls);
+
+        assertThat(connect(client).natively()).isTrue();
+        assertThat(shown).isEqualTo(next.certificate());
+    }
+
+    /** A resumed session would show the certificate of the first connection. */
+    @Test
+    void no_session_is_resumed_for_a_program_that_would() throws IOException {
+        SSLContext ordinary = USERS.user("ann").ordinaryContext(MEMBERS);
+        assertThat(connect(ordinary, offering()).natively()).isTrue();
+        TestCertificates next = MEMBERS.localMember("n1").writeOwn(root.resolve("n1"));
+        CertificateDirectory.look(tls);
+
+        connect(ordinary, offering());
+
+        assertThat(shown).isEqualTo(next.certificate());
+    }
+
+    @Test
+    void a_foreign_certificate_is_refused_by_an_alert_that_names_the_certificate() {
+        TestCertificates stranger = TestCertificates.authority("users").user("ann");
+
+        assertThatThrownBy(() -> connect(files.client(stranger))).hasMessageContaining("unknown_ca");
+        assertThat(served).isEmpty();
+    }
+
+    @Test
+    void an_older_tls_is_refused() {
+        SSLParameters old = offering();
+        old.setProtocols(new String[] {"TLSv1.2"});
+
+        assertThatThrownBy(() -> connect(USERS.user("ann").ordinaryContext(MEMBERS), old))
+                .hasMessageContaining("protocol_version");
+    }
+
+    private static SSLParameters offering() {
+        SSLParameters parameters = new SSLParameters();
+        parameters.setApplicationProtocols(new String[] {LiveCertificates.COMMON_KEY_PROTOCOL});
+        return parameters;
+    }
+
+    private Served connect(LiveCertificates client) throws IOException {
+        return connect(
+                client.context(LiveCertificates.Callers.MEMBERS),
+                client.engineTo("localhost", port).getSSLParameters());
+    }
+
+    private Served connect(SSLContext context, SSLParameters parameters) throws IOException {
+        try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("localhost", port)) {
+            socket.setSoTimeout(PATIENCE_MS);
+            socket.setSSLParameters(parameters);
+            assertThat(socket.getInputStream().read()).isEqualTo(1);
+            shown = socket.getSession().getPeerCertificates()[0];
+        }
+        return Objects.requireNonNull(served.poll());
+    }
+
+    private final class OneByteOnceSecured extends ChannelInboundHandlerAdapter {
+        @Override
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+            if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
+                SslHandler handler = ctx.pipeline().get(SslHandler.class);
+                served.add(new Served(
+                        handler.engine() instanceof ReferenceCountedOpenSslEngine,
+                        channels.callerOf(ctx.channel(), handler)));
+                ctx.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {1}));
+            }
+        }
+
+        /** The caller learns the reason by its alert. */
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            ctx.close();
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.ratiskv.server.transport.tls;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.ratiskv.server.upkeep;
-
-import org.jspecify.annotations.NullMarked;
