@@ -36,10 +36,10 @@ final class BackgroundTasks {
     /** A tenth of the longest step that the log clock counts. */
     private static final long PULSE_MILLIS = LeaseExpirer.LOOK_EVERY.toMillis();
 
-    private static final long SPACE_LOOK_MILLIS = 200;
-    private static final long LAG_LOOK_MILLIS = 500;
-    private static final long LEADER_LOOK_MILLIS = 100;
-    private static final long LINKS_LOOK_MILLIS = 1_000;
+    private static final long SPACE_CHECK_MILLIS = 200;
+    private static final long LAG_CHECK_MILLIS = 500;
+    private static final long LEADER_CHECK_MILLIS = 100;
+    private static final long LINKS_CHECK_MILLIS = 1_000;
 
     private final CoreServices on;
     private final ReadServices reading;
@@ -71,33 +71,33 @@ final class BackgroundTasks {
         PeriodicTask.every(timer, PULSE_MILLIS, "advance log time and check the leader", () -> {
             on.clock().observe(on.log().status());
             expirer.tick();
-            fastFailover.look();
+            fastFailover.check();
         });
-        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "check for lagging members", lagging::look);
-        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "check for stalled Raft connections", hanging::look);
-        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "check for a slow leader disk", slowLeader::look);
-        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "check for unresponsive members", silent::look);
-        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "log leader changes", leaderLog::look);
+        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check for lagging members", lagging::check);
+        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check for stalled Raft connections", hanging::check);
+        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check for a slow leader disk", slowLeader::check);
+        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check for unresponsive members", silent::check);
+        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "log leader changes", leaderLog::check);
         MemberFormats others = new MemberFormats(
                 on.member().leadership(),
                 peers()::logFormatOf,
                 this::logFormatAtFormation,
                 writing.formats(),
                 on.parts().formats());
-        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "check which log formats members support", others::look);
-        PeriodicTask.every(timer, LEADER_LOOK_MILLIS, "check whether a leader is known", leaderless::look);
+        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "check which log formats members support", others::check);
+        PeriodicTask.every(timer, LEADER_CHECK_MILLIS, "check whether a leader is known", leaderless::check);
         Security security = on.preGroup().security();
         if (security != null) {
             RaftLinks links = raftLinks(security);
-            PeriodicTask.every(timer, LINKS_LOOK_MILLIS, "check the TLS state of Raft connections", links::look);
+            PeriodicTask.every(timer, LINKS_CHECK_MILLIS, "check the TLS state of Raft connections", links::check);
         }
         FirstUser firstUser = new FirstUser(
                 reading.access()::isBeginning, reading.access()::isOpen, on.log()::status, writing.writes());
-        PeriodicTask.every(timer, LEADER_LOOK_MILLIS, "create the first user", firstUser::look);
+        PeriodicTask.every(timer, LEADER_CHECK_MILLIS, "create the first user", firstUser::check);
         SpaceMonitor space = writing.space();
         space.start();
-        PeriodicTask.every(timer, SPACE_LOOK_MILLIS, "check free space", space::look);
-        PeriodicTask.every(timer, LAG_LOOK_MILLIS, "refill the space budget", space::refill);
+        PeriodicTask.every(timer, SPACE_CHECK_MILLIS, "check free space", space::check);
+        PeriodicTask.every(timer, LAG_CHECK_MILLIS, "refill the space budget", space::refill);
         return timer;
     }
 

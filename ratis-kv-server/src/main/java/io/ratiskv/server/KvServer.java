@@ -50,9 +50,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class KvServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KvServer.class);
-    private static final long BACKUP_LOOK_MILLIS = 1_000;
-    private static final long ADMISSION_LOOK_MILLIS = 500;
-    private static final long HEALTH_LOOK_MILLIS = 500;
+    private static final long BACKUP_CHECK_MILLIS = 1_000;
+    private static final long ADMISSION_CHECK_MILLIS = 500;
+    private static final long HEALTH_CHECK_MILLIS = 500;
     static final Duration HAND_OVER = Duration.ofSeconds(3);
     private static final Duration DRAIN = Duration.ofSeconds(5);
 
@@ -158,12 +158,12 @@ public final class KvServer implements AutoCloseable {
     /** Connects probes and metrics to the services. */
     private void show(CoreServices on, ReadServices reading, WriteServices writing, ScheduledExecutorService timer) {
         LogWrites logWrites = on.member().logWrites(System::nanoTime);
-        MemberHealth looks = new MemberHealth(
+        MemberHealth checks = new MemberHealth(
                 MemberHealth.of(on.member(), logWrites, writing.space()::alarms),
                 config.http().readyLagMax());
-        PeriodicTask.every(timer, HEALTH_LOOK_MILLIS, "check that entries are being applied", looks::look);
+        PeriodicTask.every(timer, HEALTH_CHECK_MILLIS, "check that entries are being applied", checks::check);
         MemberMonitoring monitoring = on.preGroup().monitoring();
-        monitoring.health().lookAt(looks);
+        monitoring.health().setSource(checks);
         monitoring.gauges().of(on.member(), config.raft().electionTimeoutMax().multipliedBy(2));
         monitoring.gauges().of(logWrites);
         monitoring.gauges().of(writing.space());
@@ -198,7 +198,7 @@ public final class KvServer implements AutoCloseable {
                 reading.pool(),
                 BackupLimits.of(config.backup().bytesPerSecond()),
                 timer);
-        PeriodicTask.every(timer, BACKUP_LOOK_MILLIS, "check backups", backups::tick);
+        PeriodicTask.every(timer, BACKUP_CHECK_MILLIS, "check backups", backups::tick);
         on.preGroup().monitoring().gauges().of(backups);
         return backups;
     }
@@ -268,7 +268,7 @@ public final class KvServer implements AutoCloseable {
                 preGroup.peers(),
                 () -> forget(preGroup.directory()),
                 LOG::info);
-        PeriodicTask.every(timer, ADMISSION_LOOK_MILLIS, "admission", admission::look);
+        PeriodicTask.every(timer, ADMISSION_CHECK_MILLIS, "admission", admission::look);
     }
 
     private static void forget(DataDirectory directory) {

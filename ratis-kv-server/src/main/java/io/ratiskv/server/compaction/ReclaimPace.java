@@ -28,7 +28,7 @@ final class ReclaimPace {
      * While space stays low, a round runs after this time even if nothing was freed, because a snapshot of the store
      * may have been released.
      */
-    static final long ANYHOW_NANOS = TimeUnit.MINUTES.toNanos(1);
+    static final long UNCONDITIONAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
@@ -38,7 +38,7 @@ final class ReclaimPace {
     private int useless;
 
     ReclaimPace(long nowNanos) {
-        endedNanos = nowNanos - ANYHOW_NANOS;
+        endedNanos = nowNanos - UNCONDITIONAL_NANOS;
     }
 
     /**
@@ -50,10 +50,10 @@ final class ReclaimPace {
      * @param worse whether space is lower than at the last round
      * @param freed whether anything may have been freed since the last round
      */
-    record Look(long usedBytes, long compactedBytes, boolean full, boolean worse, boolean freed) {}
+    record Sample(long usedBytes, long compactedBytes, boolean full, boolean worse, boolean freed) {}
 
     /** Returns whether the next round should start. */
-    boolean due(Look now, long nowNanos) {
+    boolean due(Sample now, long nowNanos) {
         long since = nowNanos - endedNanos;
         long pause = Math.max(PAUSE_NANOS_MIN, tookNanos * (now.full() ? REST_WHEN_FULL : REST));
         if (since < pause) {
@@ -63,8 +63,8 @@ final class ReclaimPace {
             return true;
         }
         return useless == 0
-                ? now.freed() || since >= ANYHOW_NANOS
-                : since >= Math.min(PAUSE_NANOS_MAX, ANYHOW_NANOS << (useless - 1));
+                ? now.freed() || since >= UNCONDITIONAL_NANOS
+                : since >= Math.min(PAUSE_NANOS_MAX, UNCONDITIONAL_NANOS << (useless - 1));
     }
 
     /**

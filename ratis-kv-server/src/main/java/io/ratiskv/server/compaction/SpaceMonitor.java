@@ -64,7 +64,7 @@ public final class SpaceMonitor implements AutoCloseable {
     }
 
     public void start() {
-        look();
+        check();
         reclaimer.start();
     }
 
@@ -76,7 +76,7 @@ public final class SpaceMonitor implements AutoCloseable {
     /**
      * Measures this member's space and evaluates the reports of the others. The timer calls it several times a second.
      */
-    public void look() {
+    public void check() {
         own.look();
         SpaceReport report = report();
         if (report.limits().minFreeBytes() > 0) {

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SpaceReclaimer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
-    private static final long LOOK_EVERY_MILLIS = 500;
+    private static final long CHECK_MILLIS = 500;
     private static final long SNAPSHOT_SECONDS_MAX = 60;
 
     private final LiveState live;
@@ -63,7 +63,7 @@ public final class SpaceReclaimer implements AutoCloseable {
     }
 
     void start() {
-        PeriodicTask.every(thread, LOOK_EVERY_MILLIS, "reclaim space", this::look);
+        PeriodicTask.every(thread, CHECK_MILLIS, "reclaim space", this::check);
     }
 
     /** Rounds since the process started. */
@@ -87,7 +87,7 @@ public final class SpaceReclaimer implements AutoCloseable {
         thread.shutdownNow();
     }
 
-    private void look() {
+    private void check() {
         SpaceReport now = space.get();
         SpaceLevel level = now.level();
         boolean worse = level.compareTo(levelBefore) > 0;
@@ -104,7 +104,7 @@ public final class SpaceReclaimer implements AutoCloseable {
             long scrubbed = state.scrubbedChanges();
             boolean full = level.isAtLeast(SpaceLevel.FULL);
             boolean held = full && !state.tables().containsAll(tablesBefore);
-            ReclaimPace.Look found = new ReclaimPace.Look(
+            ReclaimPace.Sample found = new ReclaimPace.Sample(
                     state.size().usedBytes(),
                     early.reclaimableBytes(state.history()),
                     full,
@@ -121,7 +121,7 @@ public final class SpaceReclaimer implements AutoCloseable {
             if (worse) {
                 levelBefore = SpaceLevel.ROOMY; // Trigger a round when the pause is over.
             }
-            if (held && System.nanoTime() - snapshotNanos >= ReclaimPace.ANYHOW_NANOS) {
+            if (held && System.nanoTime() - snapshotNanos >= ReclaimPace.UNCONDITIONAL_NANOS) {
                 tablesBefore = state.tables();
                 takeSnapshot();
             }

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * <p>Everything else, such as a paused process or dropped packets, is left to the election timeout. Safety does not depend on any of
  * this: a wrong guess costs one election (Raft paper, 5.2 and 5.4.1).
  *
- * <p>Thread: {@link #look} on {@code timer}; the rest on the net loops and the executor, one probe at a time.
+ * <p>Thread: {@link #check} on {@code timer}; the rest on the net loops and the executor, one probe at a time.
  */
 public final class FastFailover {
     private static final Logger LOG = LoggerFactory.getLogger(FastFailover.class);
@@ -110,7 +110,7 @@ public final class FastFailover {
     }
 
     /** Keeps a connection to the leader, if another member leads, and acts if it is refused. Never blocks. */
-    public void look() {
+    public void check() {
         LogStatus status = leadership.status();
         if (status.role() != Role.FOLLOWER) {
             return;

@@ -42,14 +42,14 @@ import java.util.stream.Collectors;
  * to a follower that makes no progress. It does so only once per new peer connection, because the follower may be
  * installing a snapshot.
  *
- * <p>Thread: {@link #look} runs on {@code timer}. Reconnections run on an executor, because they may take seconds.
+ * <p>Thread: {@link #check} runs on {@code timer}. Reconnections run on an executor, because they may take seconds.
  */
 public final class HangingConnections {
     /** Longer than a busy follower needs to respond. */
     static final Duration SILENCE = Duration.ofSeconds(2);
 
     /** Too long without progress to be a disk stall: longer than a Raft request's timeout and than a slow fsync. */
-    static final Duration STANDING = Duration.ofSeconds(6);
+    static final Duration STALLED = Duration.ofSeconds(6);
 
     /**
      * How long a member must be reachable before its Raft connection is checked; Ratis usually reconnects by itself.
@@ -107,7 +107,7 @@ public final class HangingConnections {
     }
 
     /** Called twice a second. */
-    public void look() {
+    public void check() {
         LogStatus status = leadership.status();
         long now = nanoTime.getAsLong();
         Map<String, Long> silences = silencesMillis.get();
@@ -124,24 +124,24 @@ public final class HangingConnections {
         }
         if (status.leaderId() == null) {
             progress.clear();
-            lookForVotes(voters, Duration.ofNanos(now - ledNanos), now);
+            checkWithoutLeader(voters, Duration.ofNanos(now - ledNanos), now);
             return;
         }
         ledNanos = now;
         if (silences.isEmpty()) {
             progress.clear();
-            lookForMoved(voters, now);
+            checkMoved(voters, now);
             return;
         }
-        lookForSilent(voters, silences, now);
-        lookForStanding(voters, status.commitIndex(), now);
+        checkSilent(voters, silences, now);
+        checkStalled(voters, status.commitIndex(), now);
     }
 
-    private void lookForVotes(List<Peer> voters, Duration without, long now) {
+    private void checkWithoutLeader(List<Peer> voters, Duration without, long now) {
         for (Peer peer : voters) {
             // A connection that was opened after the member returned is probably fine, and the election may just be
             // slow.
-            Duration timeout = isBackSince(peer, reconnects.lastNanos(peer), now) ? SILENCE : STANDING;
+            Duration timeout = isBackSince(peer, reconnects.lastNanos(peer), now) ? SILENCE : STALLED;
             if (without.compareTo(timeout) >= 0 && isBack(peer, SETTLED) && mayTry(peer, now)) {
                 String why = "no leader has been known for " + without.toMillis() + " ms";
                 long inTerm = term;
@@ -153,7 +153,7 @@ public final class HangingConnections {
         }
     }
 
-    private void lookForMoved(List<Peer> voters, long now) {
+    private void checkMoved(List<Peer> voters, long now) {
         for (Peer peer : voters) {
             if (isBack(peer, SETTLED) && isBackSince(peer, reconnects.lastNanos(peer), now)) {
                 reconnects.renew(
@@ -162,7 +162,7 @@ public final class HangingConnections {
         }
     }
 
-    private void lookForSilent(List<Peer> voters, Map<String, Long> silences, long now) {
+    private void checkSilent(List<Peer> voters, Map<String, Long> silences, long now) {
         for (Peer peer : voters) {
             Duration silent = silence(silences, peer);
             if (silent.compareTo(SILENCE) >= 0
@@ -179,7 +179,7 @@ public final class HangingConnections {
         }
     }
 
-    private void lookForStanding(List<Peer> voters, long commitIndex, long now) {
+    private void checkStalled(List<Peer> voters, long commitIndex, long now) {
         Map<String, Long> known = commits.get();
         for (Peer peer : voters) {
             long has = known.getOrDefault(peer.memberId(), -1L);
@@ -188,11 +188,11 @@ public final class HangingConnections {
                 progress.put(peer.memberId(), new Progress(has, now));
                 continue;
             }
-            Duration standing = Duration.ofNanos(now - before.sinceNanos());
-            if (standing.compareTo(STANDING) >= 0
+            Duration stalled = Duration.ofNanos(now - before.sinceNanos());
+            if (stalled.compareTo(STALLED) >= 0
                     && isBack(peer, SILENCE)
                     && isBackSince(peer, reconnects.lastNanos(peer), now)) {
-                String why = "it responds but has made no progress for " + standing.toMillis() + " ms";
+                String why = "it responds but has made no progress for " + stalled.toMillis() + " ms";
                 reconnects.renew(peer, now, why, () -> true);
             }
         }

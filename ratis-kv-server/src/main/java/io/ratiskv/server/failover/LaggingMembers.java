@@ -17,7 +17,7 @@ import java.util.function.Function;
  * ({@code LogAppenderBase.getNextIndexForInconsistency}; RATIS-2523). Without a write, the follower would stay empty
  * forever.
  *
- * <p>Thread: {@link #look} runs on {@code timer}; responses are handled on the network threads.
+ * <p>Thread: {@link #check} runs on {@code timer}; responses are handled on the network threads.
  */
 public final class LaggingMembers {
     /** The commit of the newest entry is sent with the next entry or heartbeat, so this much lag is normal. */
@@ -44,7 +44,7 @@ public final class LaggingMembers {
      * If this member is the leader, polls the others and requests an entry if one lags and has not advanced since the
      * last poll.
      */
-    public void look() {
+    public void check() {
         LogStatus status = leadership.status();
         if (!status.leaderReady()) {
             lastApplied.clear();
@@ -53,12 +53,14 @@ public final class LaggingMembers {
         Voters voters = leadership.voters();
         for (Peer peer : voters.current()) {
             if (!peer.memberId().equals(voters.self())) {
-                appliedIndexOf.apply(peer).thenAccept(applied -> check(peer.memberId(), applied, status.commitIndex()));
+                appliedIndexOf
+                        .apply(peer)
+                        .thenAccept(applied -> compare(peer.memberId(), applied, status.commitIndex()));
             }
         }
     }
 
-    private void check(String memberId, long applied, long commitIndex) {
+    private void compare(String memberId, long applied, long commitIndex) {
         Long before = lastApplied.put(memberId, applied);
         boolean stuck = before != null && before == applied;
         if (stuck && applied < commitIndex - USUAL_LAG) {

@@ -35,7 +35,7 @@ public final class LeaderlessWatches {
         this.nanoTime = nanoTime;
     }
 
-    public void look() {
+    public void check() {
         if (status.get().leaderId() != null) {
             leaderless = false;
             return;

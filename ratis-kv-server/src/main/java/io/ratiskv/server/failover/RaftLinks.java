@@ -29,13 +29,13 @@ import org.slf4j.LoggerFactory;
  * While a member restarts, the leader or its successor may need every other connection for a majority, and closing one
  * can leave the cluster without a leader for ten seconds.
  *
- * <p>Thread: {@link #look} runs on {@code timer}. Reconnections run on the executor, because they may take seconds.
+ * <p>Thread: {@link #check} runs on {@code timer}. Reconnections run on the executor, because they may take seconds.
  */
 public final class RaftLinks {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLinks.class);
 
     /** The number of consecutive checks that must find the cluster stable before each reconnection. */
-    private static final int CALM_LOOKS = 3;
+    private static final int CALM_CHECKS = 3;
 
     /** Raft's connections to the other members. */
     public interface Raft {
@@ -57,7 +57,7 @@ public final class RaftLinks {
     /** Whether one of the due connections no longer works, or must no longer be used. */
     private boolean urgent;
 
-    private int calmLooks;
+    private int calmChecks;
     private long term;
     private CertificateSet certificates;
     private int revokedMembers;
@@ -86,7 +86,7 @@ public final class RaftLinks {
     }
 
     /** Called every second. */
-    public void look() {
+    public void check() {
         List<Peer> others = others();
         CertificateSet now = tls.certificates().current();
         int revoked = tls.check().revokedMembers();
@@ -125,11 +125,11 @@ public final class RaftLinks {
 
     private void reconnectNext(List<Peer> others) {
         urgent &= !due.isEmpty();
-        calmLooks = isCalm(others) ? calmLooks + 1 : 0;
-        if (due.isEmpty() || !(urgent || calmLooks >= CALM_LOOKS) || !reconnecting.compareAndSet(false, true)) {
+        calmChecks = isCalm(others) ? calmChecks + 1 : 0;
+        if (due.isEmpty() || !(urgent || calmChecks >= CALM_CHECKS) || !reconnecting.compareAndSet(false, true)) {
             return;
         }
-        calmLooks = 0;
+        calmChecks = 0;
         Peer next = due.remove();
         executor.execute(() -> {
             try {

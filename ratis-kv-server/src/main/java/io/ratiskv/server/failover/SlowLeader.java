@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Transfers leadership to another member when this leader's disk delays the cluster. A slow follower does not delay
  * writes.
  *
- * <p>Thread: {@link #look} runs on {@code timer}; the transfer runs on the executor.
+ * <p>Thread: {@link #check} runs on {@code timer}; the transfer runs on the executor.
  */
 public final class SlowLeader {
     private static final Logger LOG = LoggerFactory.getLogger(SlowLeader.class);
@@ -43,7 +43,7 @@ public final class SlowLeader {
         this.triedNanos = nanoTime.getAsLong() - PAUSE.toNanos();
     }
 
-    public void look() {
+    public void check() {
         long now = nanoTime.getAsLong();
         // Also sampled during the pause, so that the next sample covers only the time since this one.
         if (holdsUp.getAsBoolean() && now - triedNanos >= PAUSE.toNanos()) {

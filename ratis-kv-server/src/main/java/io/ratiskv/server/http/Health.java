@@ -40,7 +40,7 @@ public final class Health {
     private volatile @Nullable String fault;
 
     /** Sets the source of the checks, once the member's services exist. */
-    public void lookAt(Source source) {
+    public void setSource(Source source) {
         liveness = source::liveness;
         readiness = source::readiness;
     }

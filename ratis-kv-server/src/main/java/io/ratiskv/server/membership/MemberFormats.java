@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * older version. Members that are being added enter the configuration too late for this;
  * {@link io.ratiskv.server.membership.FormatKeeper} checks them.
  *
- * <p>Thread: {@link #look} runs on {@code timer}; responses are handled on the network threads.
+ * <p>Thread: {@link #check} runs on {@code timer}; responses are handled on the network threads.
  */
 public final class MemberFormats {
     private final Leadership leadership;
@@ -47,7 +47,7 @@ public final class MemberFormats {
     }
 
     /** Polls the other members if this member is the leader and a newer format could be used. */
-    public void look() {
+    public void check() {
         if (own == oldest || gate.settled()) {
             return;
         }

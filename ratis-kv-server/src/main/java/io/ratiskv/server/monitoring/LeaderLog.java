@@ -35,7 +35,7 @@ public final class LeaderLog {
     }
 
     /** Called twice a second. */
-    public void look() {
+    public void check() {
         LogStatus now = status.get();
         long nanos = nanoTime.getAsLong();
         if (now.leaderId() != null) {

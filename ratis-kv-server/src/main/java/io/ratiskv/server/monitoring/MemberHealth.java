@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * Checks the liveness and readiness of this member. A member is live unless a restart would repair something. In
  * particular, a member that is partitioned from the others or is catching up is live.
  *
- * <p>Thread: {@link #look} runs on {@code timer}; the other methods on any thread.
+ * <p>Thread: {@link #check} runs on {@code timer}; the other methods on any thread.
  */
 public final class MemberHealth implements Health.Source {
     /**
@@ -23,7 +23,7 @@ public final class MemberHealth implements Health.Source {
      * counted instead of seconds, because a suspended machine runs none. Applying may legitimately pause while a
      * snapshot is installed or a very large entry is applied.
      */
-    static final int STUCK_LOOKS = 240;
+    static final int STUCK_CHECKS = 240;
 
     /** A disk that takes longer for one write is considered hung, and clients would wait for this member in vain. */
     static final Duration LOG_WRITE_MAX = Duration.ofSeconds(10);
@@ -31,7 +31,7 @@ public final class MemberHealth implements Health.Source {
     private final Facts facts;
     private final long lagMax;
     private long lastApplied = -1;
-    private volatile int looksWithoutProgress;
+    private volatile int checksWithoutProgress;
 
     /** The state that the checks examine. No method may block. */
     interface Facts {
@@ -107,19 +107,19 @@ public final class MemberHealth implements Health.Source {
     }
 
     /** Called twice a second. */
-    public void look() {
+    public void check() {
         facts.unfinishedLogWrite(); // A write's age is measured from the first call that sees it.
         LogStatus log = facts.log();
         boolean moved = log.appliedIndex() != lastApplied;
         boolean waiting = log.commitIndex() > log.appliedIndex();
         lastApplied = log.appliedIndex();
-        looksWithoutProgress = moved || !waiting || !facts.hasState() ? 0 : looksWithoutProgress + 1;
+        checksWithoutProgress = moved || !waiting || !facts.hasState() ? 0 : checksWithoutProgress + 1;
     }
 
     @Override
     public List<Check> liveness() {
         boolean stopped = facts.stopped();
-        boolean stuck = looksWithoutProgress >= STUCK_LOOKS;
+        boolean stuck = checksWithoutProgress >= STUCK_CHECKS;
         LogStatus log = facts.log();
         return List.of(
                 Check.of(

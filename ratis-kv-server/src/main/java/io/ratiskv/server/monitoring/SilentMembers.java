@@ -39,7 +39,7 @@ public final class SilentMembers {
     }
 
     /** Called twice a second. */
-    public void look() {
+    public void check() {
         Map<String, Long> silences = silencesMillis.get();
         silent.keySet().retainAll(silences.keySet());
         long now = nanoTime.getAsLong();

@@ -166,7 +166,7 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
 
     @Override
     public CompletableFuture<IdentifyResponse> identify(String clientAddress) {
-        return askAnybody(clientAddress, Request.newBuilder().setIdentify(IdentifyRequest.getDefaultInstance()))
+        return askAddress(clientAddress, Request.newBuilder().setIdentify(IdentifyRequest.getDefaultInstance()))
                 .thenApply(answer -> {
                     requireBody(answer, answer.hasIdentify());
                     return answer.getIdentify();
@@ -175,7 +175,7 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
 
     @Override
     public CompletableFuture<MembershipResponse> ask(String clientAddress, MembershipRequest request) {
-        return askAnybody(clientAddress, Request.newBuilder().setMembership(request))
+        return askAddress(clientAddress, Request.newBuilder().setMembership(request))
                 .thenApply(answer -> {
                     requireBody(answer, answer.hasMembership());
                     return answer.getMembership();
@@ -183,7 +183,7 @@ public final class MemberConnections implements TermProbe, AddressProbe, AutoClo
     }
 
     /** Sends a request over a temporary connection, because a different member may use this address later. */
-    private CompletableFuture<Response> askAnybody(String clientAddress, Request.Builder request) {
+    private CompletableFuture<Response> askAddress(String clientAddress, Request.Builder request) {
         Peer anyone = new Peer("", clientAddress);
         if (closed) {
             return CompletableFuture.failedFuture(new NotAnswered("this member is shutting down", false, null));

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * Closes connections whose peer would no longer be accepted, because a certificate in its chain has expired or was
  * revoked, or its CA is no longer trusted. Every listener registers its connections here, regardless of protocol.
  *
- * <p>Thread-safe, but {@link #look} must not be called concurrently.
+ * <p>Thread-safe, but {@link #recheck} must not be called concurrently.
  */
 public final class CertificateCheck {
     private final Supplier<CertificateSet> current;
@@ -200,7 +200,7 @@ public final class CertificateCheck {
      * certificate, and those of members, because the rule for their names changes when this member is added to a
      * cluster.
      */
-    void look() {
+    void recheck() {
         Instant now = Instant.now();
         CertificateSet set = current.get();
         boolean changed = set != checkedWith;

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds the certificates of a running member, and reloads them when their files change.
  *
- * <p>Thread-safe, but {@link #look} reads files and must not be called concurrently.
+ * <p>Thread-safe, but {@link #reload} reads files and must not be called concurrently.
  */
 public final class MemberTls {
     /**
@@ -198,12 +198,12 @@ public final class MemberTls {
     }
 
     /** Reloads replaced files, and closes connections that would no longer be accepted. */
-    public void look() {
+    public void reload() {
         certificates.look(
                 MemberTls::log,
                 problem -> LOG.error(
                         "The replaced certificate files cannot be used; the previous ones remain in use: {}", problem));
-        check.look();
+        check.recheck();
         logWarnings();
     }
 

@@ -68,7 +68,7 @@ final class AccessGate {
     private void served(Request request, PendingReply reply) {
         Permissions now = access.permissions();
         if (DryRun.isOn(now)) {
-            dryRun.look(now, reply.caller(), RequestNeeds.of(request, StateFacts.UNKNOWN), nowNanos(reply));
+            dryRun.count(now, reply.caller(), RequestNeeds.of(request, StateFacts.UNKNOWN), nowNanos(reply));
         }
     }
 
@@ -80,7 +80,7 @@ final class AccessGate {
         if (!answer.hasStatus() || !DryRun.isOn(now) || !now.isObserver(reply.caller())) {
             return answer;
         }
-        lookAtOpenWatches(now, nowNanos(reply));
+        countOpenWatches(now, nowNanos(reply));
         return answer.toBuilder()
                 .setStatus(answer.getStatus().toBuilder()
                         .addAllWouldBeDenied(dryRun.report(REPORTED_MAX, nowNanos(reply))))
@@ -88,10 +88,11 @@ final class AccessGate {
     }
 
     /** Adds open watches to the dry run. They may have been opened days ago by clients that send nothing else. */
-    private void lookAtOpenWatches(Permissions now, long nowNanos) {
+    private void countOpenWatches(Permissions now, long nowNanos) {
         for (Connection connection : connections) {
             for (WatchRequest watch : connection.watches()) {
-                dryRun.look(now, connection.caller(), RequestNeeds.read(watch.getKey(), watch.getRangeEnd()), nowNanos);
+                dryRun.count(
+                        now, connection.caller(), RequestNeeds.read(watch.getKey(), watch.getRangeEnd()), nowNanos);
             }
         }
     }
@@ -171,7 +172,7 @@ final class AccessGate {
             return notReady("members without TLS would be cut off: " + String.join(", ", members)
                     + ". Start them with security.certificates, or force it");
         }
-        lookAtOpenWatches(now, nowNanos(reply));
+        countOpenWatches(now, nowNanos(reply));
         List<WouldBeDenied> denials = dryRun.report(1, nowNanos(reply));
         return denials.isEmpty()
                 ? null
@@ -197,7 +198,7 @@ final class AccessGate {
         Caller caller = reply.caller();
         if (now.allowAll(caller) && !command.hasAccess()) {
             if (DryRun.isOn(now)) {
-                dryRun.look(now, caller, CommandNeeds.of(command, StateFacts.UNKNOWN), nowNanos(reply));
+                dryRun.count(now, caller, CommandNeeds.of(command, StateFacts.UNKNOWN), nowNanos(reply));
             }
             return null;
         }

@@ -252,7 +252,7 @@ final class Connection extends ChannelInboundHandlerAdapter
         if (now.shutOut(caller())) {
             close();
         } else if (caller().isUser()) {
-            writer().later(caller::lookAgain);
+            writer().later(caller::recheck);
         }
     }
 
@@ -276,7 +276,7 @@ final class Connection extends ChannelInboundHandlerAdapter
         }
         shared.open().add(this);
         observer.connected();
-        Refusal refusal = caller.isStranger() ? null : security.takeSlot(this, Caller.NOBODY);
+        Refusal refusal = caller.isUnauthenticated() ? null : security.takeSlot(this, Caller.NOBODY);
         if (refusal != null && security.tls() == null) {
             refuseAndClose(0, refusal);
             return;
@@ -285,7 +285,7 @@ final class Connection extends ChannelInboundHandlerAdapter
         ctx.executor()
                 .schedule(
                         () -> {
-                            caller.endIfStranger();
+                            caller.closeIfUnauthenticated();
                             if (!greeted) {
                                 ctx.close();
                             }
@@ -476,7 +476,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
     private void malformed(long requestId, String what) {
         Refusal refusal = Refusal.of(ErrorCode.MALFORMED_FRAME, what);
-        if (caller.isStranger()) {
+        if (caller.isUnauthenticated()) {
             caller.refused(refusal);
         } else {
             LOG.info("malformed frame from {} ({}): {}", remote(), clientName, what);

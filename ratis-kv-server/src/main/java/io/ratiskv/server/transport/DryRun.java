@@ -58,7 +58,7 @@ final class DryRun {
     }
 
     /** Counts a request that was served, if it needs more than the caller was granted. */
-    void look(Permissions now, Caller caller, Needs needs, long nowNanos) {
+    void count(Permissions now, Caller caller, Needs needs, long nowNanos) {
         if (caller.isMember()) {
             return;
         }

@@ -37,7 +37,7 @@ public final class FrontEnd implements AutoCloseable {
     private static final int BACKLOG = 1_024;
     // Limits the bytes in a channel's outbound buffer. Further responses wait on the heap, where they are counted.
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 * 1024, 128 * 1024);
-    private static final long DRAIN_LOOK_MS = 5;
+    private static final long DRAIN_CHECK_MS = 5;
 
     private final NetLoops loops;
     private final FrontEndLimits limits;
@@ -87,14 +87,15 @@ public final class FrontEnd implements AutoCloseable {
     }
 
     /** Returns the handlers that protect the listening socket when clients arrive faster than handshakes complete. */
-    private static ChannelHandler beforeHandshakes(ChannelTls with, UnauthenticatedConnections strangers) {
+    private static ChannelHandler beforeHandshakes(ChannelTls with, UnauthenticatedConnections unauthenticated) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel port) {
                 port.pipeline()
                         .addLast(new AbandonedConnections(
-                                () -> strangers.addresses() >= AcceptPause.ADDRESSES_MIN, with::abandoned))
-                        .addLast(new AcceptPause(with::handshakesWaiting, strangers::recent, strangers::addresses));
+                                () -> unauthenticated.addresses() >= AcceptPause.ADDRESSES_MIN, with::abandoned))
+                        .addLast(new AcceptPause(
+                                with::handshakesWaiting, unauthenticated::recent, unauthenticated::addresses));
             }
         };
     }
@@ -167,7 +168,7 @@ public final class FrontEnd implements AutoCloseable {
         security.auditTo(log);
     }
 
-    UnauthenticatedConnections strangers() {
+    UnauthenticatedConnections unauthenticated() {
         return security.unauthenticated();
     }
 
@@ -215,7 +216,7 @@ public final class FrontEnd implements AutoCloseable {
         long deadline = System.nanoTime() + timeout.toNanos();
         try {
             while (deadline - System.nanoTime() > 0 && !isQuiet()) {
-                TimeUnit.MILLISECONDS.sleep(DRAIN_LOOK_MS);
+                TimeUnit.MILLISECONDS.sleep(DRAIN_CHECK_MS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

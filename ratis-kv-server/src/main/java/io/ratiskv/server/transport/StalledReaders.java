@@ -60,7 +60,7 @@ final class StalledReaders {
 
     private void check() {
         try {
-            look();
+            sample();
             answers.resumeWaiting();
         } finally {
             scheduled.set(false);
@@ -70,7 +70,7 @@ final class StalledReaders {
         }
     }
 
-    private void look() {
+    private void sample() {
         Map<Connection, Reader> before = readers;
         Map<Connection, Reader> now = new HashMap<>();
         for (Connection connection : connections) {

@@ -60,7 +60,7 @@ class ReclaimPaceTest {
     void shorter_space_is_a_reason_by_itself() {
         round(USED, USED, 0);
         seconds += TOOK_SECONDS;
-        assertThat(pace.due(new ReclaimPace.Look(USED, 0, true, true, false), now()))
+        assertThat(pace.due(new ReclaimPace.Sample(USED, 0, true, true, false), now()))
                 .isTrue();
     }
 
@@ -72,7 +72,8 @@ class ReclaimPaceTest {
 
     private boolean due(long used, long compacted, boolean freed, long inSeconds) {
         return pace.due(
-                new ReclaimPace.Look(used, compacted, true, false, freed), now() + TimeUnit.SECONDS.toNanos(inSeconds));
+                new ReclaimPace.Sample(used, compacted, true, false, freed),
+                now() + TimeUnit.SECONDS.toNanos(inSeconds));
     }
 
     private void round(long before, long after, long left) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose disk others have filled, over real Ratis. */
 class SpaceReclaimerIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** More than two of the shortest pauses between rounds. */
     private static final Duration WATCHED = Duration.ofSeconds(5);
@@ -55,17 +55,17 @@ class SpaceReclaimerIT {
                 RatisMember member = start(directory);
                 SpaceReclaimer reclaimer = new SpaceReclaimer(
                         member.state(), member.snapshots(), () -> FULL, (sentence, cause) -> faults.add(sentence))) {
-            await().atMost(PATIENCE).until(() -> member.log().status().leaderReady());
+            await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
             for (int i = 0; i < 100; i++) {
                 put(member, "key " + i, 10_000);
             }
-            member.snapshots().takeNow().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            member.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             reclaimer.start();
-            await().atMost(PATIENCE).until(() -> reclaimer.rounds() > 0);
+            await().atMost(TIMEOUT).until(() -> reclaimer.rounds() > 0);
 
             // Leases end, and history goes: a little is always freed, also on a full disk.
             long until = System.nanoTime() + WATCHED.toNanos();
-            await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(() -> {
+            await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).until(() -> {
                 put(member, "small", 1);
                 propose(
                         member,
@@ -87,7 +87,7 @@ class SpaceReclaimerIT {
         SpacePolicy policy = new SpacePolicy(new SpaceLimits(32 << 20, 0, 0), 0);
         try (DataDirectory directory = DataDirectory.open(root, "test", "n1");
                 RatisMember member = start(directory)) {
-            await().atMost(PATIENCE).until(() -> member.log().status().leaderReady());
+            await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
             SpaceFigures unlimitedDisk = new SpaceFigures(0, 0, 0, Long.MAX_VALUE, 0);
             Supplier<SpaceReport> space = () -> {
                 synchronized (policy) {
@@ -109,12 +109,12 @@ class SpaceReclaimerIT {
             try (SpaceReclaimer reclaimer = new SpaceReclaimer(
                     member.state(), member.snapshots(), space, (sentence, cause) -> faults.add(sentence))) {
                 reclaimer.start();
-                await().atMost(PATIENCE).until(() -> reclaimer.rounds() > 0);
+                await().atMost(TIMEOUT).until(() -> reclaimer.rounds() > 0);
                 assertThat(space.get().level()).isEqualTo(SpaceLevel.ROOMY);
                 assertThat(reclaimer.compactRevisionNeeded()).isZero();
 
                 fill(member, "kept", 14);
-                await().atMost(PATIENCE).until(() -> reclaimer.compactRevisionNeeded() == deletion);
+                await().atMost(TIMEOUT).until(() -> reclaimer.compactRevisionNeeded() == deletion);
             }
             assertThat(faults).isEmpty();
         }
@@ -174,6 +174,6 @@ class SpaceReclaimerIT {
                         .setFormat(LogFormat.VERSION)
                         .addCommands(command)
                         .build())
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 }

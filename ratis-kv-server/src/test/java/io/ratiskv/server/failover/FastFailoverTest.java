@@ -40,15 +40,15 @@ class FastFailoverTest {
     @Test
     void a_leader_whose_connection_is_refused_is_followed_at_once() {
         group.refuse("n1");
-        failover.look();
+        failover.check();
         assertThat(stoodFor).containsExactly("n1");
     }
 
     @Test
     void a_connection_to_the_leader_is_made_ahead_of_its_loss_and_then_left_alone() {
-        failover.look();
+        failover.check();
         assertThat(group.connected).containsExactly("n1");
-        failover.look();
+        failover.check();
         assertThat(group.asked).containsExactly("n1");
         assertThat(stoodFor).isEmpty();
     }
@@ -57,18 +57,18 @@ class FastFailoverTest {
     void a_question_that_could_not_be_asked_is_asked_again() {
         group.refuse("n1");
         group.broken = true;
-        failover.look();
+        failover.check();
         assertThat(stoodFor).isEmpty();
 
         group.broken = false;
-        failover.look();
+        failover.check();
         assertThat(stoodFor).containsExactly("n1");
     }
 
     @Test
     void silence_is_left_to_the_election_timeout() {
         group.failing.put("n1", false);
-        failover.look();
+        failover.check();
         assertThat(stoodFor).isEmpty();
     }
 
@@ -76,12 +76,12 @@ class FastFailoverTest {
     void the_member_with_more_of_the_log_goes_first() {
         group.refuse("n1");
         leadership.endsWith(BEHIND);
-        failover.look();
+        failover.check();
         assertThat(stoodFor).isEmpty();
 
         group.ends.put("n3", BEHIND);
         leadership.endsWith(LAST);
-        failover.look();
+        failover.check();
         assertThat(stoodFor).containsExactly("n1");
     }
 
@@ -89,7 +89,7 @@ class FastFailoverTest {
     void a_later_term_counts_for_more_than_a_longer_log() {
         group.refuse("n1");
         group.ends.put("n3", new LogPosition(4, 2));
-        failover.look();
+        failover.check();
         assertThat(stoodFor).isEmpty();
     }
 
@@ -99,7 +99,7 @@ class FastFailoverTest {
         other.endsWith(LAST);
         group.ends.put("n2", LAST);
         group.refuse("n1");
-        failover(other).look();
+        failover(other).check();
         assertThat(stoodFor).isEmpty();
     }
 
@@ -107,7 +107,7 @@ class FastFailoverTest {
     void a_member_that_reaches_no_majority_starts_no_election() {
         group.refuse("n1");
         group.refuse("n3");
-        failover.look();
+        failover.check();
         assertThat(stoodFor).isEmpty();
     }
 
@@ -118,7 +118,7 @@ class FastFailoverTest {
         group.ends.put("n4", LAST);
         group.refuse("n1");
         group.failing.put("n5", false);
-        failover(five).look();
+        failover(five).check();
         assertThat(stoodFor).containsExactly("n1");
     }
 
@@ -126,11 +126,11 @@ class FastFailoverTest {
     void a_leader_that_the_majority_still_reaches_is_not_deposed() {
         group.refuse("n1");
         group.reachingLeader.add("n3");
-        failover.look();
+        failover.check();
         assertThat(stoodFor).isEmpty();
 
         group.reachingLeader.clear();
-        failover.look();
+        failover.check();
         assertThat(stoodFor).containsExactly("n1");
     }
 
@@ -138,12 +138,12 @@ class FastFailoverTest {
     void a_leader_that_keeps_sending_is_not_deposed_even_between_two_heartbeats() {
         group.refuse("n1");
         leaderHeardNanos = nanos;
-        failover.look();
+        failover.check();
 
         nanos += ELECTION_TIMEOUT.toNanos() / 2;
         leaderHeardNanos = nanos;
         nanos += ELECTION_TIMEOUT.toNanos() / 2 - 1;
-        failover.look();
+        failover.check();
         assertThat(stoodFor).isEmpty();
     }
 
@@ -151,12 +151,12 @@ class FastFailoverTest {
     void a_message_that_was_in_flight_when_the_leader_crashed_does_not_prevent_it() {
         group.refuse("n1");
         leaderHeardNanos = nanos;
-        failover.look();
+        failover.check();
 
         nanos += ELECTION_TIMEOUT.toNanos() / 10;
         leaderHeardNanos = nanos;
         nanos += FastFailover.SILENCE_MIN.toNanos();
-        failover.look();
+        failover.check();
         assertThat(stoodFor).containsExactly("n1");
     }
 
@@ -164,29 +164,29 @@ class FastFailoverTest {
     void an_earlier_refusal_is_forgotten_once_the_leader_has_accepted_a_connection() {
         group.refuse("n1");
         leaderHeardNanos = nanos;
-        failover.look();
+        failover.check();
         group.failing.clear();
-        failover.look();
-        failover.look();
+        failover.check();
+        failover.check();
 
         nanos += ELECTION_TIMEOUT.toNanos() * 60;
         leaderHeardNanos = nanos - FastFailover.SILENCE_MIN.toNanos();
         group.connected.clear();
         group.refuse("n1");
-        failover.look();
+        failover.check();
         assertThat(stoodFor).containsExactly("n1");
     }
 
     @Test
     void it_starts_at_most_one_election_per_election_timeout() {
         group.refuse("n1");
-        failover.look();
+        failover.check();
         nanos += ELECTION_TIMEOUT.toNanos() - 1;
-        failover.look();
+        failover.check();
         assertThat(stoodFor).hasSize(1);
 
         nanos++;
-        failover.look();
+        failover.check();
         assertThat(stoodFor).hasSize(2);
     }
 
@@ -194,9 +194,9 @@ class FastFailoverTest {
     void leaders_and_candidates_look_at_nobody() {
         group.refuse("n1");
         leadership.become(new LogStatus(Role.LEADER, 3, true, "n2", "host-n2:7100", 10, 10));
-        failover.look();
+        failover.check();
         leadership.become(new LogStatus(Role.CANDIDATE, 3, false, null, null, 10, 10));
-        failover.look();
+        failover.check();
         assertThat(group.asked).isEmpty();
     }
 

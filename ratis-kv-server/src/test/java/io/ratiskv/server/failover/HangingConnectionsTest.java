@@ -52,7 +52,7 @@ class HangingConnectionsTest {
         silences.put("n2", 9_000L);
         connected.put("n2", Duration.ofSeconds(1));
         connected.put("n3", Duration.ofHours(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).containsExactly("n2");
     }
 
@@ -60,7 +60,7 @@ class HangingConnectionsTest {
     void one_that_is_only_just_back_is_given_time_to_be_found_by_raft() {
         silences.put("n2", 9_000L);
         connected.put("n2", HangingConnections.SETTLED.minusNanos(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).isEmpty();
     }
 
@@ -68,14 +68,14 @@ class HangingConnectionsTest {
     void one_that_is_silent_on_the_connection_it_always_had_is_busy_and_left_alone() {
         silences.put("n2", 9_000L);
         connected.put("n2", Duration.ofHours(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).as("it may be taking a snapshot in").isEmpty();
     }
 
     @Test
     void one_that_is_away_is_waited_for() {
         silences.put("n2", 9_000L);
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).isEmpty();
     }
 
@@ -83,7 +83,7 @@ class HangingConnectionsTest {
     void a_short_silence_of_one_that_has_just_come_is_no_hanging() {
         silences.put("n2", HangingConnections.SILENCE.toMillis() - 1);
         connected.put("n2", Duration.ofMillis(100));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).isEmpty();
     }
 
@@ -91,11 +91,11 @@ class HangingConnectionsTest {
     void what_did_not_help_is_tried_again_but_not_at_every_look() {
         silences.put("n2", 9_000L);
         connected.put("n2", Duration.ofSeconds(1));
-        hanging.look();
-        hanging.look();
+        hanging.check();
+        hanging.check();
         assertThat(reconnected).hasSize(1);
         nowNanos += HangingConnections.AGAIN_AFTER.toNanos();
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).hasSize(2);
     }
 
@@ -104,10 +104,10 @@ class HangingConnectionsTest {
         leadership.become(new LogStatus(Role.CANDIDATE, 2, false, null, null, 61, 61));
         silences.clear();
         connected.put("n2", Duration.ofSeconds(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).as("an election takes its time").isEmpty();
         nowNanos += HangingConnections.SILENCE.toNanos();
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).as("n3 is away").containsExactly("n2");
     }
 
@@ -117,53 +117,53 @@ class HangingConnectionsTest {
         silences.clear();
         for (int term = 3; term < 9; term++) {
             leadership.become(new LogStatus(Role.CANDIDATE, term, false, null, null, 61, 61));
-            hanging.look();
+            hanging.check();
             nowNanos += HangingConnections.SILENCE.toNanos() - 1;
-            hanging.look();
+            hanging.check();
         }
         assertThat(reconnected).isEmpty();
         nowNanos += 1;
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).containsExactly("n2");
     }
 
     @Test
     void without_a_leader_one_that_moved_long_before_is_connected_to_anew_since_a_follower_did_not_talk_to_it() {
         nowNanos += Duration.ofHours(2).toNanos();
-        hanging.look();
+        hanging.check();
         leadership.become(new LogStatus(Role.CANDIDATE, 2, false, null, null, 61, 61));
         silences.clear();
         connected.put("n2", Duration.ofHours(1));
         later(HangingConnections.SILENCE.minusNanos(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).as("an election takes its time").isEmpty();
         later(Duration.ofNanos(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).as("n3 is away").containsExactly("n2");
         later(HangingConnections.AGAIN_AFTER.minusNanos(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).as("it is only just made").hasSize(1);
         later(Duration.ofNanos(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).hasSize(2);
     }
 
     @Test
     void one_that_comes_back_after_a_try_is_connected_to_anew_at_once() {
         nowNanos += Duration.ofHours(2).toNanos();
-        hanging.look();
+        hanging.check();
         leadership.become(new LogStatus(Role.CANDIDATE, 2, false, null, null, 61, 61));
         silences.clear();
         connected.put("n2", Duration.ofHours(1));
         later(HangingConnections.SILENCE);
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).as("gone, and nobody has noticed yet").hasSize(1);
         nowNanos += 1;
         connected.put("n2", Duration.ZERO);
         later(HangingConnections.SETTLED);
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).hasSize(2);
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).hasSize(2);
     }
 
@@ -174,18 +174,18 @@ class HangingConnectionsTest {
         connected.put("n2", Duration.ZERO);
         connected.put("n3", Duration.ofHours(1));
         later(HangingConnections.SETTLED.minusNanos(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).as("it is only just back").isEmpty();
         later(Duration.ofNanos(2));
         connected.put("n2", HangingConnections.SETTLED);
-        hanging.look();
-        hanging.look();
+        hanging.check();
+        hanging.check();
         assertThat(reconnected).containsExactly("n2");
         later(Duration.ofHours(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).hasSize(1);
         connected.put("n2", HangingConnections.SETTLED);
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).as("it is back again").hasSize(2);
     }
 
@@ -197,16 +197,16 @@ class HangingConnectionsTest {
         connected.put("n2", HangingConnections.SETTLED.minusNanos(1));
         connected.put("n3", HangingConnections.SETTLED.minusNanos(1));
         later(Duration.ofNanos(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).containsExactly("n2", "n3");
         later(Duration.ofMinutes(1));
-        hanging.look();
+        hanging.check();
         leadership.become(new LogStatus(Role.CANDIDATE, 2, false, null, null, 61, 61));
-        later(HangingConnections.STANDING.minusNanos(1));
-        hanging.look();
+        later(HangingConnections.STALLED.minusNanos(1));
+        hanging.check();
         assertThat(reconnected).as("the disk may be slow").hasSize(2);
         later(Duration.ofNanos(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).hasSize(4);
     }
 
@@ -221,7 +221,7 @@ class HangingConnectionsTest {
             connected.put("n2", HangingConnections.SETTLED.multipliedBy(i % 3));
             later(Duration.ofMillis(500));
             int before = reconnected.size();
-            hanging.look();
+            hanging.check();
             if (reconnected.size() > before) {
                 longest = Duration.ofNanos(Math.max(longest.toNanos(), nowNanos - last));
                 last = nowNanos;
@@ -235,22 +235,22 @@ class HangingConnectionsTest {
     void who_leads_when_its_turn_comes_keeps_its_connections() {
         executor = queued::add;
         nowNanos += Duration.ofHours(2).toNanos();
-        hanging.look();
+        hanging.check();
         leadership.become(new LogStatus(Role.CANDIDATE, 2, false, null, null, 61, 61));
         silences.clear();
         connected.put("n2", Duration.ofHours(1));
         connected.put("n3", Duration.ofHours(1));
         later(HangingConnections.SILENCE);
-        hanging.look();
+        hanging.check();
         queued.remove(0).run();
         assertThat(reconnected).containsExactly("n2");
         leadership.become(new LogStatus(Role.LEADER, 3, true, "n1", "host-n1:7100", 61, 61));
         queued.remove(0).run();
         assertThat(reconnected).as("n1 leads").hasSize(1);
         leadership.become(new LogStatus(Role.CANDIDATE, 3, false, null, null, 61, 61));
-        hanging.look();
+        hanging.check();
         later(HangingConnections.SILENCE);
-        hanging.look();
+        hanging.check();
         assertThat(queued).as("n3's was not done, and is not taken for done").hasSize(1);
     }
 
@@ -261,7 +261,7 @@ class HangingConnectionsTest {
         silences.clear();
         later(Duration.ofSeconds(2));
         connected.put("n2", HangingConnections.SETTLED);
-        hanging.look();
+        hanging.check();
         silences.put("n2", 0L);
         queued.remove(0).run();
         assertThat(reconnected).isEmpty();
@@ -272,7 +272,7 @@ class HangingConnectionsTest {
         executor = queued::add;
         silences.put("n2", 9_000L);
         connected.put("n2", Duration.ofSeconds(1));
-        hanging.look();
+        hanging.check();
         silences.put("n2", 0L);
         queued.remove(0).run();
         assertThat(reconnected).isEmpty();
@@ -283,22 +283,22 @@ class HangingConnectionsTest {
         executor = queued::add;
         silences.put("n2", 9_000L);
         connected.put("n2", Duration.ofSeconds(1));
-        hanging.look();
+        hanging.check();
         nowNanos += HangingConnections.AGAIN_AFTER.toNanos();
-        hanging.look();
+        hanging.check();
         assertThat(queued).hasSize(1);
         queued.remove(0).run();
         nowNanos += HangingConnections.AGAIN_AFTER.toNanos();
-        hanging.look();
+        hanging.check();
         assertThat(queued).hasSize(1);
     }
 
     @Test
     void a_leader_asks_by_itself_only_while_it_does_not_serve_yet() {
-        hanging.look();
+        hanging.check();
         assertThat(kept).isEmpty();
         leadership.become(new LogStatus(Role.LEADER, 3, false, "n1", "host-n1:7100", 61, 61));
-        hanging.look();
+        hanging.check();
         assertThat(kept).containsExactly("n2", "n3");
     }
 
@@ -306,75 +306,75 @@ class HangingConnectionsTest {
     void those_who_do_not_lead_keep_connections_to_all_others_or_they_would_not_know_who_is_there() {
         leadership.become(new LogStatus(Role.FOLLOWER, 2, false, "n3", "host-n3:7100", 61, 61));
         silences.clear();
-        hanging.look();
+        hanging.check();
         assertThat(kept).containsExactly("n2", "n3");
         leadership.become(new LogStatus(Role.CANDIDATE, 2, false, null, null, 61, 61));
-        hanging.look();
+        hanging.check();
         assertThat(kept).containsExactly("n2", "n3", "n2", "n3");
     }
 
     @Test
     void time_without_a_leader_counts_from_when_there_was_one() {
         nowNanos += Duration.ofHours(1).toNanos();
-        hanging.look();
+        hanging.check();
         leadership.become(new LogStatus(Role.CANDIDATE, 2, false, null, null, 61, 61));
         silences.clear();
         connected.put("n2", Duration.ofSeconds(1));
         nowNanos += HangingConnections.SILENCE.toNanos() - 1;
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).isEmpty();
     }
 
     @Test
     void one_that_answers_and_comes_no_nearer_since_it_is_back_is_connected_to_anew_once() {
         commits.put("n2", 60L);
-        hanging.look();
-        later(HangingConnections.STANDING);
-        connected.put("n2", HangingConnections.STANDING);
-        hanging.look();
+        hanging.check();
+        later(HangingConnections.STALLED);
+        connected.put("n2", HangingConnections.STALLED);
+        hanging.check();
         assertThat(reconnected).as("that connection is not younger than Raft's").isEmpty();
         connected.put("n2", Duration.ofMillis(500));
         later(Duration.ofMinutes(1));
         connected.put("n2", HangingConnections.SILENCE.minusNanos(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).as("it is only just back").isEmpty();
         later(Duration.ofNanos(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).containsExactly("n2");
         later(Duration.ofMinutes(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).as("it may be taking a snapshot in").hasSize(1);
         connected.put("n2", HangingConnections.SILENCE);
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).as("it is back again").hasSize(2);
     }
 
     @Test
     void a_disk_that_stalls_for_seconds_needs_no_other_connection() {
         commits.put("n2", 60L);
-        hanging.look();
+        hanging.check();
         later(Duration.ofMillis(1));
         connected.put("n2", Duration.ZERO);
-        later(HangingConnections.STANDING.minusMillis(1).minusNanos(1));
-        hanging.look();
+        later(HangingConnections.STALLED.minusMillis(1).minusNanos(1));
+        hanging.check();
         assertThat(reconnected).isEmpty();
         later(Duration.ofNanos(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).containsExactly("n2");
     }
 
     @Test
     void time_without_a_leader_is_no_standing_still() {
         commits.put("n2", 60L);
-        hanging.look();
+        hanging.check();
         later(Duration.ofSeconds(1));
         leadership.become(new LogStatus(Role.CANDIDATE, 2, false, null, null, 61, 61));
-        hanging.look();
+        hanging.check();
         leadership.become(new LogStatus(Role.LEADER, 3, true, "n1", "host-n1:7100", 61, 61));
         later(Duration.ofSeconds(1));
         connected.put("n2", HangingConnections.SILENCE);
         nowNanos += Duration.ofSeconds(10).toNanos();
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).isEmpty();
     }
 
@@ -383,18 +383,18 @@ class HangingConnectionsTest {
         for (long at = 20; at < 60; at++) {
             commits.put("n2", at);
             connected.put("n2", HangingConnections.SILENCE);
-            later(HangingConnections.STANDING.minusNanos(1));
-            hanging.look();
+            later(HangingConnections.STALLED.minusNanos(1));
+            hanging.check();
         }
         assertThat(reconnected).isEmpty();
     }
 
     @Test
     void one_that_has_everything_is_left_alone_however_long_nothing_is_written() {
-        hanging.look();
+        hanging.check();
         later(Duration.ofHours(1));
         connected.put("n2", Duration.ofSeconds(1));
-        hanging.look();
+        hanging.check();
         assertThat(reconnected).isEmpty();
     }
 

@@ -24,11 +24,11 @@ class LaggingMembersTest {
     @Test
     void a_member_that_stays_empty_makes_the_idle_leader_append_something() {
         applied.put("n2", -1L);
-        lagging.look();
+        lagging.check();
         assertThat(nudges).isZero();
-        lagging.look();
+        lagging.check();
         assertThat(nudges).isEqualTo(1);
-        lagging.look();
+        lagging.check();
         assertThat(nudges).as("again, until it moves").isEqualTo(2);
     }
 
@@ -43,7 +43,7 @@ class LaggingMembersTest {
     void a_member_that_catches_up_by_itself_is_left_alone() {
         for (long index = 0; index < 10; index++) {
             applied.put("n2", index);
-            lagging.look();
+            lagging.check();
         }
         assertThat(nudges).isZero();
     }
@@ -64,9 +64,9 @@ class LaggingMembersTest {
     }
 
     private void lookThreeTimes() {
-        lagging.look();
-        lagging.look();
-        lagging.look();
+        lagging.check();
+        lagging.check();
+        lagging.check();
     }
 
     private static LogStatus leading(boolean ready) {

@@ -59,9 +59,9 @@ class RaftLinksTest {
                 Runnable::run);
     }
 
-    private static void look(RaftLinks links) {
+    private static void check(RaftLinks links) {
         for (int i = 0; i < 10; i++) {
-            links.look();
+            links.check();
         }
     }
 
@@ -70,15 +70,15 @@ class RaftLinksTest {
         RaftLinks links = links(true);
         secure.put("n2", false);
         secure.put("n3", true);
-        look(links);
+        check(links);
         assertThat(done).isEmpty();
 
         secure.put("n2", true);
-        look(links);
+        check(links);
         assertThat(done).containsExactly("tls", "n2", "n3");
 
         secure.put("n3", false);
-        look(links);
+        check(links);
         assertThat(done).containsExactly("tls", "n2", "n3", "plain", "n3");
     }
 
@@ -88,14 +88,14 @@ class RaftLinksTest {
         secure.put("n2", false);
         secure.put("n3", true);
         tls.require(true);
-        look(links);
+        check(links);
         assertThat(done).containsExactly("tls", "n2", "n3");
     }
 
     @Test
     void raft_turns_to_tls_if_a_member_finds_permissions_required_when_it_starts() throws IOException {
         RaftLinks links = links(true, true);
-        look(links);
+        check(links);
         assertThat(done).containsExactly("tls", "n2", "n3");
     }
 
@@ -103,10 +103,10 @@ class RaftLinksTest {
     void a_member_that_cannot_be_reached_does_not_hold_tls_up() throws IOException {
         RaftLinks links = links(true);
         secure.put("n2", true);
-        look(links);
+        check(links);
         assertThat(done).startsWith("tls");
         secure.clear();
-        look(links);
+        check(links);
         assertThat(done).doesNotContain("plain");
     }
 
@@ -116,25 +116,25 @@ class RaftLinksTest {
         RaftLinks links = links(true);
         secure.put("n2", true);
         secure.put("n3", false);
-        look(links);
+        check(links);
         assertThat(done).isEmpty();
 
         secure.remove("n3");
-        look(links);
+        check(links);
         assertThat(done).as("n3 has answered a moment ago, but it stops").containsExactly("tls");
 
         secure.put("n3", true);
         allAnswer = false;
-        look(links);
+        check(links);
         assertThat(done).containsExactly("tls");
 
         allAnswer = true;
-        look(links);
+        check(links);
         assertThat(done).containsExactly("tls", "n2", "n3");
 
         secure.put("n3", false);
         allAnswer = false;
-        look(links);
+        check(links);
         assertThat(done).as("it cannot answer over TLS").endsWith("plain", "n3");
     }
 
@@ -145,12 +145,12 @@ class RaftLinksTest {
         secure.putAll(Map.of("n2", true, "n3", true));
         for (int term = 3; term < 20; term++) {
             leadership.become(inTerm(term));
-            links.look();
-            links.look();
+            links.check();
+            links.check();
         }
         assertThat(done).containsExactly("tls");
 
-        look(links);
+        check(links);
         assertThat(done).containsExactly("tls", "n2", "n3");
     }
 
@@ -158,15 +158,15 @@ class RaftLinksTest {
     void replaced_certificates_are_shown_to_one_member_after_the_other() throws IOException {
         RaftLinks links = links(false);
         secure.putAll(Map.of("n2", true, "n3", true));
-        look(links);
+        check(links);
         assertThat(done).isEmpty();
 
         TestCertificates.writeMembersCa(
                 root.resolve("n1"), CertificateDirectory.MEMBERS, TestCertificates.authority("next"));
-        CertificateDirectory.look(tls);
-        links.look();
+        CertificateDirectory.reload(tls);
+        links.check();
         assertThat(done).containsExactly("n2");
-        look(links);
+        check(links);
         assertThat(done).containsExactly("n2", "n3");
     }
 
@@ -175,11 +175,11 @@ class RaftLinksTest {
         RaftLinks links = links(false);
         tls.check().isRevoked(CertificateDirectory.MEMBERS.localMember("n3").certificate());
         tls.check().refuse(fingerprint -> false);
-        look(links);
+        check(links);
         assertThat(done).isEmpty();
 
         tls.check().refuse(fingerprint -> true);
-        look(links);
+        check(links);
         assertThat(done).containsExactly("n2", "n3");
     }
 }

@@ -24,27 +24,27 @@ class SlowLeaderTest {
 
     @Test
     void a_leader_whose_disk_holds_the_others_up_hands_over_at_once() {
-        leader.look();
+        leader.check();
         assertThat(handedOver).isOne();
     }
 
     @Test
     void one_whose_disk_does_not_leads_on() {
         holdsUp = false;
-        leader.look();
+        leader.check();
         assertThat(handedOver).isZero();
     }
 
     @Test
     void one_that_nobody_took_over_from_tries_again_after_a_pause() {
         taken = false;
-        leader.look();
+        leader.check();
         nowNanos += SlowLeader.PAUSE.toNanos() - 1;
-        leader.look();
+        leader.check();
         assertThat(handedOver).isOne();
         assertThat(asked).as("asked in the pause, too").isEqualTo(2);
         nowNanos++;
-        leader.look();
+        leader.check();
         assertThat(handedOver).isEqualTo(2);
     }
 }

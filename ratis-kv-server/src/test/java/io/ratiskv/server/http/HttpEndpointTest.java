@@ -40,10 +40,10 @@ class HttpEndpointTest {
         endpoint = open(0, true);
     }
 
-    private HttpEndpoint open(int port, boolean toAnybody) throws IOException {
+    private HttpEndpoint open(int port, boolean isPublic) throws IOException {
         return HttpEndpoint.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                HttpAudience.plain(pages, toAnybody, Optional.of(console)));
+                HttpAudience.plain(pages, isPublic, Optional.of(console)));
     }
 
     @AfterEach
@@ -63,7 +63,7 @@ class HttpEndpointTest {
     @Test
     void a_probe_says_each_thing_it_looked_at() throws Exception {
         health.started();
-        health.lookAt(source(
+        health.setSource(source(
                 List.of(Check.of("applying", true, "entry 5 of 5")),
                 List.of(Check.of("leader", false, "none is known"), Check.of("disk", true, "has room"))));
         assertThat(get("/livez").body()).isEqualTo("ok\n[+] fault: none\n[+] applying: entry 5 of 5\n");
@@ -80,7 +80,7 @@ class HttpEndpointTest {
     @Test
     void json_has_the_same() throws Exception {
         health.started();
-        health.lookAt(source(List.of(), List.of(Check.of("disk", false, "says \"full\"\n\\o/\u0001"))));
+        health.setSource(source(List.of(), List.of(Check.of("disk", false, "says \"full\"\n\\o/\u0001"))));
         HttpResponse<String> ready = get("/readyz?format=json");
         assertThat(ready.statusCode()).isEqualTo(503);
         assertThat(ready.headers().firstValue("Content-Type")).contains("application/json");

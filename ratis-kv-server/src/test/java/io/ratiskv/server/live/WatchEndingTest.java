@@ -157,9 +157,9 @@ class WatchEndingTest {
         LeaderlessWatches leaderless =
                 new LeaderlessWatches(() -> status.get(0), Duration.ofSeconds(5), member.watches::endAll, member.clock);
         ReceivedEvents watch = member.open(key("a"));
-        leaderless.look();
+        leaderless.check();
         status.set(0, ALONE);
-        leaderless.look();
+        leaderless.check();
         pass(leaderless, Duration.ofSeconds(4));
         status.set(0, LED);
         pass(leaderless, Duration.ofSeconds(4));
@@ -178,7 +178,7 @@ class WatchEndingTest {
 
     private void pass(LeaderlessWatches leaderless, Duration time) {
         member.pass(time);
-        leaderless.look();
+        leaderless.check();
         member.run();
     }
 

@@ -41,18 +41,18 @@ class MemberFormatsTest {
 
     @Test
     void the_new_format_may_be_written_once_all_members_read_it() {
-        formats.look();
+        formats.check();
         assertThat(gate.newest()).isEqualTo(3);
     }
 
     @Test
     void one_older_member_or_one_that_is_silent_keeps_everybody_at_the_old_format() {
         reads.put("n3", 2);
-        formats.look();
+        formats.check();
         assertThat(gate.newest()).isEqualTo(2);
 
         reads.remove("n3");
-        formats.look();
+        formats.check();
         assertThat(gate.newest()).isEqualTo(2);
     }
 
@@ -60,7 +60,7 @@ class MemberFormatsTest {
     void a_silent_member_counts_by_what_it_has_said_before_if_that_still_holds() {
         reads.remove("n3");
         said.put("n3", 3);
-        formats.look();
+        formats.check();
         assertThat(gate.newest()).isEqualTo(3);
     }
 
@@ -68,11 +68,11 @@ class MemberFormatsTest {
     void one_that_leaves_counts_until_it_has_left() {
         reads.put("n4", 2);
         leadership.become(new Voters("n1", peers("n1", "n2", "n3"), peers("n1", "n2", "n4")));
-        formats.look();
+        formats.check();
         assertThat(gate.newest()).isEqualTo(2);
 
         leadership.become(new Voters("n1", peers("n1", "n2", "n3"), List.of()));
-        formats.look();
+        formats.check();
         assertThat(gate.newest()).isEqualTo(3);
     }
 
@@ -82,30 +82,30 @@ class MemberFormatsTest {
             gate.membersChange();
             gate.membersChanged();
         };
-        formats.look();
+        formats.check();
         assertThat(gate.newest()).isEqualTo(2);
     }
 
     @Test
     void a_member_that_goes_back_to_the_older_version_is_noticed() {
-        formats.look();
+        formats.check();
         reads.put("n2", 2);
-        formats.look();
+        formats.check();
         assertThat(gate.newest()).isEqualTo(2);
     }
 
     @Test
     void who_does_not_lead_knows_nothing_of_the_others() {
-        formats.look();
+        formats.check();
         leadership.become(leading(false));
-        formats.look();
+        formats.check();
         assertThat(gate.newest()).isEqualTo(2);
     }
 
     @Test
     void nobody_is_asked_any_more_once_the_new_format_is_in_use() {
         applied = 3;
-        formats.look();
+        formats.check();
         assertThat(asked).isZero();
     }
 

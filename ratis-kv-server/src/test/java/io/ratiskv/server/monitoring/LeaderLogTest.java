@@ -58,7 +58,7 @@ class LeaderLogTest {
 
     private void passes(Duration time) {
         for (long ms = 0; ms < time.toMillis(); ms += 500) {
-            log.look();
+            log.check();
             now = now.plusMillis(500);
         }
     }

@@ -21,7 +21,7 @@ class MemberHealthTest {
 
     @Test
     void people_get_the_leaders_name_and_not_its_id_in_raft() {
-        facts.log = standing(Role.FOLLOWER, "n2~be24a0c7d1f3", 5, 5);
+        facts.log = stalled(Role.FOLLOWER, "n2~be24a0c7d1f3", 5, 5);
         assertThat(health.readiness())
                 .filteredOn(check -> check.name().equals("leader"))
                 .extracting(Check::detail)
@@ -30,9 +30,9 @@ class MemberHealthTest {
 
     @Test
     void a_member_cut_off_from_all_others_is_live_and_not_ready() {
-        facts.log = standing(Role.CANDIDATE, null, 5, 5);
-        for (int i = 0; i < 10 * MemberHealth.STUCK_LOOKS; i++) {
-            health.look();
+        facts.log = stalled(Role.CANDIDATE, null, 5, 5);
+        for (int i = 0; i < 10 * MemberHealth.STUCK_CHECKS; i++) {
+            health.check();
         }
         assertThat(failed(health.liveness())).isEmpty();
         assertThat(failed(health.readiness())).containsExactly("leader");
@@ -41,9 +41,9 @@ class MemberHealthTest {
     @Test
     void a_member_that_catches_up_is_live_and_not_ready() {
         facts.knownCommit = 1_000_000;
-        for (int i = 0; i < 10 * MemberHealth.STUCK_LOOKS; i++) {
-            facts.log = standing(Role.FOLLOWER, "n2", 100 + i, 50 + i);
-            health.look();
+        for (int i = 0; i < 10 * MemberHealth.STUCK_CHECKS; i++) {
+            facts.log = stalled(Role.FOLLOWER, "n2", 100 + i, 50 + i);
+            health.check();
         }
         assertThat(failed(health.liveness())).isEmpty();
         assertThat(failed(health.readiness())).containsExactly("apply-lag");
@@ -51,7 +51,7 @@ class MemberHealthTest {
 
     @Test
     void a_member_that_lacks_what_only_others_know_to_be_committed_is_not_ready() {
-        facts.log = standing(Role.FOLLOWER, "n2", 5, 5);
+        facts.log = stalled(Role.FOLLOWER, "n2", 5, 5);
         facts.knownCommit = 15;
         assertThat(failed(health.readiness())).isEmpty();
         facts.knownCommit = 16;
@@ -60,34 +60,34 @@ class MemberHealthTest {
 
     @Test
     void a_member_whose_applying_stands_still_while_entries_wait_is_wedged() {
-        facts.log = standing(Role.FOLLOWER, "n2", 6, 5);
-        health.look();
-        for (int i = 1; i < MemberHealth.STUCK_LOOKS; i++) {
-            health.look();
+        facts.log = stalled(Role.FOLLOWER, "n2", 6, 5);
+        health.check();
+        for (int i = 1; i < MemberHealth.STUCK_CHECKS; i++) {
+            health.check();
         }
         assertThat(failed(health.liveness())).isEmpty();
-        health.look();
+        health.check();
         assertThat(failed(health.liveness())).containsExactly("applying");
-        facts.log = standing(Role.FOLLOWER, "n2", 6, 6);
-        health.look();
+        facts.log = stalled(Role.FOLLOWER, "n2", 6, 6);
+        health.check();
         assertThat(failed(health.liveness())).isEmpty();
     }
 
     @Test
     void a_machine_that_slept_is_not_wedged_when_it_wakes_up() {
-        facts.log = standing(Role.FOLLOWER, "n2", 6, 5);
-        health.look();
+        facts.log = stalled(Role.FOLLOWER, "n2", 6, 5);
+        health.check();
         // Hours later, as far as any clock is concerned: nobody has looked meanwhile.
-        health.look();
+        health.check();
         assertThat(failed(health.liveness())).isEmpty();
     }
 
     @Test
     void installing_a_snapshot_takes_as_long_as_it_takes() {
-        facts.log = standing(Role.FOLLOWER, "n2", 600, 5);
+        facts.log = stalled(Role.FOLLOWER, "n2", 600, 5);
         facts.state = false;
-        for (int i = 0; i < 10 * MemberHealth.STUCK_LOOKS; i++) {
-            health.look();
+        for (int i = 0; i < 10 * MemberHealth.STUCK_CHECKS; i++) {
+            health.check();
         }
         assertThat(failed(health.liveness())).isEmpty();
         assertThat(failed(health.readiness())).containsExactly("store", "apply-lag");
@@ -128,12 +128,12 @@ class MemberHealthTest {
         return checks.stream().filter(check -> !check.passed()).map(Check::name).toList();
     }
 
-    private static LogStatus standing(Role role, String leader, long commit, long applied) {
+    private static LogStatus stalled(Role role, String leader, long commit, long applied) {
         return new LogStatus(role, 1, false, leader, null, commit, applied);
     }
 
     private static final class FakeFacts implements MemberHealth.Facts {
-        private LogStatus log = standing(Role.FOLLOWER, "n2", 5, 5);
+        private LogStatus log = stalled(Role.FOLLOWER, "n2", 5, 5);
         private long knownCommit = 5;
         private boolean stopped;
         private boolean member = true;

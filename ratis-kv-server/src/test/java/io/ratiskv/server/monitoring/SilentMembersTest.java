@@ -51,7 +51,7 @@ class SilentMembersTest {
 
     private void passes(Duration time) {
         for (long ms = 0; ms < time.toMillis(); ms += 500) {
-            silent.look();
+            silent.check();
             now = now.plusMillis(500);
         }
     }

@@ -174,9 +174,9 @@ class MemberConnectionsTest {
         Duration timeout = Duration.ofMillis(500);
         MemberConnections alarmed = connections(timeout);
         AlarmClock alarm = new AlarmClock(AlarmClock.Scheduler.of(timer), System::nanoTime);
-        AtomicInteger looks = new AtomicInteger();
+        AtomicInteger checks = new AtomicInteger();
         alarm.runs("look", () -> {
-            looks.incrementAndGet();
+            checks.incrementAndGet();
             alarmed.tick();
         });
         alarmed.tickedBy(alarm);
@@ -184,7 +184,7 @@ class MemberConnectionsTest {
             CompletableFuture<Long> question = alarmed.termOf(new Peer("n1", "127.0.0.1:" + silent.getLocalPort()));
             assertThatThrownBy(() -> question.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
                     .hasMessageContaining("does not respond");
-            assertThat(looks).hasValueLessThan(10);
+            assertThat(checks).hasValueLessThan(10);
         } finally {
             alarmed.close();
         }

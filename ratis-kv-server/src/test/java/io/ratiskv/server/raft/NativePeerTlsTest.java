@@ -104,7 +104,7 @@ class NativePeerTlsTest {
                 .toList();
         for (int to = 0; to < KINDS.size(); to++) {
             members.get(to).writeOwn(root.resolve("n1"));
-            CertificateDirectory.look(follower);
+            CertificateDirectory.reload(follower);
             for (int from = 0; from < KINDS.size(); from++) {
                 List<String> both = List.of(KINDS.get(from), KINDS.get(to));
                 assertThat(talk(files.client(members.get(from))))
@@ -163,7 +163,7 @@ class NativePeerTlsTest {
         SSLContext ordinary = MEMBERS.localMember("n2").ordinaryContext(MEMBERS);
         shownTo(ordinary);
         TestCertificates next = MEMBERS.localMember("n1").writeOwn(root.resolve("n1"));
-        CertificateDirectory.look(follower);
+        CertificateDirectory.reload(follower);
 
         assertThat(shownTo(ordinary)).isEqualTo(next.certificate());
     }

@@ -91,7 +91,7 @@ class RaftTlsIT {
     /** Puts continue meanwhile, so that the loss of a connection would be noticed. */
     private void takeFiles(List<String> ids) throws Exception {
         for (String id : ids) {
-            CertificateDirectory.look(certificates.get(id));
+            CertificateDirectory.reload(certificates.get(id));
             group.put("one by one", 10);
         }
     }
@@ -154,7 +154,7 @@ class RaftTlsIT {
         exchangeCertificates(others, next);
         for (String id : others) {
             TestCertificates.writeMembersCa(filesOf(id), next);
-            CertificateDirectory.look(certificates.get(id));
+            CertificateDirectory.reload(certificates.get(id));
         }
 
         await("another leader")

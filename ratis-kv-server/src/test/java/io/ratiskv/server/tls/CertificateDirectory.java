@@ -46,10 +46,10 @@ public final class CertificateDirectory {
     }
 
     /** Takes replaced files, which have to be seen twice. */
-    public static void look(MemberTls... members) {
+    public static void reload(MemberTls... members) {
         for (MemberTls member : members) {
-            member.look();
-            member.look();
+            member.reload();
+            member.reload();
         }
     }
 }

@@ -70,7 +70,7 @@ class ClusterHostsTest {
 
         hosts.add(List.of("host7"));
         hosts.setWaitsToBeAdded(false);
-        tls.look();
+        tls.reload();
 
         assertThat(closed).containsExactly("web");
     }
@@ -78,12 +78,12 @@ class ClusterHostsTest {
     @Test
     void a_renewal_may_drop_any_host_but_the_members_own() throws IOException {
         MEMBERS.member("n2", "host2", "kv").writeChain(directory, MEMBERS);
-        CertificateDirectory.look(tls);
+        CertificateDirectory.reload(tls);
         assertThat(tls.certificates().current().certificate()).contains(OWN.certificate());
 
         TestCertificates next = MEMBERS.member("n1", "host1");
         next.writeChain(directory, MEMBERS);
-        CertificateDirectory.look(tls);
+        CertificateDirectory.reload(tls);
         assertThat(tls.certificates().current().certificate()).contains(next.certificate());
     }
 }

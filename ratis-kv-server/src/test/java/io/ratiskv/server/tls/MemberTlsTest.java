@@ -46,11 +46,11 @@ class MemberTlsTest {
     void connections_end_with_their_certificates() {
         admit("ann", USERS.user("ann"));
         admit("ben", USERS.issue(TestCertificates.ecKeys(), "CN=ben", false, Duration.ofSeconds(5)));
-        tls.look();
+        tls.reload();
         assertThat(closed).isEmpty();
 
         await().atMost(Duration.ofSeconds(60)).until(() -> {
-            tls.look();
+            tls.reload();
             return !closed.isEmpty();
         });
         assertThat(closed).containsOnly("ben");
@@ -64,7 +64,7 @@ class MemberTlsTest {
         tls.check().closed("gone");
 
         TestCertificates.writeUsersCa(root.resolve("n1"), TestCertificates.authority("next"));
-        CertificateDirectory.look(tls);
+        CertificateDirectory.reload(tls);
 
         assertThat(closed).containsExactly("ann");
         assertThat(admit("ann again", USERS.user("ann"))).isNull();
@@ -77,13 +77,13 @@ class MemberTlsTest {
         // On a slow machine the anchor may expire before the connection is made.
         await().atMost(Duration.ofMinutes(2)).until(() -> {
             TestCertificates.writeUsersCa(root.resolve("n1"), USERS, old.renewed(Duration.ofSeconds(2)));
-            CertificateDirectory.look(tls);
+            CertificateDirectory.reload(tls);
             return admit("ben", ben) != null;
         });
         admit("ann", USERS.user("ann"));
 
         await().atMost(Duration.ofSeconds(60)).until(() -> {
-            tls.look();
+            tls.reload();
             return !closed.isEmpty();
         });
         assertThat(closed).containsOnly("ben");
@@ -100,7 +100,7 @@ class MemberTlsTest {
 
         Duration day = Duration.ofDays(1);
         Files.writeString(root.resolve("n1/crl.pem"), USERS.revocationList(day, ann) + MEMBERS.revocationList(day, n2));
-        CertificateDirectory.look(tls);
+        CertificateDirectory.reload(tls);
 
         assertThat(closed).containsExactlyInAnyOrder("ann", "n2");
         assertThat(tls.check().revokedMembers()).isEqualTo(1);

@@ -18,7 +18,7 @@ class DryRunTest {
     private final DryRun dryRun = new DryRun();
 
     private void reads(String user, long nowNanos) {
-        dryRun.look(
+        dryRun.count(
                 permissions,
                 Caller.certificate(user),
                 RequestNeeds.read(ByteString.copyFromUtf8("a"), ByteString.EMPTY),

@@ -45,7 +45,7 @@ abstract class FrontEndStories {
                         .setConsistency(Consistency.LINEARIZABLE));
     }
 
-    static FrontEndLimits limits(int inFlight, int connections, Duration patience) {
+    static FrontEndLimits limits(int inFlight, int connections, Duration timeout) {
         FrontEndLimits d = FrontEndLimits.defaults();
         return new FrontEndLimits(
                 d.request(),
@@ -54,7 +54,7 @@ abstract class FrontEndStories {
                 d.memory(),
                 d.reply(),
                 d.deadline(),
-                new FrontEndLimits.Timeouts(patience, d.timeouts().idle(), patience),
+                new FrontEndLimits.Timeouts(timeout, d.timeouts().idle(), timeout),
                 d.retryAfter());
     }
 }

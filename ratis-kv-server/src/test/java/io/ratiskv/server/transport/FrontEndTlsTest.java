@@ -127,17 +127,17 @@ class FrontEndTlsTest {
 
     @Test
     void a_strangers_certificate_is_refused() throws IOException {
-        TestCertificates stranger = TestCertificates.authority("users").user("ann");
+        TestCertificates unauthenticated = TestCertificates.authority("users").user("ann");
 
-        assertThatThrownBy(() -> identify(files.client(stranger))).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> identify(files.client(unauthenticated))).isInstanceOf(IOException.class);
     }
 
     @Test
     void refused_handshakes_are_counted_by_few_reasons() throws IOException {
         BlockingQueue<HandshakeFailure> refused = new LinkedBlockingQueue<>();
         tls.whenRefused(refused::add);
-        TestCertificates stranger = TestCertificates.authority("users").user("ann");
-        assertThatThrownBy(() -> identify(files.client(stranger))).isInstanceOf(IOException.class);
+        TestCertificates unauthenticated = TestCertificates.authority("users").user("ann");
+        assertThatThrownBy(() -> identify(files.client(unauthenticated))).isInstanceOf(IOException.class);
         assertThat(next(refused)).isEqualTo(HandshakeFailure.CERTIFICATE);
 
         TestCertificates.writeMembersCa(root.resolve("other"), TestCertificates.authority("members"));
@@ -172,7 +172,7 @@ class FrontEndTlsTest {
                 crowd.add(new Socket(port.getAddress(), port.getPort(), InetAddress.getByName("127.7.7." + i), 0));
                 await().pollDelay(Duration.ZERO)
                         .pollInterval(Duration.ofMillis(1))
-                        .until(() -> frontEnd.strangers().addresses() == crowd.size());
+                        .until(() -> frontEnd.unauthenticated().addresses() == crowd.size());
             }
             CompletableFuture<Void> busy = new CompletableFuture<>();
             loops.group().execute(() -> {
@@ -241,7 +241,7 @@ class FrontEndTlsTest {
                     new RawClient(frontEnd.address(), files.client(CertificateDirectory.MEMBERS.localMember("n2")))) {
                 member.greeted();
                 TestCertificates.writeUsersCa(root.resolve("n1"), TestCertificates.authority("next"));
-                CertificateDirectory.look(tls);
+                CertificateDirectory.reload(tls);
 
                 assertThat(ann.isClosedByServer()).isTrue();
                 assertThat(member.ask(identify()).hasIdentify()).isTrue();
@@ -307,8 +307,8 @@ class FrontEndTlsTest {
             plain.refused();
         }
         assertThat(identify(files.client()).hasError()).isTrue();
-        TestCertificates stranger = TestCertificates.authority("users").user("ann");
-        assertThatThrownBy(() -> identify(files.client(stranger))).isInstanceOf(IOException.class);
+        TestCertificates unauthenticated = TestCertificates.authority("users").user("ann");
+        assertThatThrownBy(() -> identify(files.client(unauthenticated))).isInstanceOf(IOException.class);
 
         await().untilAsserted(() -> assertThat(refusals.all())
                 .extracting(ILoggingEvent::getFormattedMessage)

@@ -114,7 +114,7 @@ class LoginServerIT {
 
     @Test
     void a_password_makes_a_connection_its_users_and_each_step_is_in_the_audit_log() throws Exception {
-        try (RawClient ann = stranger()) {
+        try (RawClient ann = unauthenticated()) {
             assertThat(login(ann, "ann", PASSWORD).hasLogin()).isTrue();
             assertThat(ann.ask(RawClient.put(4, "a", 100_000)).hasPut()).isTrue();
             assertThat(ann.ask(RawClient.put(5, "b", 1)).getError().getCode()).isEqualTo(ErrorCode.PERMISSION_DENIED);
@@ -154,8 +154,8 @@ class LoginServerIT {
         try (RawClient user = connect(files.client(CertificateDirectory.USERS.user("admin")))) {
             assertThat(user.ask(forAnn).getError().getCode()).isEqualTo(ErrorCode.UNAUTHENTICATED);
         }
-        try (RawClient stranger = stranger()) {
-            assertThat(stranger.ask(forAnn).getError().getCode()).isEqualTo(ErrorCode.UNAUTHENTICATED);
+        try (RawClient unauthenticated = unauthenticated()) {
+            assertThat(unauthenticated.ask(forAnn).getError().getCode()).isEqualTo(ErrorCode.UNAUTHENTICATED);
         }
         server.close();
         assertThat(Files.readAllLines(root.resolve("n0/audit/audit.jsonl")))
@@ -169,7 +169,7 @@ class LoginServerIT {
         try {
             // The member may not have seen the end of the administrator's first connection yet.
             await("nine connections").atMost(Duration.ofSeconds(60)).until(() -> {
-                RawClient ann = stranger();
+                RawClient ann = unauthenticated();
                 if (login(ann, "ann", PASSWORD).hasLogin()) {
                     open.add(ann);
                 } else {
@@ -177,7 +177,7 @@ class LoginServerIT {
                 }
                 return open.size() == 9;
             });
-            try (RawClient ann = stranger()) {
+            try (RawClient ann = unauthenticated()) {
                 Error refused = login(ann, "ann", PASSWORD).getError();
                 assertThat(refused.getCode()).isEqualTo(ErrorCode.OVERLOADED);
                 assertThat(refused.getMessage()).contains("reserved for other users");
@@ -195,8 +195,8 @@ class LoginServerIT {
 
     @Test
     void a_stranger_can_send_nothing_large() throws Exception {
-        try (RawClient stranger = stranger()) {
-            Error refused = stranger.ask(RawClient.put(2, "a", 100_000)).getError();
+        try (RawClient unauthenticated = unauthenticated()) {
+            Error refused = unauthenticated.ask(RawClient.put(2, "a", 100_000)).getError();
             assertThat(refused.getCode()).isEqualTo(ErrorCode.TOO_LARGE);
             assertThat(refused.getLimit()).isEqualTo(64 * 1024);
         }
@@ -224,7 +224,7 @@ class LoginServerIT {
         }
     }
 
-    private RawClient stranger() throws IOException {
+    private RawClient unauthenticated() throws IOException {
         return connect(files.client());
     }
 
@@ -238,7 +238,7 @@ class LoginServerIT {
 
     /** False: the member could not find out in time whether it knows the newest password. */
     private boolean isRefused(String user, String password) throws Exception {
-        try (RawClient guesser = stranger()) {
+        try (RawClient guesser = unauthenticated()) {
             Error refused = login(guesser, user, password).getError();
             if (refused.getCode() == ErrorCode.UNAVAILABLE) {
                 return false;

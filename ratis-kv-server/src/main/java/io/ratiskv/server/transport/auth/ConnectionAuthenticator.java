@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: the channel's event loop; {@link #now} and {@link #isEncrypted} are thread-safe.
  */
-public final class ConnectionAuthenticator implements PasswordLogin.Door, UnauthenticatedConnections.Stranger {
+public final class ConnectionAuthenticator implements PasswordLogin.Session, UnauthenticatedConnections.Client {
     public static final Refusal WITHOUT_TLS = refusal(
             "tls",
             "this member serves connections with TLS only: give the client its certificates, in Java with"
@@ -81,7 +81,7 @@ public final class ConnectionAuthenticator implements PasswordLogin.Door, Unauth
     private volatile String forwardedAddress = "";
 
     private volatile boolean encrypted;
-    private boolean stranger;
+    private boolean unauthenticated;
     private String address = "";
     private @Nullable PasswordLogin login;
 
@@ -99,8 +99,8 @@ public final class ConnectionAuthenticator implements PasswordLogin.Door, Unauth
     }
 
     /** Returns whether the connection has yet to authenticate. */
-    public boolean isStranger() {
-        return stranger;
+    public boolean isUnauthenticated() {
+        return unauthenticated;
     }
 
     /** Returns the client as the audit log names it. */
@@ -134,15 +134,15 @@ public final class ConnectionAuthenticator implements PasswordLogin.Door, Unauth
 
     /** Logs a refusal if the connection is unauthenticated. */
     public void refused(Refusal refusal) {
-        if (stranger) {
+        if (unauthenticated) {
             logRefusal(
                     refusal.field().isEmpty() ? RequestAudit.word(refusal.code()) : refusal.field(), refusal.message());
         }
     }
 
     /** Closes the connection unless it has authenticated by now. */
-    public void endIfStranger() {
-        if (stranger) {
+    public void closeIfUnauthenticated() {
+        if (unauthenticated) {
             logRefusal("time", "it has not logged in within the timeout");
             connection.close();
         }
@@ -151,14 +151,14 @@ public final class ConnectionAuthenticator implements PasswordLogin.Door, Unauth
     /** Registers a new connection, and returns false if too many are unauthenticated. */
     public boolean enter() {
         address = connection.address();
-        stranger = port.isSecured();
-        if (stranger && !port.unauthenticated().enter(this)) {
-            stranger = false;
+        unauthenticated = port.isSecured();
+        if (unauthenticated && !port.unauthenticated().enter(this)) {
+            unauthenticated = false;
             port.countRefusal(ErrorCode.OVERLOADED);
             logRefusal(PLACE, "too many connections from this address have not logged in");
             return false;
         }
-        if (stranger) {
+        if (unauthenticated) {
             connection.limitFrames(Protocol.HELLO_FRAME_BYTES_MAX);
         }
         return true;
@@ -166,8 +166,8 @@ public final class ConnectionAuthenticator implements PasswordLogin.Door, Unauth
 
     /** Stops counting the connection as unauthenticated, because it has authenticated or closed. */
     public void leave() {
-        if (stranger) {
-            stranger = false;
+        if (unauthenticated) {
+            unauthenticated = false;
             port.unauthenticated().leave(this);
         }
     }
@@ -195,8 +195,8 @@ public final class ConnectionAuthenticator implements PasswordLogin.Door, Unauth
     }
 
     /** Authenticates the connection if a change of permissions has made its certificate's name a user. */
-    public void lookAgain() {
-        if (stranger && now.isUser() && !isShutOut()) {
+    public void recheck() {
+        if (unauthenticated && now.isUser() && !isShutOut()) {
             opened(now, 0);
         }
     }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * creates the user {@code admin} without a password, so the holder of the CA for client certificates is the first
  * administrator.
  *
- * <p>Thread: {@link #look} runs on {@code timer}.
+ * <p>Thread: {@link #check} runs on {@code timer}.
  */
 public final class FirstUser {
     private static final Logger LOG = LoggerFactory.getLogger(FirstUser.class);
@@ -45,7 +45,7 @@ public final class FirstUser {
     }
 
     /** Proposes the first user if this member is the leader and there is no user yet. Idempotent. */
-    public void look() {
+    public void check() {
         if (!status.get().leaderReady()) {
             return;
         }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PasswordLogin {
     /** The connection that is logging in. */
-    interface Door {
+    interface Session {
         /**
          * Authenticates the connection as this caller after a successful login.
          *
@@ -39,7 +39,7 @@ final class PasswordLogin {
         void later(Runnable step);
     }
 
-    private final Door door;
+    private final Session session;
     private final String address;
     private final LoginBackoff refusals;
     private @Nullable ScramServer client;
@@ -49,8 +49,8 @@ final class PasswordLogin {
     private boolean answered;
 
     /** @param address the client's IP address */
-    PasswordLogin(Door door, String address, LoginBackoff refusals) {
-        this.door = door;
+    PasswordLogin(Session session, String address, LoginBackoff refusals) {
+        this.session = session;
         this.address = address;
         this.refusals = refusals;
     }
@@ -112,7 +112,7 @@ final class PasswordLogin {
     private void finish(long id, Attempt attempt, Optional<String> proof, long deadlineNanos) {
         if (proof.isPresent() && !attempt.isOutdated()) {
             refusals.accepted(address, attempt.user());
-            if (door.opened(Caller.password(attempt.user()), id)) {
+            if (session.opened(Caller.password(attempt.user()), id)) {
                 answer(id, proof.get());
             }
             return;
@@ -121,8 +121,8 @@ final class PasswordLogin {
         attempt.passwords()
                 .whenFresh(
                         deadlineNanos,
-                        () -> door.later(() -> refuse(id, attempt)),
-                        refusal -> door.later(
+                        () -> session.later(() -> refuse(id, attempt)),
+                        refusal -> session.later(
                                 () -> unavailable(id, "this member cannot verify the password: " + refusal.message())));
     }
 
@@ -131,7 +131,7 @@ final class PasswordLogin {
         if (attempt.isOutdated()) {
             unavailable(id, "the password of '" + user + "' has just changed: log in again");
         } else {
-            door.shut(
+            session.shut(
                     id,
                     refusal("credentials", "wrong password, or user '" + user + "' cannot log in with one"),
                     refusals.refused(address, user));
@@ -139,11 +139,11 @@ final class PasswordLogin {
     }
 
     private void unavailable(long id, String message) {
-        door.shut(id, Refusal.of(ErrorCode.UNAVAILABLE, message), Duration.ZERO);
+        session.shut(id, Refusal.of(ErrorCode.UNAVAILABLE, message), Duration.ZERO);
     }
 
     private void answer(long id, String scram) {
-        door.answer(
+        session.answer(
                 id,
                 Response.newBuilder()
                         .setLogin(LoginResponse.newBuilder().setScram(scram))
@@ -151,7 +151,7 @@ final class PasswordLogin {
     }
 
     private void shut(long id, String field, String message) {
-        door.shut(id, refusal(field, message), Duration.ZERO);
+        session.shut(id, refusal(field, message), Duration.ZERO);
     }
 
     private static Refusal refusal(String field, String message) {

@@ -35,7 +35,7 @@ public final class UnauthenticatedConnections {
     static final Duration RECENT = Duration.ofSeconds(1);
 
     /** A connection that can be evicted. */
-    interface Stranger {
+    interface Client {
         /** Returns the client's IP address, which must not change. */
         String address();
 
@@ -44,10 +44,10 @@ public final class UnauthenticatedConnections {
 
     private final int max;
     /** The connections by address, oldest first. No set is empty. */
-    private final Map<String, Set<Stranger>> present = new HashMap<>();
+    private final Map<String, Set<Client>> present = new HashMap<>();
 
     /** The arrival times of the connections that {@link #recent} has not yet found too old, oldest first. */
-    private final Map<Stranger, Long> cameNanos = new LinkedHashMap<>();
+    private final Map<Client, Long> cameNanos = new LinkedHashMap<>();
 
     private final LongSupplier nanoTime;
     private int count;
@@ -58,8 +58,8 @@ public final class UnauthenticatedConnections {
     }
 
     /** Registers a connection, and returns false if there is no slot for it. */
-    boolean enter(Stranger one) {
-        Stranger last = null;
+    boolean enter(Client one) {
+        Client last = null;
         synchronized (this) {
             int its = present.getOrDefault(one.address(), Set.of()).size();
             if (its == OF_ADDRESS_MAX) {
@@ -70,7 +70,7 @@ public final class UnauthenticatedConnections {
                         == count) { // Every address has one. Skip the search, since thousands may arrive per second.
                     return false;
                 }
-                Set<Stranger> most = present.values().stream()
+                Set<Client> most = present.values().stream()
                         .max(Comparator.comparingInt(Set::size))
                         .orElseThrow();
                 if (its + 1 >= most.size()) {
@@ -106,8 +106,8 @@ public final class UnauthenticatedConnections {
     }
 
     /** Removes a connection that has authenticated or closed. */
-    synchronized void leave(Stranger one) {
-        Set<Stranger> same = present.get(one.address());
+    synchronized void leave(Client one) {
+        Set<Client> same = present.get(one.address());
         if (same != null && same.remove(one)) {
             cameNanos.remove(one);
             count--;

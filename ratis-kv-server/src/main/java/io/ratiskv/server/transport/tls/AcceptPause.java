@@ -32,7 +32,7 @@ public final class AcceptPause extends ChannelInboundHandlerAdapter {
      */
     public static final int ADDRESSES_MIN = 128;
 
-    private static final long LOOK_MILLIS = 5;
+    private static final long CHECK_MILLIS = 5;
 
     private final IntSupplier handshakes;
     private final IntSupplier recent;
@@ -53,11 +53,11 @@ public final class AcceptPause extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object accepted) {
         ctx.fireChannelRead(accepted);
         if (ctx.channel().config().isAutoRead()) {
-            look(ctx);
+            check(ctx);
         }
     }
 
-    private void look(ChannelHandlerContext ctx) {
+    private void check(ChannelHandlerContext ctx) {
         if (!ctx.channel().isOpen()) {
             return;
         }
@@ -65,7 +65,7 @@ public final class AcceptPause extends ChannelInboundHandlerAdapter {
         boolean pause = busy && addresses.getAsInt() >= ADDRESSES_MIN;
         ctx.channel().config().setAutoRead(!pause);
         if (pause) {
-            ctx.executor().schedule(() -> look(ctx), LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            ctx.executor().schedule(() -> check(ctx), CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

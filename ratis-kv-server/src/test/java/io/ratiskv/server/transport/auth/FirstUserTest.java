@@ -42,9 +42,9 @@ class FirstUserTest {
                     gate,
                     Alarm.NONE));
 
-    private void look() {
-        firstUser.look();
-        firstUser.look();
+    private void reload() {
+        firstUser.check();
+        firstUser.check();
         propose.runAll();
     }
 
@@ -59,12 +59,12 @@ class FirstUserTest {
     void a_new_cluster_says_once_that_it_waits_for_a_member_that_does_not_answer() {
         beginning = true;
         gate.everybodyReads(oldest, gate.changes());
-        look();
+        reload();
         assertThat(log.proposals()).isEmpty();
         assertThat(warnings()).singleElement().asString().contains("until all members have responded");
 
         gate.everybodyReads(LogFormats.OURS.newest(), gate.changes());
-        look();
+        reload();
         assertThat(log.proposal(0).batch().getCommands(0).getAccess().getBegin())
                 .isTrue();
     }
@@ -72,7 +72,7 @@ class FirstUserTest {
     @Test
     void a_cluster_that_has_data_and_no_users_says_so_once_and_gets_none() {
         open = true;
-        look();
+        reload();
 
         assertThat(log.proposals()).isEmpty();
         assertThat(warnings()).singleElement().asString().contains("has data and no users");

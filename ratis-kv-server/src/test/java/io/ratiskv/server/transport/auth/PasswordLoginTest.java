@@ -65,27 +65,27 @@ final class PasswordLoginTest {
     @Test
     void a_password_that_is_changed_during_a_login_opens_nothing_any_more() throws ScramException {
         Map<String, PasswordVerifier> users = new HashMap<>(Map.of("ann", verifier("old")));
-        Door door = new Door();
-        Attempt attempt = new Attempt(users, door, () -> {});
+        Session session = new Session();
+        Attempt attempt = new Attempt(users, session, () -> {});
         ScramClient.Proof proof = attempt.begin("old");
         users.put("ann", verifier("new"));
         attempt.send(proof.message());
-        assertThat(door.opened).isNull();
-        assertThat(door.refusal).extracting(Refusal::code).isEqualTo(ErrorCode.UNAVAILABLE);
+        assertThat(session.opened).isNull();
+        assertThat(session.refusal).extracting(Refusal::code).isEqualTo(ErrorCode.UNAVAILABLE);
     }
 
     /** Answers why it was refused; null: it was not. */
     private static @Nullable Refusal login(String password, String known, String newest) throws ScramException {
         Map<String, PasswordVerifier> users = new HashMap<>(Map.of("ann", verifier(known)));
-        Door door = new Door();
-        Attempt attempt = new Attempt(users, door, () -> {
+        Session session = new Session();
+        Attempt attempt = new Attempt(users, session, () -> {
             if (!newest.equals(known)) {
                 users.put("ann", verifier(newest));
             }
         });
         attempt.send(attempt.begin(password).message());
-        assertThat(door.opened == null).isNotEqualTo(door.refusal == null);
-        return door.refusal;
+        assertThat(session.opened == null).isNotEqualTo(session.refusal == null);
+        return session.refusal;
     }
 
     private static PasswordVerifier verifier(String password) {
@@ -99,14 +99,14 @@ final class PasswordLoginTest {
         private static final ChannelBinding HERE =
                 ChannelBinding.of(CertificateDirectory.MEMBERS.member("n0").certificate());
 
-        private final Door door;
+        private final Session session;
         private final PasswordLogin login;
         private final UserPasswords passwords;
 
         /** @param catchUp what this member does before it is up to date */
-        Attempt(Map<String, PasswordVerifier> users, Door door, Runnable catchUp) {
-            this.door = door;
-            this.login = new PasswordLogin(door, "10.0.0.7", new LoginBackoff());
+        Attempt(Map<String, PasswordVerifier> users, Session session, Runnable catchUp) {
+            this.session = session;
+            this.login = new PasswordLogin(session, "10.0.0.7", new LoginBackoff());
             this.passwords = new UserPasswords(
                     () -> SomePermissions.withPasswords(users, ByteString.EMPTY), (deadline, ready, refused) -> {
                         catchUp.run();
@@ -118,7 +118,7 @@ final class PasswordLoginTest {
             ScramClient client = new ScramClient("ann", HERE);
             send(client.first());
             ScramClient.Challenge challenge =
-                    client.challenge(door.answers.get(0).getLogin().getScram());
+                    client.challenge(session.answers.get(0).getLogin().getScram());
             return client.prove(challenge, PasswordKeys.of(password, challenge.salt()));
         }
 
@@ -130,7 +130,7 @@ final class PasswordLoginTest {
         }
     }
 
-    private static final class Door implements PasswordLogin.Door {
+    private static final class Session implements PasswordLogin.Session {
         private final List<Response> answers = new ArrayList<>();
         private @Nullable Caller opened;
         private @Nullable Refusal refusal;

@@ -92,7 +92,7 @@ class NativeTlsTest {
                 .toList();
         for (String ofMember : KINDS) {
             MEMBERS.localMember("n1", TestCertificates.keys(ofMember)).writeOwn(root.resolve("n1"));
-            CertificateDirectory.look(tls);
+            CertificateDirectory.reload(tls);
             for (int i = 0; i < KINDS.size(); i++) {
                 String ofUser = KINDS.get(i);
                 assertThat(connect(files.client(users.get(i))))
@@ -111,7 +111,7 @@ class NativeTlsTest {
             members.localMember("n1").writeOwn(root.resolve("n1"));
             TestCertificates.writeMembersCa(root.resolve("n1"), members);
             TestCertificates.writeUsersCa(root.resolve("n1"), users);
-            CertificateDirectory.look(tls);
+            CertificateDirectory.reload(tls);
             users.user("ann").writeOwn(root.resolve("ann"));
             TestCertificates.writeMembersCa(root.resolve("ann"), members);
 
@@ -139,7 +139,7 @@ class NativeTlsTest {
         LiveCertificates client = files.client();
         connect(client);
         TestCertificates next = MEMBERS.localMember("n1").writeOwn(root.resolve("n1"));
-        CertificateDirectory.look(tls);
+        CertificateDirectory.reload(tls);
 
         assertThat(connect(client).natively()).isTrue();
         assertThat(shown).isEqualTo(next.certificate());
@@ -151,7 +151,7 @@ class NativeTlsTest {
         SSLContext ordinary = USERS.user("ann").ordinaryContext(MEMBERS);
         assertThat(connect(ordinary, offering()).natively()).isTrue();
         TestCertificates next = MEMBERS.localMember("n1").writeOwn(root.resolve("n1"));
-        CertificateDirectory.look(tls);
+        CertificateDirectory.reload(tls);
 
         connect(ordinary, offering());
 
@@ -160,9 +160,9 @@ class NativeTlsTest {
 
     @Test
     void a_foreign_certificate_is_refused_by_an_alert_that_names_the_certificate() {
-        TestCertificates stranger = TestCertificates.authority("users").user("ann");
+        TestCertificates unauthenticated = TestCertificates.authority("users").user("ann");
 
-        assertThatThrownBy(() -> connect(files.client(stranger))).hasMessageContaining("unknown_ca");
+        assertThatThrownBy(() -> connect(files.client(unauthenticated))).hasMessageContaining("unknown_ca");
         assertThat(served).isEmpty();
     }
 
