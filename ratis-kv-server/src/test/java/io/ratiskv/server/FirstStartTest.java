@@ -30,8 +30,8 @@ import net.jqwik.api.lifecycle.AfterTry;
 import net.jqwik.api.lifecycle.BeforeTry;
 
 /**
- * Three processes that are started for the first time and die whenever they like, on real disks. Raft is what it leaves on the
- * disk first, and the network a call, while which others go on.
+ * Starts three members for the first time, on real disks, and crashes them at random points. Raft is reduced to the
+ * first files that it writes, and the network to a call during which the other members continue.
  */
 class FirstStartTest {
     private static final List<String> NAMES = List.of("n1", "n2", "n3");
@@ -111,10 +111,10 @@ class FirstStartTest {
         for (int i = 0; i < 30; i++) {
             step();
         }
-        steps = STEPS_MAX; // From here on nobody dies.
+        steps = STEPS_MAX; // No member crashes from here on.
     }
 
-    /** Something happens to somebody. */
+    /** Performs one random action on one member. */
     private void step() {
         steps++;
         String name = NAMES.get(random.nextInt(NAMES.size()));

@@ -168,7 +168,7 @@ class PackageDependenciesTest {
             entry("trace", Set.of()),
             entry("config", Set.of()));
 
-    /** Everything that gives the same answer on every member for ever depends on these packages alone. */
+    /** The replicated state machine, whose results must be the same on every member and in every version. */
     private static final String[] REPLICATED = {
         below("access"), below("apply"), below("mvcc"), below("lease"), below("queue"), below("command")
     };

@@ -13,9 +13,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Selects the class data sharing archive with which members start in half the time. If there is none, a member creates it
- * during a graceful shutdown and names it {@code NAME-BYTES.jsa}. A file of any other size is truncated and would crash
- * the JVM, so it is never selected.
+ * Selects the class data sharing archive with which members start in half the time. If there is none, a member creates
+ * it during a graceful shutdown and names it {@code NAME-BYTES.jsa}. A file of any other size is truncated and would
+ * crash the JVM, so it is never selected.
  *
  * @param name the path of the archive, without size and extension
  * @param possible whether this JVM can create an archive of the members' class path

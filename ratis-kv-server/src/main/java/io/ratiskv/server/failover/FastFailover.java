@@ -29,19 +29,22 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts an election as soon as the leader's process has crashed, without waiting for the election timeout.
  *
- * <p>The host of a crashed process refuses connections. So does a firewall, or the wrong host behind a stale name, and such an
- * election skips pre-vote, so it would depose a healthy leader. A follower therefore starts it only if all of this holds:
+ * <p>The host of a crashed process refuses connections. So does a firewall, or the wrong host behind a stale name, and
+ * such an election skips pre-vote, so it would depose a healthy leader. A follower therefore starts it only if all of
+ * this holds:
  *
  * <ol>
  *   <li>the leader's client port refuses its connection;
- *   <li>the leader is silent: no Raft message has arrived since the first refusal, apart from those that were in flight;
+ *   <li>the leader is silent: no Raft message has arrived since the first refusal, apart from those that were in
+ *       flight;
  *   <li>a majority of the voters, itself included, respond and have no connection to the leader either;
- *   <li>its log is the most up-to-date among those that respond (the least id among equals), so that one election suffices;
+ *   <li>its log is the most up-to-date among those that respond (the least id among equals), so that one election
+ *       suffices;
  *   <li>it has not started such an election within the last election timeout.
  * </ol>
  *
- * <p>Everything else, such as a paused process or dropped packets, is left to the election timeout. Safety does not depend on any of
- * this: a wrong guess costs one election (Raft paper, 5.2 and 5.4.1).
+ * <p>Everything else, such as a paused process or dropped packets, is left to the election timeout. Safety does not
+ * depend on any of this: a wrong guess costs one election (Raft paper, 5.2 and 5.4.1).
  *
  * <p>Thread: {@link #check} on {@code timer}; the rest on the net loops and the executor, one probe at a time.
  */
@@ -65,7 +68,10 @@ public final class FastFailover {
         /** The time since this follower last handled a message from its leader. */
         Duration leaderSilence();
 
-        /** Starts an election without pre-vote, unless this member follows another leader by now; returns whether it did. */
+        /**
+         * Starts an election without pre-vote, unless this member follows another leader by now; returns whether it
+         * did.
+         */
         boolean standInPlaceOf(String leaderId) throws IOException;
     }
 

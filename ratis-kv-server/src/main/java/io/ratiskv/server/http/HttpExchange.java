@@ -39,11 +39,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves one HTTP connection: it reads a request, and either responds and closes or hands the connection to the console.
- * A client that sends a partial request or does not read its response occupies a connection, but never a thread.
+ * Serves one HTTP connection: it reads a request, and either responds and closes or hands the connection to the
+ * console. A client that sends a partial request or does not read its response occupies a connection, but never a
+ * thread.
  *
- * <p>The request line and the headers are each limited to {@link #HEAD_BYTES_MAX}; a port with the console allows its longer
- * request lines. The request must arrive within {@link #TIMEOUT}, and the response must be read within the same time.
+ * <p>The request line and the headers are each limited to {@link #HEAD_BYTES_MAX}; a port with the console allows its
+ * longer request lines. The request must arrive within {@link #TIMEOUT}, and the response must be read within the same
+ * time.
  *
  * <p>Thread: the port's event loop.
  */
@@ -195,9 +197,9 @@ final class HttpExchange extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Keeps two kinds of input from the codec. Another protocol, such as TLS on the plaintext port, is rejected at its first
-     * byte, because the codec would wait for a line. Input after the request is discarded, because the codec would track
-     * every pipelined request.
+     * Keeps two kinds of input from the codec. Another protocol, such as TLS on the plaintext port, is rejected at its
+     * first byte, because the codec would wait for a line. Input after the request is discarded, because the codec
+     * would track every pipelined request.
      */
     private final class InputFilter extends ChannelInboundHandlerAdapter {
         private boolean isFirst = true;

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  *
  * <p>A host stays known after its member was removed, because that member learns of its removal by connecting.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class ClusterHosts implements MemberNames {
     /** The maximum number of hosts; the least recently reported are evicted. */
@@ -77,8 +77,8 @@ public final class ClusterHosts implements MemberNames {
     }
 
     /**
-     * A member that waits for {@code member add} cannot know the host of the leader that will call it. Until it is added, it
-     * accepts every member certificate from the members' own issuer, which never signs users.
+     * A member that waits for {@code member add} cannot know the host of the leader that will call it. Until it is
+     * added, it accepts every member certificate from the members' own issuer, which never signs users.
      */
     public void setWaitsToBeAdded(boolean waits) {
         waitsToBeAdded = waits;

@@ -73,7 +73,9 @@ public final class NativeTlsLoader {
         return Optional.empty();
     }
 
-    /** Checked before loading, because under musl a library built for glibc can crash the process instead of failing. */
+    /**
+     * Checked before loading, because under musl a library built for glibc can crash the process instead of failing.
+     */
     private boolean usesMusl() {
         try (Stream<String> lines = Files.lines(mappings, StandardCharsets.ISO_8859_1)) {
             return lines.anyMatch(line -> line.contains("/ld-musl-"));

@@ -23,7 +23,9 @@ public interface AccessCheck {
 
     AccessQueryResponse answer(AccessQueryRequest request, Caller caller);
 
-    /** Counts the request against the caller's rate quotas and returns null, or returns why it is refused. Never waits. */
+    /**
+     * Counts the request against the caller's rate quotas and returns null, or returns why it is refused. Never waits.
+     */
     @Nullable
     Refusal rateRefusal(Caller caller, Request request);
 

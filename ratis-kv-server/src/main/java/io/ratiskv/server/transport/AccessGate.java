@@ -230,8 +230,8 @@ final class AccessGate {
     }
 
     /**
-     * Whether {@link #admit} must wait for a read barrier. A client may have its token from a member that has applied more
-     * than this leader.
+     * Whether {@link #admit} must wait for a read barrier. A client may have its token from a member that has applied
+     * more than this leader.
      */
     boolean needsFreshRevision(Command command) {
         return command.getFencesCount() > 0

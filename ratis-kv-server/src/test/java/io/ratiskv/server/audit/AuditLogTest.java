@@ -144,7 +144,7 @@ final class AuditLogTest {
         Path disk = directory.resolve("disk");
         Files.writeString(disk, "a file where the directory should be");
         AuditLog log = AuditLog.open(AuditLevel.CHANGES, new AuditFiles(disk, 1 << 20), () -> NOON);
-        // So many are written at once.
+        // This many are written together.
         for (int i = 0; i < AuditLog.EVENTS_MAX / 2; i++) {
             log.record(new AuditEvent(ANN, on("put", "k" + i, ""), "permission_denied"), 0);
         }

@@ -31,7 +31,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which requests and answers are in the audit log, and what of them. */
+/** Which requests and responses are recorded in the audit log, and with which fields. */
 final class RequestAuditTest {
     private static final String SECRET = "canary";
 
@@ -150,7 +150,7 @@ final class RequestAuditTest {
 
     @Test
     void no_answer_is_read_again_to_find_out_that_nothing_was_refused() throws Exception {
-        // Whoever parsed this as a whole would fail.
+        // Parsing this completely would fail.
         byte[] conflict = Response.newBuilder()
                 .setError(Error.newBuilder().setCode(ErrorCode.CONFLICT).setMessage("x"))
                 .build()

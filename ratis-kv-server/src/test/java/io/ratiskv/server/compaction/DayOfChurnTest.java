@@ -106,7 +106,7 @@ class DayOfChurnTest {
                             List.of(Command.newBuilder().setCompact(compact).build()));
                 }
                 while (state.scrub(SCRUBBED_AT_ONCE)) {
-                    // Goes on until what was compacted is freed.
+                    // Continues until the compacted history is freed.
                 }
             }
         }

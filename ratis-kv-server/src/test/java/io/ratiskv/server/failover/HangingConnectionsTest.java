@@ -15,7 +15,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
-/** n1 leads n2 and n3; it is known for how long each has not answered Raft, and for how long there is another connection. */
+/**
+ * n1 leads n2 and n3. Each test sets how long a follower has not responded to Raft, and the age of its peer connection.
+ */
 class HangingConnectionsTest {
     private final Map<String, Long> silences = new HashMap<>(Map.of("n2", 100L, "n3", 100L));
     private final Map<String, Long> commits = new HashMap<>(Map.of("n1", 61L, "n2", 61L, "n3", 61L));

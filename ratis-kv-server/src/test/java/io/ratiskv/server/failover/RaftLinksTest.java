@@ -138,7 +138,7 @@ class RaftLinksTest {
         assertThat(done).as("it cannot answer over TLS").endsWith("plain", "n3");
     }
 
-    /** Whoever comes after a leader that was lost needs its connections at once. */
+    /** The successor of a lost leader needs its connections immediately. */
     @Test
     void no_connection_is_given_up_for_tls_while_leaders_change() throws IOException {
         RaftLinks links = links(true);

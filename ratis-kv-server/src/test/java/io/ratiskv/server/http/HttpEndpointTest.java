@@ -357,7 +357,7 @@ class HttpEndpointTest {
         assertThat(get("/console/").body()).contains("served over HTTPS");
     }
 
-    /** Lets each scrape wait until the answer is counted down. */
+    /** Blocks every scrape until the returned latch is counted down. */
     private CountDownLatch hangingScrapes() {
         CountDownLatch goOn = new CountDownLatch(1);
         scrape = () -> {
@@ -414,7 +414,7 @@ class HttpEndpointTest {
         return client.send(request(path), HttpResponse.BodyHandlers.ofString());
     }
 
-    /** As a probe asks: a later answer is none. */
+    /** Sends a request with the short timeout of a probe. */
     private HttpResponse<String> getSoon(String path) throws IOException, InterruptedException {
         HttpRequest request =
                 HttpRequest.newBuilder(uri(path)).timeout(Duration.ofSeconds(5)).build();

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What one watch over a {@link WatchedState} was sent, and what its client answers. */
+/** Records what one watch over a {@link WatchedState} was sent, and acts as its client. */
 final class ReceivedEvents implements WatchReply {
     private final WatchedState member;
     final Client client;

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Watches that fall behind, over a real state: each gets everything, and nobody else waits. */
+/** Watches that fall behind, over a real state: each receives every event, and delays no other watch. */
 class SlowWatchTest {
     private WatchedState member = new WatchedState(LIMITS);
 

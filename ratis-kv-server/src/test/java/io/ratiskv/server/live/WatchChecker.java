@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks what one watch is sent, each time it is opened, against a plain model. After every answer, whatever it has
- * been sent so far must be exactly what happened: ordered, unique, atomic, reliable, bookmarkable, filtered rightly,
- * with the right previous values, and nothing from nowhere. It is opened again where it ended before: resumable.
+ * Checks the events of one watch against a simple model, across reopenings. After every response, the events so far
+ * must be exactly what happened: ordered, unique, atomic, reliable, bookmarkable, correctly filtered, with the right
+ * previous values, and none invented. The watch is reopened where it ended, which checks that it is resumable.
  */
 final class WatchChecker {
     /** What is asked for. */

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How a watch ends: always with an answer, whatever ends it. */
+/** A watch always ends with a final response, whatever terminates it. */
 class WatchEndingTest {
     private static final LogStatus LED = new LogStatus(Role.FOLLOWER, 1, false, "n2", null, 0, 0);
     private static final LogStatus ALONE = new LogStatus(Role.CANDIDATE, 1, false, null, null, 0, 0);
@@ -182,7 +182,7 @@ class WatchEndingTest {
         member.run();
     }
 
-    // ---- figures ----------------------------------------------------------------------------------------------
+    // ---- statistics -------------------------------------------------------------------------------------------
 
     @Test
     void a_list_that_does_not_hold_all_watches_says_how_many_are_missing() {

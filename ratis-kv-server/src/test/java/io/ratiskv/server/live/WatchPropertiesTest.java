@@ -240,7 +240,7 @@ class WatchPropertiesTest {
                 stalled = !stalled;
             }
 
-            /** Resumes where its last answer was, as a client would. */
+            /** Resumes after the last response, as a client would. */
             void reconnect() {
                 check();
                 member.watches.closed(client);

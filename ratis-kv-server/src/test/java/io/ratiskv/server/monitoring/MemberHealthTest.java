@@ -77,7 +77,7 @@ class MemberHealthTest {
     void a_machine_that_slept_is_not_wedged_when_it_wakes_up() {
         facts.log = stalled(Role.FOLLOWER, "n2", 6, 5);
         health.check();
-        // Hours later, as far as any clock is concerned: nobody has looked meanwhile.
+        // Hours have passed on every clock, but no check has run.
         health.check();
         assertThat(failed(health.liveness())).isEmpty();
     }

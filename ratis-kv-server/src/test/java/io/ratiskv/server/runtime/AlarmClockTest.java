@@ -116,7 +116,7 @@ class AlarmClockTest {
         assertThat(ran).isEmpty();
     }
 
-    /** Threads that begin to wait while ticks look around: whoever waits is seen by a tick that is still to come. */
+    /** Threads start to wait while ticks run. Every waiter must be seen by a later tick. */
     @Test
     void nobody_is_missed_whenever_it_begins_to_wait() throws InterruptedException {
         ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();

@@ -127,7 +127,7 @@ class AccessGateTest {
         }
     }
 
-    /** He could fill everybody's log. */
+    /** Otherwise such a client could fill the log of every member. */
     @Test
     void writes_of_who_is_no_user_do_not_enter_the_log() throws IOException {
         member.access.permissions = SomePermissions.after("begin: true");
@@ -139,7 +139,7 @@ class AccessGateTest {
         }
     }
 
-    /** Members may share one: then nobody could undo it. */
+    /** Members may share a certificate, and then the revocation could not be undone. */
     @Test
     void the_certificate_that_the_leader_uses_is_not_revoked() throws IOException {
         member.access.permissions = SomePermissions.after("begin: true");
@@ -174,7 +174,7 @@ class AccessGateTest {
         }
     }
 
-    /** Everything is served before permissions are required, so that nobody is cut off by surprise. */
+    /** Everything is served until permissions are required, so that no client is cut off unexpectedly. */
     @Test
     void what_would_be_denied_is_listed_for_who_may_observe_until_permissions_are_required() throws IOException {
         permitted();
@@ -213,7 +213,7 @@ class AccessGateTest {
         }
     }
 
-    /** The first try may have been applied, though its answer was lost. */
+    /** The first attempt may have been applied although its response was lost. */
     @Test
     void whether_permissions_were_required_before_is_found_out_before_it_is_refused() throws IOException {
         permitted();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members that begin with certificates: the first user, and what a revocation does at each of them. */
+/** Three members that start with certificates: the first user, and the effect of a revocation on each of them. */
 class AccessServerIT {
     private static final int MEMBERS = 3;
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -137,7 +137,7 @@ class AccessServerIT {
                 .hasMessageContaining("security.certificates");
     }
 
-    /** Permissions are not required by surprise while somebody would be cut off. */
+    /** Permissions cannot be required accidentally while that would cut off a client. */
     private void permitAndRequire(RawClient admin, int leader) throws IOException {
         assertThat(answer(admin, "access { mode: PERMISSIVE }").hasAccess()).isTrue();
         assertThat(answer(connected("bob").get(leader), "put { key: 'orders/7' }")

@@ -28,9 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Who may send which request, as one table: {@code requests.txt}. A line is a request in protobuf's text form, and after an
- * arrow what nobody, a user without roles, a user who may do everything with key k and queue q, an administrator and a member
- * get: {@code ok}, or what they lack. Whatever differs is printed as it would have to be.
+ * Checks who may send which request against the table in {@code requests.txt}. Each line has a request in protobuf's
+ * text format, an arrow, and the results for an anonymous client, a user without roles, a user with full access to key
+ * k and queue q, an administrator and a member. A result is {@code ok} or the missing permission. Lines that differ are
+ * printed with their actual results.
  */
 class AccessTableTest {
     private static final Path TABLE = Path.of("src", "test", "resources", "access", "requests.txt");
@@ -98,7 +99,7 @@ class AccessTableTest {
         assertThat(kinds).as("kinds of requests without a line").containsOnly(Request.BodyCase.BODY_NOT_SET);
     }
 
-    /** {@code ok}: whatever the answer is, it is not that the caller may not. */
+    /** Returns {@code ok} for any response other than a denial. */
     private String answer(Caller caller, String text) {
         Request request = parse(text);
         Error refusal = Commands.isWrite(request)

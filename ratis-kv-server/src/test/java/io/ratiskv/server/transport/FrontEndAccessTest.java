@@ -12,7 +12,7 @@ import io.ratiskv.server.access.SomePermissions;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** What an endpoint does for somebody who is not logged in, as long as connections are not secured themselves. */
+/** How an endpoint treats a client that is not logged in, while connections themselves are not secured. */
 class FrontEndAccessTest extends FrontEndStories {
     @Test
     void users_are_not_administered_over_a_connection_that_anybody_can_read() throws IOException {

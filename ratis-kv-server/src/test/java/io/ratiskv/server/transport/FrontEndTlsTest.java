@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The client port of a member with certificates: who is served, and who is refused with which answer. */
+/** The client port of a member with certificates: which clients are served, and how the others are rejected. */
 class FrontEndTlsTest {
     private static final FrontEndLimits LIMITS = FrontEndStories.limits(1_024, 10_000, Duration.ofMinutes(5));
     private static final long PATIENCE_SECONDS = 60;

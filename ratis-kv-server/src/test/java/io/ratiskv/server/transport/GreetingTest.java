@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** How a connection begins, and what is no request. */
+/** How a connection starts, and how input that is not a request is handled. */
 class GreetingTest extends FrontEndStories {
     @Test
     void the_welcome_says_who_we_are_and_what_we_take() throws IOException {

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A secured member, a user with a password, and strangers. */
+/** A secured member, a user with a password, and unauthenticated clients. */
 class LoginServerIT {
     private static final String PASSWORD = "canary-password";
     private static final String UNPROVEN_ADDRESS = "192.0.2.9";
@@ -228,7 +228,7 @@ class LoginServerIT {
         return connect(files.client());
     }
 
-    /** On a busy machine a handshake may take longer than a member waits for strangers. */
+    /** On a busy machine, a handshake may exceed the member's timeout for unauthenticated connections. */
     private RawClient connect(LiveCertificates certificates) {
         return await("a connection")
                 .atMost(Duration.ofSeconds(60))

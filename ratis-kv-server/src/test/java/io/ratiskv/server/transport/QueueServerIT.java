@@ -53,7 +53,7 @@ class QueueServerIT {
     private static final long LEASE = 5;
     private static final long WAIT_MS = 1_000;
 
-    /** A new leader is not ready at once. */
+    /** A new leader is not ready immediately. */
     private static final Set<ErrorCode> NOT_YET =
             Set.of(ErrorCode.NOT_LEADER, ErrorCode.NO_LEADER, ErrorCode.UNAVAILABLE, ErrorCode.UNSUPPORTED_COMMAND);
 

@@ -122,7 +122,7 @@ final class RawClient implements AutoCloseable {
         return response.getError();
     }
 
-    /** Whether the other side closes, now or soon, without another answer. */
+    /** Returns whether the server closes the connection soon, without another response. */
     boolean isClosedByServer() throws IOException {
         try {
             in.readInt();

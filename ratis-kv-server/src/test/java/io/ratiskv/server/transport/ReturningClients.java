@@ -38,14 +38,14 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 
 /**
- * Very many clients, each at an address of its own, that all want an answer at once. As the published client does, each resets a
- * connection two seconds after it was begun or its handshake was answered, and tries the next member after a pause of 25 to
- * 400 ms.
+ * Simulates very many clients, each with its own address, that all connect at the same time. Like the real client, each
+ * resets a connection two seconds after opening it or after the server's handshake response, and tries the next member
+ * after 25 to 400 ms.
  *
- * <p>BoringSSL, which Ratis brings along, makes their handshakes as cheaply as the member does: with Java's they would
- * come more slowly than they are served.
+ * <p>Their handshakes use the BoringSSL that Ratis bundles, and are as cheap as the member's. With the JDK's TLS, they
+ * would arrive more slowly than they are served.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class ReturningClients implements AutoCloseable {
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -87,12 +87,12 @@ public final class ReturningClients implements AutoCloseable {
         }
     }
 
-    /** Those whom a member has answered, and that are still connected. */
+    /** Returns the number of clients that have received a response and are still connected. */
     public int served() {
         return served.size();
     }
 
-    /** Whoever connects from now on does so to one of these. */
+    /** Sets the addresses for later connections. */
     public void know(List<InetSocketAddress> all) {
         members = all;
     }

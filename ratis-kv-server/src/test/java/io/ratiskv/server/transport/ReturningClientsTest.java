@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** More clients than a member can finish handshakes with before they give up. */
+/** More clients than a member can complete handshakes with before they time out. */
 @Tag("soak")
 class ReturningClientsTest {
     private static final int CLIENTS = Integer.getInteger("clients", 2_500);

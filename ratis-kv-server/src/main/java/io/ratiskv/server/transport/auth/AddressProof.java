@@ -7,11 +7,12 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * Proves to any member that a member's console has seen a browser's address. A console logs in with a user's password over a
- * connection without a certificate, so nothing else distinguishes it from a client that claims a false address. A proof is the
- * issuing member's name with an HMAC of that name and the address, keyed with the cluster's login secret. It grants no rights.
+ * Proves to any member that a member's console has seen a browser's address. A console logs in with a user's password
+ * over a connection without a certificate, so nothing else distinguishes it from a client that claims a false address.
+ * A proof is the issuing member's name with an HMAC of that name and the address, keyed with the cluster's login
+ * secret. It grants no rights.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class AddressProof {
     private static final char SEPARATOR = ' ';

@@ -59,7 +59,10 @@ public final class ConnectionAuthenticator implements PasswordLogin.Session, Una
         /** Limits the size of request frames, within this member's own limit. */
         void limitFrames(int bytesMax);
 
-        /** Assigns the connection one of this caller's slots. If there is none, returns false and rejects the connection. */
+        /**
+         * Assigns the connection one of this caller's slots. If there is none, returns false and rejects the
+         * connection.
+         */
         boolean takeSlot(Caller caller, long requestId);
 
         void reply(long requestId, byte[] response);
@@ -234,7 +237,9 @@ public final class ConnectionAuthenticator implements PasswordLogin.Session, Una
         login.next(request, tls == null ? null : binding(tls), passwords, nowNanos + FRESH_MAX.toNanos());
     }
 
-    /** An address without a valid proof is ignored, not refused: this member may not have applied the login secret yet. */
+    /**
+     * An address without a valid proof is ignored, not refused: this member may not have applied the login secret yet.
+     */
     private void acceptProvenAddress(LoginRequest first) {
         port.issuerOf(first.getClientAddressProof(), first.getClientAddress()).ifPresent(member -> {
             via = member;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the number of connections. The {@link Reserve} applies to users, and administrators and members get a few
- * slots beyond the limit. On a secured member, unauthenticated connections need no slot; {@link UnauthenticatedConnections} limits
- * those.
+ * slots beyond the limit. On a secured member, unauthenticated connections need no slot;
+ * {@link UnauthenticatedConnections} limits those.
  *
  * <p>Thread-safe.
  */

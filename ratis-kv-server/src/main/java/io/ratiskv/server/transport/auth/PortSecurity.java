@@ -75,7 +75,9 @@ public final class PortSecurity {
         return unauthenticated;
     }
 
-    /** Assigns a connection a slot, replacing any that it has, and returns null; or returns why no slot is available. */
+    /**
+     * Assigns a connection a slot, replacing any that it has, and returns null; or returns why no slot is available.
+     */
     public @Nullable Refusal takeSlot(Object connection, Caller caller) {
         return slots.take(connection, caller, permissions);
     }

@@ -27,8 +27,8 @@ public final class AcceptPause extends ChannelInboundHandlerAdapter {
     static final int RECENT_MIN = 256;
 
     /**
-     * With fewer hosts, accepting never pauses, so that they cannot block all others, for which {@link io.ratiskv.server.transport.auth.UnauthenticatedConnections} makes
-     * room.
+     * With fewer hosts, accepting never pauses, so that they cannot block all others, for which
+     * {@link io.ratiskv.server.transport.auth.UnauthenticatedConnections} makes room.
      */
     public static final int ADDRESSES_MIN = 128;
 

@@ -74,7 +74,7 @@ final class PasswordLoginTest {
         assertThat(session.refusal).extracting(Refusal::code).isEqualTo(ErrorCode.UNAVAILABLE);
     }
 
-    /** Answers why it was refused; null: it was not. */
+    /** Returns the refusal, or null if the login succeeded. */
     private static @Nullable Refusal login(String password, String known, String newest) throws ScramException {
         Map<String, PasswordVerifier> users = new HashMap<>(Map.of("ann", verifier(known)));
         Session session = new Session();
