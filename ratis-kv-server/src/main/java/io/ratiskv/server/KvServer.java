@@ -15,7 +15,7 @@ import io.ratiskv.server.live.LiveQuotaFacts;
 import io.ratiskv.server.live.LogTimeRelay;
 import io.ratiskv.server.live.MemberBackups;
 import io.ratiskv.server.live.MemberFacts;
-import io.ratiskv.server.membership.FormatKeeper;
+import io.ratiskv.server.membership.FormatCheckingGroup;
 import io.ratiskv.server.membership.GroupMember;
 import io.ratiskv.server.membership.MembershipService;
 import io.ratiskv.server.membership.RejoinRequester;
@@ -228,7 +228,7 @@ public final class KvServer implements AutoCloseable {
                 reading.barrier(),
                 facts,
                 new MembershipService(
-                        new FormatKeeper(
+                        new FormatCheckingGroup(
                                 on.parts().membership().group(on.member().group()), peers, writing.formats()),
                         peers,
                         peers,

@@ -15,7 +15,7 @@ import io.ratiskv.server.mvcc.WriteTxn;
 import io.ratiskv.server.storage.Family;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
-import io.ratiskv.server.storage.StoreFigures;
+import io.ratiskv.server.storage.StoreStatistics;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +38,7 @@ public final class ReplicatedState implements AutoCloseable {
     private final CommandApplier applier;
     private final LeaseQueries leaseAnswers;
     private final QueueQueries queueAnswers;
-    private final AccessAnswers accessAnswers;
+    private final AccessQueries accessAnswers;
     private final QuotaQueries quotaAnswers;
     private final Notifications notifications;
     private final StateSpace space;
@@ -53,7 +53,7 @@ public final class ReplicatedState implements AutoCloseable {
     private volatile int queuedMessages;
     private volatile int knownMessageIds;
     // As of the last applied entry, and without the store's size, which changes independently.
-    private volatile StateFigures figures;
+    private volatile StateStatistics figures;
     private volatile Applied applied;
 
     ReplicatedState(RocksStore store, StateLimits limits) {
@@ -69,7 +69,7 @@ public final class ReplicatedState implements AutoCloseable {
         this.applier = new CommandApplier(tables, format::newest);
         this.leaseAnswers = new LeaseQueries(tables, writer, this::logTimeMillis);
         this.queueAnswers = new QueueQueries(tables, store, writer, this::logTimeMillis);
-        this.accessAnswers = new AccessAnswers(tables, writer);
+        this.accessAnswers = new AccessQueries(tables, writer);
         this.quotaAnswers = new QuotaQueries(tables);
         this.notifications = new Notifications(tables);
         this.summary = summarize();
@@ -256,12 +256,12 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /** The statistics after the last applied entry. Does not wait for an entry that is being applied. */
-    public StateFigures figures() {
+    public StateStatistics figures() {
         return figures.withStoreBytes(store.diskBytes());
     }
 
-    private StateFigures count() {
-        return new StateFigures(
+    private StateStatistics count() {
+        return new StateStatistics(
                 mvcc.keys(),
                 0,
                 tables.sessions().size(),
@@ -283,7 +283,7 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /** The statistics of the underlying store. Does not wait for an entry that is being applied. */
-    public StoreFigures storeFigures() {
+    public StoreStatistics storeFigures() {
         return store.space().figures();
     }
 
@@ -323,7 +323,7 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /** The permissions, and the authorization of reads. */
-    public AccessAnswers access() {
+    public AccessQueries access() {
         return accessAnswers;
     }
 

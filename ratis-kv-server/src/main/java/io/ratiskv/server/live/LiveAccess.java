@@ -9,7 +9,7 @@ import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.RequestNeeds;
 import io.ratiskv.server.access.StateFacts;
-import io.ratiskv.server.apply.AccessAnswers;
+import io.ratiskv.server.apply.AccessQueries;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.consensus.Refusal;
@@ -64,7 +64,7 @@ public final class LiveAccess implements AccessCheck {
         }
     }
 
-    private Permissions seen(AccessAnswers access) {
+    private Permissions seen(AccessQueries access) {
         Permissions now = access.permissions();
         if (now != last) {
             last = now;
@@ -76,7 +76,7 @@ public final class LiveAccess implements AccessCheck {
     public @Nullable Refusal refusal(Caller caller, Request request) {
         Error refusal;
         try {
-            AccessAnswers access = live.get().access();
+            AccessQueries access = live.get().access();
             seen(access);
             refusal = access.refusal(caller, request);
         } catch (NotAppendedException installing) {

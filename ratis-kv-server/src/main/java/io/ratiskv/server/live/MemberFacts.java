@@ -6,7 +6,7 @@ import io.ratiskv.protocol.KnownCommit;
 import io.ratiskv.protocol.SnapshotResponse;
 import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.server.apply.ReplicatedState;
-import io.ratiskv.server.apply.StateFigures;
+import io.ratiskv.server.apply.StateStatistics;
 import io.ratiskv.server.apply.StateSummary;
 import io.ratiskv.server.compaction.SpaceMonitor;
 import io.ratiskv.server.consensus.FailoverState;
@@ -185,7 +185,7 @@ public final class MemberFacts implements MemberAdmin {
 
     private static void describeState(StatusResponse.Builder status, ReplicatedState state) {
         StateSummary summary = state.summary();
-        StateFigures figures = state.figures();
+        StateStatistics figures = state.figures();
         status.setRevision(summary.revision())
                 .setCompactRevision(summary.compactRevision())
                 .setLogTimeMs(summary.logTimeMillis())

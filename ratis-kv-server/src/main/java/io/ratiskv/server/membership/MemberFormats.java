@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * Polls the other members for the log formats that they support, so that the leader proposes a new format only when all
  * of them can read it. Polling continues until the new format is in use, because a member may be restarted with an
  * older version. Members that are being added enter the configuration too late for this;
- * {@link io.ratiskv.server.membership.FormatKeeper} checks them.
+ * {@link io.ratiskv.server.membership.FormatCheckingGroup} checks them.
  *
  * <p>Thread: {@link #check} runs on {@code timer}; responses are handled on the network threads.
  */

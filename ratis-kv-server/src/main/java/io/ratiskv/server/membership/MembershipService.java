@@ -247,7 +247,7 @@ public final class MembershipService {
                         "the process at " + wanted.clientAddress()
                                 + " waits to form a cluster of its own. Start it with cluster.bootstrap=false, then retry");
             }
-            FormatKeeper.requireReads(wanted, answer, formatInUse.getAsInt());
+            FormatCheckingGroup.requireReads(wanted, answer, formatInUse.getAsInt());
             return wanted.as(new MemberId(wanted.name(), answer.getMember().getIncarnation()));
         });
     }

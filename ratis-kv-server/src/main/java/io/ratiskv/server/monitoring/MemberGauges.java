@@ -1,6 +1,6 @@
 package io.ratiskv.server.monitoring;
 
-import io.ratiskv.server.apply.StateFigures;
+import io.ratiskv.server.apply.StateStatistics;
 import io.ratiskv.server.apply.StateSummary;
 import io.ratiskv.server.backup.BackupService;
 import io.ratiskv.server.compaction.SpaceMonitor;
@@ -18,12 +18,12 @@ import io.ratiskv.server.raft.disk.LogWrites;
 import io.ratiskv.server.read.ReadPool;
 import io.ratiskv.server.read.ReadService;
 import io.ratiskv.server.space.SpaceLevel;
-import io.ratiskv.server.storage.StoreFigures;
+import io.ratiskv.server.storage.StoreStatistics;
 import io.ratiskv.server.tls.HandshakeFailure;
 import io.ratiskv.server.tls.MemberTls;
 import io.ratiskv.server.transport.FrontEnd;
-import io.ratiskv.server.watch.WatchFigures;
 import io.ratiskv.server.watch.WatchService;
+import io.ratiskv.server.watch.WatchStatistics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,7 +107,7 @@ public final class MemberGauges {
         Supplier<StateSummary> summary = () -> member.state().get().summary();
         levels.currentRevision.from(() -> summary.get().revision());
         levels.compactedRevision.from(() -> summary.get().compactRevision());
-        Supplier<StateFigures> figures = recent(() -> member.state().get().figures());
+        Supplier<StateStatistics> figures = recent(() -> member.state().get().figures());
         levels.liveKeys.from(() -> figures.get().keysEstimate());
         levels.openSessions.from(() -> figures.get().sessions());
         levels.keptAnswerBytes.from(() -> figures.get().retainedBytes());
@@ -118,9 +118,9 @@ public final class MemberGauges {
     }
 
     private void store(StorageMetrics levels, RatisMember member) {
-        Supplier<StateFigures> state = recent(() -> member.state().get().figures());
+        Supplier<StateStatistics> state = recent(() -> member.state().get().figures());
         levels.storeBytes.from(() -> state.get().storeBytes());
-        Supplier<StoreFigures> store = recent(() -> member.state().get().storeFigures());
+        Supplier<StoreStatistics> store = recent(() -> member.state().get().storeFigures());
         levels.blockCacheBytes.from(() -> store.get().blockCacheBytes());
         levels.memtableBytes.from(() -> store.get().size().bufferedBytes());
         levels.tableBytes.from(() -> store.get().size().tableBytes());
@@ -161,7 +161,7 @@ public final class MemberGauges {
 
     public void of(WatchService watches) {
         WatchMetrics levels = metrics.watch;
-        Supplier<WatchFigures> figures = recent(watches::figures);
+        Supplier<WatchStatistics> figures = recent(watches::figures);
         levels.openWatches.from(() -> figures.get().open());
         levels.laggingWatches.from(() -> figures.get().lagging());
         levels.interests.from(() -> figures.get().groups());

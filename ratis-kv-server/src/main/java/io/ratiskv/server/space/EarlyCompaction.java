@@ -37,7 +37,7 @@ public final class EarlyCompaction {
     }
 
     /** Space is not short now. */
-    public void roomy(SpaceFigures now) {
+    public void roomy(SpaceMeasurement now) {
         afterRewrite.evaluate(now);
     }
 
@@ -45,7 +45,7 @@ public final class EarlyCompaction {
      * The revision up to which history must be compacted; 0 if rewriting tables is enough. A revision and not an
      * amount, so that a leader which acts on the same report twice compacts no further.
      */
-    public long revisionNeeded(SpaceFigures now, HistorySize history) {
+    public long revisionNeeded(SpaceMeasurement now, HistorySize history) {
         long compacted = history.compactRevision();
         long newest = history.revision();
         // Each change since the last rewrite may have left an old row as large as its own.
@@ -68,12 +68,12 @@ public final class EarlyCompaction {
         return enough;
     }
 
-    private long excessBytes(SpaceFigures now, long reclaimable) {
+    private long excessBytes(SpaceMeasurement now, long reclaimable) {
         long used = now.usedBytes() - reclaimable;
         // Running compactions return what they take. A disk that cannot be measured has Long.MAX_VALUE free.
         long returned = now.compactingBytes() + reclaimable;
         long free = Math.min(now.freeBytes(), Long.MAX_VALUE - returned) + returned;
-        SpaceReport expected = afterRewrite.evaluate(new SpaceFigures(used, 0, 0, free, now.totalBytes()));
+        SpaceReport expected = afterRewrite.evaluate(new SpaceMeasurement(used, 0, 0, free, now.totalBytes()));
         SpaceLimits limits = expected.limits();
         return Math.max(
                 expected.quotaLevel() == SpaceLevel.ROOMY ? 0 : limits.quotaExcessBytes(used),

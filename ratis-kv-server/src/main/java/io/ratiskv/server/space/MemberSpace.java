@@ -24,7 +24,7 @@ public final class MemberSpace {
     private final Supplier<Optional<StoreSize>> store;
     private final SpacePolicy policy;
     private @Nullable FileStore disk;
-    private SpaceFigures figures = new SpaceFigures(0, 0, 0, Long.MAX_VALUE, 0);
+    private SpaceMeasurement figures = new SpaceMeasurement(0, 0, 0, Long.MAX_VALUE, 0);
     private volatile SpaceReport report;
 
     /**
@@ -61,7 +61,7 @@ public final class MemberSpace {
         } catch (IOException e) {
             LOG.warn("The free space of {} cannot be read: {}", directory, e.toString());
         }
-        figures = new SpaceFigures(used, buffered, compacting, free, total);
+        figures = new SpaceMeasurement(used, buffered, compacting, free, total);
         SpaceReport now = policy.evaluate(figures);
         logChanges(report, now);
         report = now;

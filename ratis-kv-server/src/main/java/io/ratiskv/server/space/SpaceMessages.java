@@ -28,7 +28,7 @@ public final class SpaceMessages {
                 level(space.getQuotaLevel()),
                 level(space.getDiskLevel()),
                 new SpaceLimits(space.getQuotaBytes(), space.getMinFreeBytes(), space.getCriticalFreeBytes()),
-                new SpaceFigures(space.getUsedBytes(), 0, 0, space.getFreeDiskBytes(), space.getTotalDiskBytes()),
+                new SpaceMeasurement(space.getUsedBytes(), 0, 0, space.getFreeDiskBytes(), space.getTotalDiskBytes()),
                 space.getMovableBytes() < 0 ? SpaceReport.ANY : space.getMovableBytes());
         return space.hasCompactRevisionNeeded()
                 ? report.withCompactRevisionNeeded(space.getCompactRevisionNeeded())

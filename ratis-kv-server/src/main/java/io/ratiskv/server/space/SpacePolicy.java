@@ -18,7 +18,7 @@ public final class SpacePolicy {
         this.compactionBytes = compactionBytes;
     }
 
-    public SpaceReport evaluate(SpaceFigures now) {
+    public SpaceReport evaluate(SpaceMeasurement now) {
         quotaLevel = next(
                 quotaLevel,
                 limits.ofQuota(now.usedBytes()),
@@ -34,7 +34,7 @@ public final class SpacePolicy {
     }
 
     /** Deletes must leave the space that compactions need to reclaim what they moved, except for one step at a time. */
-    private long movable(SpaceFigures now) {
+    private long movable(SpaceMeasurement now) {
         if (!diskLevel.isAtLeast(SpaceLevel.PRESSED)) {
             return SpaceReport.ANY;
         }

@@ -12,7 +12,7 @@ public record SpaceReport(
         SpaceLevel quotaLevel,
         SpaceLevel diskLevel,
         SpaceLimits limits,
-        SpaceFigures figures,
+        SpaceMeasurement figures,
         long movableBytes,
         long compactRevisionNeeded) {
     public static final long ANY = Long.MAX_VALUE;
@@ -21,7 +21,11 @@ public record SpaceReport(
 
     /** Of a member that does not state how much history must go: all of it while space is short. */
     public SpaceReport(
-            SpaceLevel quotaLevel, SpaceLevel diskLevel, SpaceLimits limits, SpaceFigures figures, long movableBytes) {
+            SpaceLevel quotaLevel,
+            SpaceLevel diskLevel,
+            SpaceLimits limits,
+            SpaceMeasurement figures,
+            long movableBytes) {
         this(
                 quotaLevel,
                 diskLevel,

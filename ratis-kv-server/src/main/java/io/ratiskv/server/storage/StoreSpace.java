@@ -45,14 +45,14 @@ public final class StoreSpace {
     }
 
     /** How it is now. Asks the database, not the disk. */
-    public StoreFigures figures() {
+    public StoreStatistics figures() {
         store.enter();
         try {
             long levelZero = 0;
             for (ColumnFamilyHandle family : store.handles()) {
                 levelZero += Long.parseLong(database.getProperty(family, "rocksdb.num-files-at-level0"));
             }
-            return new StoreFigures(
+            return new StoreStatistics(
                     currentSize(),
                     // One cache for all families.
                     database.getLongProperty("rocksdb.block-cache-usage"),

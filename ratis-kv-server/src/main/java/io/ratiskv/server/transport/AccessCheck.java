@@ -16,7 +16,7 @@ public interface AccessCheck {
 
     /**
      * Returns why a caller may not see the response to a request, or null; see
-     * {@link io.ratiskv.server.apply.AccessAnswers#refusal}.
+     * {@link io.ratiskv.server.apply.AccessQueries#refusal}.
      */
     @Nullable
     Refusal refusal(Caller caller, Request request);

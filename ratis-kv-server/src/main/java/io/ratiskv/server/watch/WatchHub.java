@@ -269,12 +269,12 @@ final class WatchHub {
     }
 
     /** Scans all watches. */
-    WatchFigures figures(long overflows) {
+    WatchStatistics figures(long overflows) {
         int current = 0;
         for (Watcher watcher : watches.all()) {
             current += watcher.isCurrent() ? 1 : 0;
         }
-        return new WatchFigures(
+        return new WatchStatistics(
                 watches.size(),
                 watches.size() - current,
                 groups.size(),

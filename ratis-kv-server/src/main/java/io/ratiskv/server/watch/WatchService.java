@@ -42,7 +42,7 @@ public final class WatchService {
     private final WatchHub hub;
     private final AtomicBoolean ticking = new AtomicBoolean();
     private final AtomicBoolean measuring = new AtomicBoolean();
-    private volatile WatchFigures figures = WatchFigures.NONE;
+    private volatile WatchStatistics figures = WatchStatistics.NONE;
     private volatile int watches;
     private volatile long recentBytes;
     private volatile long lastTickNanos;
@@ -195,7 +195,7 @@ public final class WatchService {
     }
 
     /** Returns the last computed statistics and requests the next computation, so that the caller never waits. */
-    public WatchFigures figures() {
+    public WatchStatistics figures() {
         if (measuring.compareAndSet(false, true)) {
             inbox.call(() -> {
                 measuring.set(false);

@@ -70,7 +70,7 @@ class ReadersBesideTheWriterTest {
             assertThat(applying.await(20, TimeUnit.SECONDS)).isTrue();
             try {
                 assertThat(CompletableFuture.supplyAsync(state::figures).get(20, TimeUnit.SECONDS))
-                        .extracting(StateFigures::keysEstimate)
+                        .extracting(StateStatistics::keysEstimate)
                         .isEqualTo(2L);
             } finally {
                 over.countDown();

@@ -17,9 +17,9 @@ import io.ratiskv.server.raft.RaftParts;
 import io.ratiskv.server.raft.RatisMember;
 import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.raft.disk.MemberAddresses;
-import io.ratiskv.server.space.SpaceFigures;
 import io.ratiskv.server.space.SpaceLevel;
 import io.ratiskv.server.space.SpaceLimits;
+import io.ratiskv.server.space.SpaceMeasurement;
 import io.ratiskv.server.space.SpacePolicy;
 import io.ratiskv.server.space.SpaceReport;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ class SpaceReclaimerIT {
     private static final Duration WATCHED = Duration.ofSeconds(5);
 
     private static final SpaceReport FULL = new SpaceReport(
-            SpaceLevel.ROOMY, SpaceLevel.FULL, new SpaceLimits(0, 0, 0), new SpaceFigures(0, 0, 0, 0, 0), 0);
+            SpaceLevel.ROOMY, SpaceLevel.FULL, new SpaceLimits(0, 0, 0), new SpaceMeasurement(0, 0, 0, 0, 0), 0);
 
     @TempDir
     Path root;
@@ -88,7 +88,7 @@ class SpaceReclaimerIT {
         try (DataDirectory directory = DataDirectory.open(root, "test", "n1");
                 RatisMember member = start(directory)) {
             await().atMost(TIMEOUT).until(() -> member.log().status().leaderReady());
-            SpaceFigures unlimitedDisk = new SpaceFigures(0, 0, 0, Long.MAX_VALUE, 0);
+            SpaceMeasurement unlimitedDisk = new SpaceMeasurement(0, 0, 0, Long.MAX_VALUE, 0);
             Supplier<SpaceReport> space = () -> {
                 synchronized (policy) {
                     return policy.evaluate(

@@ -69,8 +69,8 @@ class EarlyCompactionTest {
         return early.revisionNeeded(figures(usedBytes, freeBytes), history);
     }
 
-    private static SpaceFigures figures(long usedBytes, long freeBytes) {
-        return new SpaceFigures(usedBytes, 0, 0, freeBytes, 10_000);
+    private static SpaceMeasurement figures(long usedBytes, long freeBytes) {
+        return new SpaceMeasurement(usedBytes, 0, 0, freeBytes, 10_000);
     }
 
     private static final class OneByteEach implements HistorySize {

@@ -15,6 +15,7 @@ final class Reports {
     }
 
     static SpaceReport of(long usedBytes, long bufferedBytes, long freeBytes) {
-        return new SpacePolicy(LIMITS, 0).evaluate(new SpaceFigures(usedBytes, bufferedBytes, 0, freeBytes, 10_000));
+        return new SpacePolicy(LIMITS, 0)
+                .evaluate(new SpaceMeasurement(usedBytes, bufferedBytes, 0, freeBytes, 10_000));
     }
 }

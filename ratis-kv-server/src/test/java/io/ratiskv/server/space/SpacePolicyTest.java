@@ -44,7 +44,9 @@ class SpacePolicyTest {
     @Test
     void without_bounds_nothing_is_ever_short() {
         SpacePolicy boundless = new SpacePolicy(new SpaceLimits(0, 0, 1 << 20), 0);
-        assertThat(boundless.evaluate(new SpaceFigures(1L << 40, 0, 0, 0, 1)).level())
+        assertThat(boundless
+                        .evaluate(new SpaceMeasurement(1L << 40, 0, 0, 0, 1))
+                        .level())
                 .isEqualTo(SpaceLevel.ROOMY);
     }
 
@@ -89,14 +91,14 @@ class SpacePolicyTest {
     }
 
     private static SpaceReport compacting(long bytes, long freeBytes) {
-        return new SpacePolicy(Reports.LIMITS, 70).evaluate(new SpaceFigures(0, 0, bytes, freeBytes, 10_000));
+        return new SpacePolicy(Reports.LIMITS, 70).evaluate(new SpaceMeasurement(0, 0, bytes, freeBytes, 10_000));
     }
 
     private SpaceReport used(long bytes) {
-        return policy.evaluate(new SpaceFigures(bytes, 0, 0, 10_000, 10_000));
+        return policy.evaluate(new SpaceMeasurement(bytes, 0, 0, 10_000, 10_000));
     }
 
     private SpaceReport free(long bytes) {
-        return policy.evaluate(new SpaceFigures(0, 0, 0, bytes, 10_000));
+        return policy.evaluate(new SpaceMeasurement(0, 0, 0, bytes, 10_000));
     }
 }

@@ -161,7 +161,7 @@ class WriteAdmissionTest {
     private void look(long freeBytes) {
         group.look(
                 "n1",
-                new SpacePolicy(DISK, COMPACTION).evaluate(new SpaceFigures(0, 0, 0, freeBytes, 1_000 * MIB)),
+                new SpacePolicy(DISK, COMPACTION).evaluate(new SpaceMeasurement(0, 0, 0, freeBytes, 1_000 * MIB)),
                 List.of("n1"));
         admission.refill();
     }

@@ -11,9 +11,10 @@ import io.ratiskv.server.storage.StoreSize;
  * @param freeBytes the free disk space, less {@code compactingBytes}
  * @param totalBytes the size of the disk
  */
-public record SpaceFigures(long usedBytes, long bufferedBytes, long compactingBytes, long freeBytes, long totalBytes) {
+public record SpaceMeasurement(
+        long usedBytes, long bufferedBytes, long compactingBytes, long freeBytes, long totalBytes) {
     /** With a newer measurement of the store; what the disk has free stays. */
-    public SpaceFigures withStore(StoreSize store) {
-        return new SpaceFigures(store.usedBytes(), store.bufferedBytes(), compactingBytes, freeBytes, totalBytes);
+    public SpaceMeasurement withStore(StoreSize store) {
+        return new SpaceMeasurement(store.usedBytes(), store.bufferedBytes(), compactingBytes, freeBytes, totalBytes);
     }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** n1 is the only member and the leader, and reads formats 2 and 3. n2 is being added. */
-class FormatKeeperTest {
+class FormatCheckingGroupTest {
     private static final GroupMember N1 = new GroupMember(new MemberId("n1", "a"), "n1:1", "n1:2");
     private static final GroupMember N2 = new GroupMember(new MemberId("n2", "b"), "n2:1", "n2:2");
 
@@ -24,7 +24,7 @@ class FormatKeeperTest {
     private final CompletableFuture<IdentifyResponse> answer = new CompletableFuture<>();
     private final CompletableFuture<Void> filled = new CompletableFuture<>();
     private final List<List<GroupMember>> changes = new ArrayList<>();
-    private final FormatKeeper keeper = new FormatKeeper(new FakeGroup(), new FakeOthers(), formats);
+    private final FormatCheckingGroup keeper = new FormatCheckingGroup(new FakeGroup(), new FakeOthers(), formats);
 
     @Test
     void while_a_member_of_an_older_build_is_filled_no_newer_format_comes_into_use() {
@@ -58,7 +58,7 @@ class FormatKeeperTest {
 
     @Test
     void a_newcomer_that_cannot_even_be_asked_ends_the_change_and_the_format_is_free_again() {
-        FormatKeeper failing = new FormatKeeper(new FakeGroup(), new NoOthers(), formats);
+        FormatCheckingGroup failing = new FormatCheckingGroup(new FakeGroup(), new NoOthers(), formats);
 
         assertThat(failing.change(List.of(N1), List.of(N1, N2))).isCompletedExceptionally();
         allMembersRead(3);

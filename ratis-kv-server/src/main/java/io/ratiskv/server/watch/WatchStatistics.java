@@ -11,7 +11,7 @@ package io.ratiskv.server.watch;
  * @param fallsBehind how often a synced watch had to read history
  * @param overflows the batches of events that did not fit into the hub's inbox
  */
-public record WatchFigures(
+public record WatchStatistics(
         int open,
         int lagging,
         int groups,
@@ -20,5 +20,5 @@ public record WatchFigures(
         long sentBytes,
         long fallsBehind,
         long overflows) {
-    static final WatchFigures NONE = new WatchFigures(0, 0, 0, 0, 0, 0, 0, 0);
+    static final WatchStatistics NONE = new WatchStatistics(0, 0, 0, 0, 0, 0, 0, 0);
 }

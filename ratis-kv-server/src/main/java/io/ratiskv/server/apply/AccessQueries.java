@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * Authorizes reads of the state, and exposes the current permissions. Thread: any. Only checks that involve leases,
  * sessions or consumers wait while an entry is being applied.
  */
-public final class AccessAnswers implements StateFacts {
+public final class AccessQueries implements StateFacts {
     private final Tables tables;
     private final LeaseTable leases;
     private final QueueView queues;
     private final Lock writer;
 
-    AccessAnswers(Tables tables, Lock writer) {
+    AccessQueries(Tables tables, Lock writer) {
         this.tables = tables;
         this.leases = tables.leases();
         this.queues = tables.queues().view();

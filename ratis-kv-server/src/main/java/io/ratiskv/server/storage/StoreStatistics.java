@@ -9,7 +9,7 @@ package io.ratiskv.server.storage;
  * @param levelZeroFiles the number of tables that are not sorted into levels yet
  * @param stalled whether writes are stopped or throttled until compaction has caught up
  */
-public record StoreFigures(
+public record StoreStatistics(
         StoreSize size,
         long blockCacheBytes,
         long pendingCompactionBytes,

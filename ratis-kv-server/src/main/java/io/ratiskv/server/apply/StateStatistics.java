@@ -12,7 +12,7 @@ package io.ratiskv.server.apply;
  * @param expiredLeases since this store was opened
  * @param latenessMillis how late, in log time, the most recently expired leases were at most
  */
-public record StateFigures(
+public record StateStatistics(
         long keysEstimate,
         long storeBytes,
         int sessions,
@@ -22,8 +22,8 @@ public record StateFigures(
         long expiredLeases,
         long latenessMillis) {
     /** The same, with what the store takes now. */
-    StateFigures withStoreBytes(long bytes) {
-        return new StateFigures(
+    StateStatistics withStoreBytes(long bytes) {
+        return new StateStatistics(
                 keysEstimate, bytes, sessions, retainedBytes, leases, rejectedCommands, expiredLeases, latenessMillis);
     }
 }

@@ -16,12 +16,12 @@ import java.util.concurrent.CompletableFuture;
  * Therefore no newer format is activated during a membership change, and new members are checked only after the format
  * is frozen.
  */
-public final class FormatKeeper implements Group {
+public final class FormatCheckingGroup implements Group {
     private final Group group;
     private final AddressProbe others;
     private final FormatGate formats;
 
-    public FormatKeeper(Group group, AddressProbe others, FormatGate formats) {
+    public FormatCheckingGroup(Group group, AddressProbe others, FormatGate formats) {
         this.group = group;
         this.others = others;
         this.formats = formats;
