@@ -88,6 +88,7 @@ final class ApplicationTraffic implements AutoCloseable {
 
     /** Stops the traffic, prints its latencies, and fails if a client noticed anything but a delay. */
     void stopAndVerify() {
+        Scenario.awaitEnoughRegisterCalls(meter);
         History history = registers.stop();
         System.out.println("puts: " + puts.stop().requireNoFailure());
         System.out.println("gets: " + gets.stop().requireNoFailure());

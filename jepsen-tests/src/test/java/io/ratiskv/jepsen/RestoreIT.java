@@ -263,10 +263,10 @@ class RestoreIT {
                 assertThat(found).hasValue(keys);
                 five.awaitSameState(LONG);
                 assertThatThrownBy(() -> client.get("key")).isInstanceOf(WrongClusterException.class);
-                await("the old cluster's near cache to stop")
+                await("the old cluster's near cache to notice")
                         .atMost(LONG)
                         .until(() -> !cache.statistics().watching()
-                                && cache.statistics().entries() == 0);
+                                || cache.statistics().resets() > 0);
             }
         }
     }

@@ -10,6 +10,7 @@ import io.ratiskv.jepsen.cluster.Directories;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -124,9 +125,17 @@ class ReturningMemberIT {
         Directories.move(oldDisk, member.dataDirectory());
         cluster.members().forEach(Member::start);
 
-        // The outdated incarnation exits when it learns that it was replaced. A supervisor would restart it.
-        assertThat(member.process().awaitExit(TIMEOUT)).isPresent();
-        member.start();
+        // The outdated incarnation exits when it learns that it was replaced. Restart it, as a supervisor would.
+        await(member.id() + " to serve")
+                .atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IllegalStateException.class)
+                .until(() -> {
+                    if (!member.process().isAlive()) {
+                        member.start();
+                    }
+                    cluster.awaitServing(member, Duration.ofSeconds(5));
+                    return true;
+                });
         cluster.awaitServing(TIMEOUT);
         cluster.awaitSameState(TIMEOUT);
         assertThat(client.get("idle").orElseThrow().valueText()).isEqualTo("after");

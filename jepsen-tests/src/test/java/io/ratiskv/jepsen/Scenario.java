@@ -85,6 +85,7 @@ final class Scenario implements AutoCloseable {
             awaitProgress(meter);
             steps.run();
             awaitProgress(meter);
+            awaitEnoughRegisterCalls(meter);
             assertThat(observer.verdict().violations()).isEmpty();
         } finally {
             meter.stop();
@@ -92,6 +93,13 @@ final class Scenario implements AutoCloseable {
         }
         assertLinearizable(registers.stop(), cluster);
         assertThat(ledger.verify(writers.get(0))).as(ledger.summary()).isEmpty();
+    }
+
+    /** Waits until the history has as many successful calls as {@link #assertLinearizable} requires. */
+    static void awaitEnoughRegisterCalls(Meter meter) {
+        await("enough register calls")
+                .atMost(TIMEOUT)
+                .until(() -> meter.counts().ok() > 500);
     }
 
     private static void awaitProgress(Meter meter) {

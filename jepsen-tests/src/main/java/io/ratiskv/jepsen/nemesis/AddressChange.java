@@ -76,7 +76,7 @@ final class AddressChange implements Nemesis {
         if (slowDns) {
             hosts().names().slowDown(SLOW_LOOKUP);
         }
-        Cause cause = Cause.values()[turn++ % Cause.values().length];
+        Cause cause = List.of(Cause.values()).get(turn++ % Cause.values().length);
         List<Member> victims = victims(cause, random);
         if (cause == Cause.LEADER_RESCHEDULED) {
             victims.get(0).process().terminate();

@@ -204,7 +204,7 @@ class LinearizabilityTest {
         recorder.begin(0, "write", new RegisterRequest.Write("k", "a")).failed("not leader");
         read(1, "a");
         Violation violation = check(RegisterModel.plain()).violations().get(0);
-        assertThat(violation.reason()).contains("claimed not to have happened");
+        assertThat(violation.reason()).contains("reported as not applied");
         assertThat(violation.operations()).hasSize(2);
     }
 

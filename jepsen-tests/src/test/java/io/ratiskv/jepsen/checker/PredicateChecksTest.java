@@ -78,7 +78,7 @@ class PredicateChecksTest {
         read(7, "k", 6, null, 5, 0);
         assertThat(MonotonicSession.verdict(revisions.calls()).violations())
                 .singleElement()
-                .satisfies(v -> assertThat(v.reason()).contains("older than the minimum"));
+                .satisfies(v -> assertThat(v.reason()).contains("older than the requested minimum"));
     }
 
     @Test

@@ -45,13 +45,13 @@ class QueueChecksTest {
     @Test
     void kept_a_message_that_never_came_although_its_commit_was_acknowledged() {
         story.send(message("1"));
-        assertOnly(KEPT, "message 1 never came", story.end());
+        assertOnly(KEPT, "message 1 was never delivered", story.end());
     }
 
     @Test
     void kept_a_message_that_went_away_undone() {
         story.send(message("1")).receive("1", 1, 1, 0).settle(1, Kind.RELEASE);
-        assertOnly(KEPT, "message 1 is gone", story.end());
+        assertOnly(KEPT, "message 1 disappeared", story.end());
     }
 
     @Test
@@ -63,7 +63,7 @@ class QueueChecksTest {
     @Test
     void once_a_message_that_comes_again_after_it_was_done() {
         story.send(message("1")).receive("1", 1, 1, 0).done("1", 1).receive("1", 1, 2, 1);
-        assertOnly(ONCE, "message 1 came again", story.end());
+        assertOnly(ONCE, "message 1 was redelivered", story.end());
     }
 
     @Test
@@ -86,7 +86,7 @@ class QueueChecksTest {
         story.sendUnknown(true, message("2"));
         assertThat(reasons(TOGETHER, story.end()))
                 .anyMatch(reason -> reason.startsWith("together: message 1 was delivered"))
-                .anyMatch(reason -> reason.startsWith("together: message 2 never came"));
+                .anyMatch(reason -> reason.startsWith("together: message 2 was never delivered"));
     }
 
     @Test
@@ -126,7 +126,7 @@ class QueueChecksTest {
     void timely_a_retry_that_comes_too_early() {
         story.send(message("1")).receive("1", 1, 1, 0).settle(1, Kind.RETRY);
         story.after(900).receive("1", 1, 2, 1).done("1", 2);
-        assertOnly(TIMELY, "message 1 came 99 ms before its wait", story.end());
+        assertOnly(TIMELY, "message 1 came 99 ms before its backoff", story.end());
     }
 
     @Test
@@ -227,13 +227,13 @@ class QueueChecksTest {
                 .receive("2", 2, 2, 0);
         assertThat(reasons(FROM_NOWHERE, story.end()))
                 .anyMatch(reason -> reason.endsWith("never sent"))
-                .anyMatch(reason -> reason.endsWith("its commit had claimed to fail"));
+                .anyMatch(reason -> reason.endsWith("its commit was reported as failed"));
     }
 
     @Test
     void from_nowhere_an_id_that_is_known_although_it_was_never_sent() {
         story.refused("DuplicateMessageException: known", message("1").messageId("x"));
-        assertOnly(FROM_NOWHERE, "id q x was refused as known", story.end());
+        assertOnly(FROM_NOWHERE, "id q x was rejected as a duplicate", story.end());
     }
 
     @Test

@@ -97,7 +97,7 @@ class RevisionOrderTest {
         recorder.write(0, "k", "a").failed("not leader");
         recorder.read(2, "k").found("a", 2, 2);
         assertThat(RevisionOrder.check(recorder.history()))
-                .anyMatch(v -> v.reason().contains("claimed not to have happened"));
+                .anyMatch(v -> v.reason().contains("reported as not applied"));
     }
 
     @Test

@@ -164,8 +164,8 @@ class EdnReaderTest {
     void malformed_histories_are_refused() {
         assertThatThrownBy(() -> EdnReader.calls("{:process 0, :type :ok, :f :read, :value []}", EdnForms.set()))
                 .hasMessageContaining("a completion without an invocation");
-        assertThatThrownBy(() -> EdnText.readAll("[1 2")).hasMessageContaining("ends too soon");
-        assertThatThrownBy(() -> EdnText.readAll("\"abc")).hasMessageContaining("without end");
+        assertThatThrownBy(() -> EdnText.readAll("[1 2")).hasMessageContaining("unexpected end");
+        assertThatThrownBy(() -> EdnText.readAll("\"abc")).hasMessageContaining("unterminated");
         assertThatThrownBy(() -> EdnText.readAll("{:a}")).hasMessageContaining("without value");
     }
 }

@@ -110,7 +110,7 @@ class PageTest {
         assertThat(Summary.of(report(List.of())))
                 .contains("bank         3 calls: ok 2, fail 1, info 0")
                 .contains("bank         bank                   VALID    2 reads")
-                .contains("VALID  Every checker agrees")
+                .contains("VALID  All checks passed")
                 .doesNotContain("replay");
         assertThat(Summary.of(report(List.of(new Violation("wrong total", List.of())))))
                 .contains("INVALID", "    wrong total", "replay: bin/jepsen run --seed=7");
