@@ -115,7 +115,7 @@ final class TransactionsTest {
             String header = new Context(own.group(), own.id(), 999_999_999_999_999L, "1").toString();
             assertThatThrownBy(() -> tx.join(header, t -> "prepared"))
                     .isInstanceOf(InvalidArgumentException.class)
-                    .hasMessageContaining("may take PT10M");
+                    .hasMessageContaining("maximum timeout is PT10M");
         }
     }
 
