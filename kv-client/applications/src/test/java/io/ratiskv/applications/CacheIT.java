@@ -275,14 +275,15 @@ class CacheIT {
 
     @Test
     void each_cache_has_its_time_to_live(KvClient db) {
-        Stream.of("short", "day", "month", "forever").forEach(name -> cache(name).put("key", name));
+        Stream.of("short", "day", "month", "forever")
+                .forEach(name -> cache(name).put("key", name));
 
-        await().atMost(LIMIT).until(() -> db.range(Range.prefix("cache/short/"))
-                .entries()
-                .isEmpty());
+        await().atMost(LIMIT)
+                .until(() -> db.range(Range.prefix("cache/short/")).entries().isEmpty());
         assertThat(count("cache.puts", "short")).isEqualTo(1);
         assertThat(Stream.of("day", "month", "forever"))
-                .allSatisfy(name -> assertThat(cache(name).get("key", String.class)).isEqualTo(name));
+                .allSatisfy(
+                        name -> assertThat(cache(name).get("key", String.class)).isEqualTo(name));
         assertThat(db.get("cache/forever/key").orElseThrow().lease()).isZero();
     }
 
@@ -306,7 +307,8 @@ class CacheIT {
         assertThat(catalogue.price("apples")).isEqualTo(new Price(3));
         rewrite(db, "cache/prices/", "cents", "euros");
         assertThat(catalogue.price("apples")).isEqualTo(new Price(3));
-        String price = new String(db.get("cache/prices/apples").orElseThrow().value().toArray(), ISO_8859_1);
+        String price =
+                new String(db.get("cache/prices/apples").orElseThrow().value().toArray(), ISO_8859_1);
         rewrite(db, "cache/prices/", price, new String(new SerializingConverter().convert("3"), ISO_8859_1));
         assertThat(catalogue.price("apples")).isEqualTo(new Price(3));
         assertThat(catalogue.price("apples")).isEqualTo(new Price(3));
@@ -363,8 +365,9 @@ class CacheIT {
         cluster.pause("n1");
         try {
             // One timeout for each call would take more than half an hour.
-            await().atMost(LIMIT).until(() -> IntStream.range(0, 1_000)
-                    .allMatch(key -> cache.get(key, () -> "loaded").equals("loaded")));
+            await().atMost(LIMIT)
+                    .until(() -> IntStream.range(0, 1_000)
+                            .allMatch(key -> cache.get(key, () -> "loaded").equals("loaded")));
             assertThat(cache.retrieve("untouched").join()).isNull();
             cache.evict("evicted");
             cache.put("updated", "new");
@@ -400,7 +403,8 @@ class CacheIT {
         Cache cache = shared("race");
         Cache other = shared("race");
 
-        for (Runnable change : List.<Runnable>of(() -> other.evict("key"), other::clear, () -> other.put("key", "new"))) {
+        for (Runnable change :
+                List.<Runnable>of(() -> other.evict("key"), other::clear, () -> other.put("key", "new"))) {
             assertThat(cache.get("key")).isNull();
             change.run();
             cache.put("key", "outdated");
@@ -544,7 +548,8 @@ class CacheIT {
     /** The requests of release 0.2: the key's text and a serialized value. */
     private record PreviousRelease(KvClient db, String prefix) {
         Optional<Object> get(Object key) {
-            return db.get(prefix + key).map(entry -> SERIALIZED.decode(entry.value().toArray()));
+            return db.get(prefix + key)
+                    .map(entry -> SERIALIZED.decode(entry.value().toArray()));
         }
 
         void put(Object key, Object value) {
@@ -590,7 +595,9 @@ class CacheIT {
         for (List<Cache> pair : List.of(List.of(with, without), List.of(without, with))) {
             Supplier<String> served = () -> pair.get(0).get(7, String.class);
             for (Runnable change : List.<Runnable>of(
-                    () -> pair.get(1).evict(7), pair.get(1)::clear, () -> pair.get(1).put(7, "new"))) {
+                    () -> pair.get(1).evict(7),
+                    pair.get(1)::clear,
+                    () -> pair.get(1).put(7, "new"))) {
                 pair.get(0).evict(7);
                 pair.get(0).put(7, "old");
                 assertThat(served.get()).isEqualTo("old");

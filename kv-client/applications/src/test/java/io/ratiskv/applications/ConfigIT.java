@@ -458,9 +458,8 @@ class ConfigIT {
                 List.of("ratis-kv.endpoints=" + endpoints(), "spring.config.import=ratis-kv:" + prefix));
         Files.writeString(directory.resolve("application-test.properties"), "ratis-kv.endpoints=127.0.0.1:1");
 
-        assertThatThrownBy(() -> application = builder(List.of())
-                        .profiles("test")
-                        .run("--spring.config.location=" + directory.toUri()))
+        assertThatThrownBy(() -> application =
+                        builder(List.of()).profiles("test").run("--spring.config.location=" + directory.toUri()))
                 .isInstanceOf(KvSetupException.class)
                 .hasMessageContaining("overridden afterwards with 127.0.0.1:1");
     }
@@ -470,7 +469,8 @@ class ConfigIT {
     }
 
     private void run(List<Class<?>> more, String... arguments) {
-        application = builder(more).properties("ratis-kv.endpoints=" + endpoints()).run(arguments);
+        application =
+                builder(more).properties("ratis-kv.endpoints=" + endpoints()).run(arguments);
     }
 
     private SpringApplicationBuilder builder(List<Class<?>> more) {
@@ -509,7 +509,8 @@ class ConfigIT {
     private void apply(String... changes) {
         int before = events.size();
         commit(changes);
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(events).as(health()).hasSizeGreaterThan(before));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(events).as(health()).hasSizeGreaterThan(before));
     }
 
     private void reject(String reason, String... changes) {

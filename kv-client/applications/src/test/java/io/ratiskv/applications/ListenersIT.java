@@ -141,7 +141,8 @@ class ListenersIT {
 
         run(
                 LazyBean.class,
-                application -> assertThat(application.getBean(KvClient.class).queues().consumers())
+                application -> assertThat(
+                                application.getBean(KvClient.class).queues().consumers())
                         .hasSize(1));
     }
 

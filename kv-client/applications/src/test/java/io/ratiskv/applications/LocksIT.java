@@ -75,10 +75,13 @@ class LocksIT {
         KvLock lock = registry.obtain("lost");
         lock.lock();
         long fence = lock.fence().token();
-        db.leases().revoke(db.range(Range.prefix("locks/lost/")).entries().get(0).lease());
+        db.leases()
+                .revoke(db.range(Range.prefix("locks/lost/")).entries().get(0).lease());
 
         assertThatThrownBy(lock::unlock)
-                .isInstanceOfSatisfying(LockLostException.class, lost -> assertThat(lost.fence()).isEqualTo(fence));
+                .isInstanceOfSatisfying(
+                        LockLostException.class,
+                        lost -> assertThat(lost.fence()).isEqualTo(fence));
 
         assertThat(lock.isHeld()).isFalse();
         assertThat(lock.tryLock()).isTrue();

@@ -35,13 +35,12 @@ class SpringBootIT {
         assertThat(Version.identify().get("netty-common").artifactVersion())
                 .as("this test is meaningful only with Boot's version of Netty")
                 .isEqualTo(System.getProperty("netty.version"));
-        try (ConfigurableApplicationContext shop =
-                new SpringApplicationBuilder(Shop.class)
-                        .run(
-                                "--server.port=0",
-                                "--spring.main.banner-mode=off",
-                                "--spring.main.web-application-type=reactive",
-                                Arguments.NO_DATABASE)) {
+        try (ConfigurableApplicationContext shop = new SpringApplicationBuilder(Shop.class)
+                .run(
+                        "--server.port=0",
+                        "--spring.main.banner-mode=off",
+                        "--spring.main.web-application-type=reactive",
+                        Arguments.NO_DATABASE)) {
             KvClient db = shop.getBean(KvClient.class);
             db.put("stock/apples", "10");
             int left = db.transact(tx -> {

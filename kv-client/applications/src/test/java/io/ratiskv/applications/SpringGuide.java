@@ -44,7 +44,8 @@ final class SpringGuide {
 
         void raise(String item) {
             db.transact(tx -> {
-                int price = Integer.parseInt(tx.get("prices/" + item).orElseThrow().valueText());
+                int price =
+                        Integer.parseInt(tx.get("prices/" + item).orElseThrow().valueText());
                 tx.put("prices/" + item, Integer.toString(price + 1));
                 return null;
             });

@@ -235,9 +235,11 @@ class StarterIT {
             CompletableFuture<Void> refused = CompletableFuture.runAsync(() -> refuseVersion(member));
 
             assertThatThrownBy(() -> run(
-                            "--ratis-kv.endpoints=127.0.0.1:" + member.getLocalPort(), "--ratis-kv.if-unreachable=fail"))
+                            "--ratis-kv.endpoints=127.0.0.1:" + member.getLocalPort(),
+                            "--ratis-kv.if-unreachable=fail"))
                     .satisfies(thrown -> {
-                        assertThat(setupIn(thrown)).hasMessageContaining("versions 1 to 1, this member 2 to 3: upgrade");
+                        assertThat(setupIn(thrown))
+                                .hasMessageContaining("versions 1 to 1, this member 2 to 3: upgrade");
                         assertThat(setupIn(thrown).remedy()).startsWith("Upgrade");
                     });
             refused.join();

@@ -24,7 +24,9 @@ class ThreadedCircuitBreakers extends CircuitBreakerFactory<String, ConfigBuilde
             @Override
             public <T> T run(Supplier<T> call, Function<Throwable, T> fallback) {
                 calls.incrementAndGet();
-                return CompletableFuture.supplyAsync(call).exceptionally(fallback).join();
+                return CompletableFuture.supplyAsync(call)
+                        .exceptionally(fallback)
+                        .join();
             }
         };
     }

@@ -176,7 +176,9 @@ class TransactionalRefusalTest {
 
     @Test
     void a_call_that_bypasses_the_proxy_causes_a_warning_unless_the_caller_has_a_transaction() {
-        Runnable start = () -> application.withBean(CallsItself.class).run(context -> assertThat(context).hasNotFailed());
+        Runnable start = () -> application
+                .withBean(CallsItself.class)
+                .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(Warnings.of(KvTransactional.class, start))
                 .singleElement()

@@ -10,7 +10,6 @@ import feign.Client;
 import feign.Feign;
 import feign.RequestLine;
 import feign.Response;
-import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.KvClient;
@@ -65,9 +64,9 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.openfeign.EnableFeignClients;
 import org.springframework.cloud.openfeign.FeignClient;
-import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -514,12 +513,16 @@ class TransactionsIT {
     void a_feign_retry_after_a_lost_response_cannot_commit() {
         List<String> headers = new ArrayList<>();
         Client loseFirstResponse = (request, options) -> {
-            String header = request.headers().get(TransactionHeaders.TRANSACTION).iterator().next();
+            String header = request.headers()
+                    .get(TransactionHeaders.TRANSACTION)
+                    .iterator()
+                    .next();
             headers.add(header);
             if (headers.size() == 1) {
                 throw new IOException("connection reset");
             }
-            String vote = warehouse.getBean(Transactions.class).join(header, t -> "").vote();
+            String vote =
+                    warehouse.getBean(Transactions.class).join(header, t -> "").vote();
             return Response.builder()
                     .request(request)
                     .status(200)
@@ -529,7 +532,9 @@ class TransactionsIT {
         Retried client = Feign.builder()
                 .client(loseFirstResponse)
                 .addCapability(new KvFeignCapability(tx))
-                .target(Retried.class, "http://127.0.0.1:" + shop.getEnvironment().getProperty("warehouse.port"));
+                .target(
+                        Retried.class,
+                        "http://127.0.0.1:" + shop.getEnvironment().getProperty("warehouse.port"));
 
         assertThatThrownBy(() -> tx.run(t -> client.take()))
                 .isInstanceOf(RolledBackException.class)
@@ -590,7 +595,11 @@ class TransactionsIT {
 
         assertThatThrownBy(() -> tx.run(t -> {
                     orders.add("apple");
-                    shop.getBean(RestClient.class).post().uri("/drop/apple").retrieve().toBodilessEntity();
+                    shop.getBean(RestClient.class)
+                            .post()
+                            .uri("/drop/apple")
+                            .retrieve()
+                            .toBodilessEntity();
                 }))
                 .isInstanceOf(RolledBackException.class);
 
@@ -672,7 +681,9 @@ class TransactionsIT {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(KvTransactionsAutoConfiguration.class))
                 .withBean(Transactions.class, () -> Transactions.of(failing, "test"))
-                .withBean(DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(new SimpleDriverDataSource()))
+                .withBean(
+                        DataSourceTransactionManager.class,
+                        () -> new DataSourceTransactionManager(new SimpleDriverDataSource()))
                 .run(context -> {
                     Transactions global = context.getBean(Transactions.class);
                     DataSourceTransactionManager manager = context.getBean(DataSourceTransactionManager.class);

@@ -160,8 +160,9 @@ class TypedMessagesIT {
             kv.send("wrapped", "{\"contents\":[{\"@type\":\"card\",\"cents\":2}]}");
             kv.send("array", new Payment[] {new Card(3)});
 
-            await().untilAsserted(() -> assertThat(context.getBean(Payments.class).received())
-                    .containsExactlyInAnyOrder(new Card(1), new Card(2), new Card(3)));
+            await().untilAsserted(
+                            () -> assertThat(context.getBean(Payments.class).received())
+                                    .containsExactlyInAnyOrder(new Card(1), new Card(2), new Card(3)));
         });
     }
 
@@ -231,7 +232,11 @@ class TypedMessagesIT {
             KvTemplate kv = context.getBean(KvTemplate.class);
             Message message = Message.to("headers");
             kv.send(message.header("attempt", "1"), "ab");
-            kv.send(message.header("attempt", "2").header("due", "2030-01-02T03:04:05Z").header("tenant", "t"), "");
+            kv.send(
+                    message.header("attempt", "2")
+                            .header("due", "2030-01-02T03:04:05Z")
+                            .header("tenant", "t"),
+                    "");
             kv.send(message, "");
             kv.send(message.header("attempt", "many"), "");
             awaitEmpty(db, "headers");
@@ -276,12 +281,14 @@ class TypedMessagesIT {
     void an_error_handler_chooses_the_fate_of_each_message_and_cannot_swallow_a_failure(KvClient db) {
         Duration delay = Duration.ofMillis(1);
         db.queues().define(QueueSpec.of("failing").failuresMax(2).backoff(delay, delay, 1));
-        Stream.of("1", "2", "3", "x").forEach(body -> db.queues().send(Message.to("failing").body(body)));
+        Stream.of("1", "2", "3", "x")
+                .forEach(body -> db.queues().send(Message.to("failing").body(body)));
 
         application.withBean(Failing.class).run(context -> {
             awaitEmpty(db, "failing");
 
-            assertThat(context.getBean(Failing.class).received()).containsExactlyInAnyOrder("1", "2", "2", "3", "3", "x");
+            assertThat(context.getBean(Failing.class).received())
+                    .containsExactlyInAnyOrder("1", "2", "2", "3", "3", "x");
         });
         assertThat(db.get("failing/written")).isEmpty();
         assertThat(reasons(db, "failing"))
@@ -421,7 +428,9 @@ class TypedMessagesIT {
         cluster.kill(member);
         withoutMapper
                 .withPropertyValues(
-                        "ratis-kv.if-unreachable=ignore", "ratis-kv.deadline=1s", "ratis-kv.queues.late.bindings.news=#")
+                        "ratis-kv.if-unreachable=ignore",
+                        "ratis-kv.deadline=1s",
+                        "ratis-kv.queues.late.bindings.news=#")
                 .run(context -> {
                     cluster.restart(member);
 
@@ -441,8 +450,7 @@ class TypedMessagesIT {
         assertRefused(withoutMapper.withBean(Shipping.class), "no Jackson mapper");
         assertRefused(withoutMapper.withBean(Watching.class), "no Jackson mapper");
         assertRefused(withoutMapper.withBean(UnknownHandler.class), "error handler 'typo'");
-        assertRefused(
-                withoutMapper.withBean(Binding.class, () -> new Binding("shop", "typo", "#")), "no queue 'typo'");
+        assertRefused(withoutMapper.withBean(Binding.class, () -> new Binding("shop", "typo", "#")), "no queue 'typo'");
         assertRefused(withoutMapper.withPropertyValues("ratis-kv.queues.q.failures-max=-1"), "ratis-kv.queues.q");
         assertRefused(
                 withoutMapper
