@@ -422,6 +422,8 @@
                     <java>
                         <includes>
                             <include>src/*/java/**/*.java</include>
+                            <!-- Sources that the Boot 3 and Boot 4 modules share, outside the directories of both. -->
+                            <include>kv-client/applications/src/*/java/**/*.java</include>
                         </includes>
                         <palantirJavaFormat>
                             <version>${palantir-java-format.version}</version>
