@@ -82,6 +82,8 @@ class AdminServerIT {
                 "ratiskv_certificate_remaining_seconds",
                 "ratiskv_certificate_revocation_list_remaining_seconds",
                 "ratiskv_certificate_refused_handshakes_total",
+                "ratiskv_quota_refused_requests_total",
+                "ratiskv_quota_used_ratio",
                 "ratiskv_transport_refused_requests_total",
                 "ratis_grpc_inconsistent_messages_total",
                 "ratis_grpc_timed_out_messages_total");

@@ -102,11 +102,11 @@ class PackageDependenciesTest {
                             "runtime",
                             "space",
                             "storage")),
-            entry("failover", Set.of("consensus", "peer", "tls")),
+            entry("failover", Set.of("command", "consensus", "peer", "tls")),
             entry(
                     "peer",
                     Set.of("command", "consensus", "membership", "read", "runtime", "transport", "transport.tls")),
-            entry("http", Set.of("access", "transport.tls")),
+            entry("http", Set.of("access", "runtime", "transport.tls")),
             entry(
                     "transport",
                     Set.of(

@@ -1,7 +1,7 @@
 package io.ratiskv.server.audit;
 
-import ch.qos.logback.core.encoder.JsonEscapeUtil;
 import com.google.protobuf.ByteString;
+import io.ratiskv.server.runtime.JsonStrings;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -84,9 +84,7 @@ final class AuditLine {
     }
 
     private void quoted(ByteString value) {
-        json.append('"')
-                .append(JsonEscapeUtil.jsonEscapeString(printable(value)))
-                .append('"');
+        json.append(JsonStrings.quote(printable(value)));
     }
 
     private AuditLine number(String name, long value) {

@@ -1,6 +1,6 @@
 package io.ratiskv.server.http;
 
-import ch.qos.logback.core.encoder.JsonEscapeUtil;
+import io.ratiskv.server.runtime.JsonStrings;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -20,13 +20,9 @@ final class HealthPage {
         boolean all = checks.stream().allMatch(Check::passed);
         return "{\"ok\":" + all + ",\"checks\":["
                 + checks.stream()
-                        .map(check -> "{\"name\":" + quoted(check.name()) + ",\"ok\":" + check.passed() + ",\"detail\":"
-                                + quoted(check.detail()) + "}")
+                        .map(check -> "{\"name\":" + JsonStrings.quote(check.name()) + ",\"ok\":" + check.passed()
+                                + ",\"detail\":" + JsonStrings.quote(check.detail()) + "}")
                         .collect(Collectors.joining(","))
                 + "]}\n";
-    }
-
-    private static String quoted(String text) {
-        return '"' + JsonEscapeUtil.jsonEscapeString(text) + '"';
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Provides timers, threads and ordered shutdown. Start with {@link AlarmClock}, then {@link PeriodicTask} and
+ * Provides timers, threads, ordered shutdown and other basics of the process. Start with {@link AlarmClock}, then {@link PeriodicTask} and
  * {@link Stops}.
  *
  * <p>Invariant: a periodic task keeps running regardless of what it throws, and services stop in reverse startup order.

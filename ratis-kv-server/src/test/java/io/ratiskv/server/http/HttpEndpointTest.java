@@ -87,7 +87,7 @@ class HttpEndpointTest {
         assertThat(ready.body())
                 .isEqualTo("{\"ok\":false,\"checks\":["
                         + "{\"name\":\"started\",\"ok\":true,\"detail\":\"clients are served\"},"
-                        + "{\"name\":\"disk\",\"ok\":false,\"detail\":\"says \\\"full\\\"\\n\\\\o/\\u0001\"}]}\n");
+                        + "{\"name\":\"disk\",\"ok\":false,\"detail\":\"says \\\"full\\\"\\u000a\\\\o/\\u0001\"}]}\n");
     }
 
     @Test

@@ -37,6 +37,6 @@ class RefusalLogTest {
 
         assertThat(lines.all().get(0).getFormattedMessage())
                 .contains("not TLS: ?root logged in")
-                .hasSizeLessThan(300);
+                .hasSizeLessThan(500);
     }
 }

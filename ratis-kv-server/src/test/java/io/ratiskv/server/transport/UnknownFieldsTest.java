@@ -29,7 +29,8 @@ class UnknownFieldsTest extends FrontEndStories {
             Error refused = client.refused();
 
             assertThat(refused.getCode()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
-            assertThat(refused.getMessage()).contains("put has fields that this member does not know", "newer version");
+            assertThat(refused.getMessage())
+                    .contains("put has fields that this member does not know", "the client is newer");
             assertThat(member.log.proposals()).isEmpty();
         }
     }
