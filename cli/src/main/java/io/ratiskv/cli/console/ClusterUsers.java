@@ -14,33 +14,34 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Users log in as the cluster knows them: with a name and password, which it checks, or with the certificate that their browser has
- * shown. All browsers of one user who have logged in the same way from one address share a client, which is closed when the last one
- * has left. The client names that address to the cluster, for the audit log.
+ * Authenticates browsers as cluster users, either by a name and password that the cluster verifies, or by the
+ * certificate that the browser presented. All browsers that logged in as the same user, in the same way and from the
+ * same address share one client, which is closed when the last of them logs out. The client forwards that address to
+ * the cluster for the audit log.
  */
 final class ClusterUsers implements Entrance {
-    /** Each has a network thread. */
+    /** Each client has its own network thread. */
     static final int CLIENTS_MAX = 128;
 
     /** Keeps one user from taking all clients. */
     static final int CLIENTS_OF_USER_MAX = 32;
 
-    /** Longer ones cannot log in anywhere. */
+    /** The cluster does not accept longer names. */
     private static final int NAME_CHARACTERS_MAX = 255;
 
-    /** Makes clients with the rights of a user, for a browser at an address. */
+    /** Creates clients that have a user's permissions, on behalf of a browser at a given address. */
     interface Clients {
-        /** @param password is asked for at each new connection */
+        /** @param password called for each new connection */
         KvClient login(String user, Supplier<String> password, String address);
 
-        /** Of a user whose certificate was checked. */
+        /** Creates a client for a user whose certificate has already been verified. */
         KvClient onBehalfOf(String user, String address);
     }
 
     private static final class User {
         private final KvClient db;
         private final Visitor visitor;
-        /** Empty if there is a certificate. */
+        /** Empty for a login by certificate. */
         private final String password;
 
         private int browsers = 1;
@@ -85,7 +86,7 @@ final class ClusterUsers implements Entrance {
 
     private Visitor withCertificate(String name, WebRequest from) {
         if (name.isEmpty() || !name.equals(from.certified())) {
-            throw new Refused(401, "login", "this browser has shown no certificate of '" + name + "'");
+            throw new Refused(401, "login", "this browser has not presented a certificate for '" + name + "'");
         }
         KvClient db = clients.onBehalfOf(name, from.peer());
         check(name, db);
@@ -94,10 +95,10 @@ final class ClusterUsers implements Entrance {
 
     private Visitor withPassword(String name, String password, String peer) {
         if (name.isEmpty() || password.isEmpty()) {
-            throw new Refused(401, "login", "user and password are needed");
+            throw new Refused(401, "login", "user and password are required");
         }
         if (name.length() > NAME_CHARACTERS_MAX) {
-            throw new Refused(401, "login", "names of users have " + NAME_CHARACTERS_MAX + " characters at most");
+            throw new Refused(401, "login", "a user name can have at most " + NAME_CHARACTERS_MAX + " characters");
         }
         attempts.begin(peer, name);
         KvClient db = clients.login(name, () -> password, peer);
@@ -112,20 +113,20 @@ final class ClusterUsers implements Entrance {
     }
 
     /**
-     * Closes the client of somebody who is not let in.
+     * Verifies that the user may log in, and closes the client otherwise.
      *
-     * @throws PermissionDeniedException if the cluster does not know them
+     * @throws PermissionDeniedException if the cluster does not know the user
      */
     private static void check(String name, KvClient db) {
         try {
-            // Every user may ask for this.
+            // Every user is allowed to make this call.
             AccessStatus access = db.accessControl().status();
             if (access.required() && access.ownRoles().isEmpty()) {
                 throw new Refused(
                         403,
                         "denied",
-                        "user '" + name + "' has no role, and may do nothing: administrators give one with 'kvctl user"
-                                + " grant-role " + name + " ROLE'");
+                        "user '" + name + "' has no role and therefore no permissions: an administrator can assign one with 'kvctl"
++ " user grant-role " + name + " ROLE'");
             }
         } catch (RuntimeException notLetIn) {
             db.close();
@@ -134,9 +135,10 @@ final class ClusterUsers implements Entrance {
     }
 
     /**
-     * Keeps or closes the client. A new password closes the clients that have the old one, at every address.
+     * Takes ownership of the client, and either keeps or closes it. A login with a new password closes the clients that
+     * use the old one, at every address.
      *
-     * @param password empty for a login with a certificate
+     * @param password empty for a login by certificate
      */
     private Visitor admit(String name, String password, String address, KvClient db) {
         List<KvClient> unused = new ArrayList<>(List.of(db));
@@ -185,7 +187,7 @@ final class ClusterUsers implements Entrance {
                             + " addresses: log out at one of them, or use another member's console");
         }
         if (users.size() >= CLIENTS_MAX) {
-            throw new Refused(429, "busy", "this console has " + CLIENTS_MAX + " logins: use another member's console");
+            throw new Refused(429, "busy", "this console has reached its limit of " + CLIENTS_MAX + " logins: use another member's console");
         }
     }
 

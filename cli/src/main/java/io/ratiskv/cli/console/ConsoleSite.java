@@ -30,24 +30,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The console as browsers see it, below {@code /console/}: its files, logins, and the questions and changes of its pages. A read-only one
- * refuses changes, whatever its pages offer.
+ * Serves everything under {@code /console/}: static files, logins, and the read and write requests of the pages. A
+ * read-only console rejects writes regardless of what its pages offer.
  *
- * <p>Thread: requests come on those of connections, which never wait; what blocks is done by up to {@link #THREADS}, {@code console-*},
- * which end when there is nothing to do, and logins by one.
+ * <p>Thread: requests arrive on network threads, which never block. Blocking work runs on up to {@link #THREADS}
+ * threads named {@code console-*}, which exit when idle. Logins run on a single separate thread.
  */
 final class ConsoleSite implements WebSite, AutoCloseable {
     static final String PATH = "/console";
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleSite.class);
     private static final String API = "api/";
-    /** Without a leader, some questions wait for their deadlines; others are about that very leader. */
+    /**
+     * Without a leader, some requests block until their deadlines, while others must still report the cluster's state.
+     */
     private static final int THREADS = 16;
 
     private static final int WAITING_MAX = 512;
     private static final int LOGINS_WAITING_MAX = 16;
     private static final int WATCHES_MAX = 256;
-    /** What takes long there is waiting for a member that hangs, which is no work. */
+    /** A slow response for the cluster's state is caused by waiting for a hung member, not by load. */
     private static final Duration CLUSTER_GOOD_MAX = Duration.ofSeconds(2);
 
     private static final Duration TICK = Duration.ofMinutes(1);
@@ -66,11 +68,11 @@ final class ConsoleSite implements WebSite, AutoCloseable {
             "same-origin");
 
     /**
-     * What a console is.
+     * Describes a console.
      *
-     * @param cluster its name; empty = not known
-     * @param server who runs it, for people
-     * @param mayChange else it is read-only
+     * @param cluster the name of the cluster, or empty if unknown
+     * @param server the display name of the process that serves the console
+     * @param mayChange false if the console is read-only
      * @param isSecured whether the cluster is reached over TLS
      */
     record Kind(String cluster, String server, boolean mayChange, boolean isSecured) {}
@@ -105,7 +107,7 @@ final class ConsoleSite implements WebSite, AutoCloseable {
             answer = CompletableFuture.completedFuture(failed(request, refused));
         } catch (RejectedExecutionException full) {
             answer = CompletableFuture.completedFuture(
-                    failed(request, new Refused(429, "busy", "too much is asked of this console")));
+                    failed(request, new Refused(429, "busy", "this console is overloaded: retry later")));
         }
         return answer.thenApply(found -> found.with(HEADERS));
     }
@@ -120,7 +122,7 @@ final class ConsoleSite implements WebSite, AutoCloseable {
         }
         String name = request.path().substring(PATH.length() + 1);
         if (!name.startsWith(API)) {
-            // What was read before needs no disk.
+            // A cached file needs no disk access.
             return files.isRead(name)
                     ? CompletableFuture.completedFuture(file(name, request))
                     : work(request, workers, () -> file(name, request));
@@ -130,7 +132,7 @@ final class ConsoleSite implements WebSite, AutoCloseable {
         return switch (request.method()) {
             case "GET", "HEAD" -> question(question, request);
             case "POST" -> change(question, request);
-            default -> throw new Refused(405, "invalid", "only GET and POST");
+            default -> throw new Refused(405, "invalid", "only GET and POST are allowed");
         };
     }
 
@@ -259,7 +261,7 @@ final class ConsoleSite implements WebSite, AutoCloseable {
     private static WebAnswer failed(WebRequest request, RuntimeException cause) {
         Failure failure = Failure.of(cause);
         if (failure.isFault()) {
-            LOG.error("{} could not be answered", request.path(), cause);
+            LOG.error("Request {} failed", request.path(), cause);
         }
         WebAnswer answer = WebAnswer.json(failure.status(), failure.json());
         return failure.status() == 429 ? answer.with("Retry-After", "1") : answer;

@@ -3,7 +3,7 @@ package io.ratiskv.cli.console;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A stream that reports its end once: whoever takes it has left, or there is no more. */
+/** A stream that runs a callback exactly once, when its subscriber cancels or the stream terminates. */
 record CountedStream(Flow.Publisher<String> stream, Runnable ended) implements Flow.Publisher<String> {
     @Override
     public void subscribe(Flow.Subscriber<? super String> browser) {

@@ -4,19 +4,19 @@ import io.ratiskv.cli.console.api.Form;
 import io.ratiskv.cli.console.http.WebRequest;
 import java.util.Optional;
 
-/** How browsers get in, and as whom the cluster sees them. Thread-safe. */
+/** Authenticates browser sessions and maps them to cluster users. Thread-safe. */
 interface Entrance extends AutoCloseable {
-    /** What a page asks for: {@code none}, {@code token} or {@code password}. */
+    /** Returns the login method that pages must offer: {@code none}, {@code token} or {@code password}. */
     String login();
 
-    /** Whoever has not logged in; empty: nobody may do anything. */
+    /** Returns the user for requests without a session, or empty if a login is required. */
     Optional<Visitor> anybody();
 
     /**
-     * Blocks. Each visitor who was let in has to {@link #leave}.
+     * Verifies a login. Blocks. Each returned visitor must later be passed to {@link #release}.
      *
-     * @param from the request that asks for it
-     * @throws io.ratiskv.cli.console.api.Refused if it is wrong, or there are too many
+     * @param from the login request
+     * @throws io.ratiskv.cli.console.api.Refused if the credentials are wrong, or there are too many logins
      */
     Visitor enter(Form login, WebRequest from);
 

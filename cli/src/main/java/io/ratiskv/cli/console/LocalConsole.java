@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A console for one user, on a port of this machine: whoever knows its URL may do what that user may. */
+/** Serves a console for one user on a local port. Any client that knows its URL has that user's permissions. */
 public final class LocalConsole implements AutoCloseable {
     private static final int TOKEN_BYTES = 24;
 
@@ -21,20 +21,20 @@ public final class LocalConsole implements AutoCloseable {
     private final String token;
 
     /**
-     * How it is served.
+     * Settings of a local console.
      *
-     * @param port 0 = any free one
+     * @param port the port, or 0 for any free port
      * @param isSecured whether the client uses TLS
-     * @param pages directory of the pages' files, read each time; empty: those of this build
+     * @param pages a directory from which the pages are read on every request, or empty for the bundled pages
      */
     public record Settings(int port, boolean mayChange, boolean isSecured, Optional<Path> pages) {}
 
     /**
-     * Starts to serve.
+     * Starts the console.
      *
-     * @param db with the user's rights; closed with the console
+     * @param db a client with the user's permissions, which is closed with the console
      * @param endpoints client addresses of some or all members
-     * @throws IOException if the port cannot be used
+     * @throws IOException if the port cannot be bound
      */
     public LocalConsole(KvClient db, List<String> endpoints, Settings settings) throws IOException {
         byte[] random = new byte[TOKEN_BYTES];
@@ -54,7 +54,7 @@ public final class LocalConsole implements AutoCloseable {
         }
     }
 
-    /** For a browser on this machine. The token stands where browsers send it to nobody. */
+    /** Returns the URL for a browser on this machine. The token is in the fragment, which browsers do not transmit. */
     public String url() {
         return "http://127.0.0.1:" + port.port() + ConsoleSite.PATH + "/#token=" + token;
     }

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Has whoever sent a wrong password wait before the next attempt, twice as long each time, up to {@link #WAIT_MAX}; for each address
- * and user, and after {@link #FREE_MAX} for each address, whatever the user. Elsewhere guessing costs the guesser the slow hash of a
- * password; a browser leaves that to the console.
+ * Applies exponential backoff, up to {@link #WAIT_MAX}, after failed logins. The backoff is tracked per address and
+ * user, and after {@link #FREE_MAX} failures also per address for all users. Other clients must compute the slow
+ * password hash themselves, which limits guessing, but the console computes it on behalf of browsers.
  *
  * <p>Thread: any.
  */
@@ -17,13 +17,15 @@ final class LoginAttempts {
     static final Duration WAIT_FIRST = Duration.ofMillis(500);
     static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
-    /** Of an address with many users: mistyped ones are no attack. */
+    /** Many users may share an address, so a few typing errors must not delay all of them. */
     private static final int FREE_MAX = 10;
 
-    /** Without a failure; guessing that slowly is slower than waiting. */
+    /**
+     * Failures expire after this long without another one. Guessing at that rate is slower than accepting the backoff.
+     */
     private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(10);
 
-    /** The oldest are forgotten first. */
+    /** The oldest entries are evicted first. */
     private static final int KNOWN_MAX = 10_000;
 
     private static final String ANYBODY = "";
@@ -39,7 +41,7 @@ final class LoginAttempts {
         this.nanoTime = nanoTime;
     }
 
-    /** @throws Refused if it is too early */
+    /** @throws Refused if the backoff has not elapsed */
     synchronized void begin(String address, String user) {
         long now = nanoTime.getAsLong();
         long leftNanos = Math.max(left(new Caller(address, user), now), left(new Caller(address, ANYBODY), now));
@@ -71,7 +73,7 @@ final class LoginAttempts {
         }
     }
 
-    /** The address has proved nothing for other users. */
+    /** Resets the backoff for this user only, because the login proves nothing about other users at the address. */
     synchronized void succeeded(String address, String user) {
         failures.remove(new Caller(address, user));
     }

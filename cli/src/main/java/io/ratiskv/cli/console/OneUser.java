@@ -11,13 +11,13 @@ import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
 
-/** Everybody is the same user: in an insecure cluster, or behind a token that only the user knows. */
+/** Maps all browsers to the same user. Used for an unsecured cluster, or with a token that only that user knows. */
 final class OneUser implements Entrance {
     private final KvClient db;
     private final Optional<String> token;
     private final Visitor visitor;
 
-    /** @param token empty: nobody has to log in */
+    /** @param token empty if no login is required */
     OneUser(String user, KvClient db, List<String> endpoints, Optional<String> token) {
         this.db = db;
         this.token = token;
@@ -36,10 +36,10 @@ final class OneUser implements Entrance {
 
     @Override
     public Visitor enter(Form login, WebRequest from) {
-        // In the same time, wherever they differ.
+        // The comparison takes constant time.
         boolean isRight = token.isEmpty() || MessageDigest.isEqual(bytes(token.get()), bytes(login.text("token")));
         if (!isRight) {
-            throw new Refused(401, "login", "the token is of another run of 'kvctl console'");
+            throw new Refused(401, "login", "the token belongs to another run of 'kvctl console'");
         }
         return visitor;
     }

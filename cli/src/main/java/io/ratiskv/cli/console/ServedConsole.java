@@ -16,16 +16,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The console as a member serves it: over TLS behind a login, without TLS for everybody. Both reach the cluster as ordinary clients, with
- * the rights of whoever uses them.
+ * The console that a member serves: with a login over TLS, and without a login otherwise. In both cases it connects to
+ * the cluster as an ordinary client, with the permissions of its user.
  */
 public final class ServedConsole implements MemberConsole {
     private static final Duration DEADLINE = Duration.ofSeconds(5);
 
-    /** Each thread of a console may hold one answer, in a member's heap. */
+    /** Each console thread may hold one response on the member's heap. */
     private static final long ANSWER_BYTES_MAX = 8 << 20;
 
-    /** The slow hash of a password takes seconds on a busy machine. */
+    /** Hashing a password can take seconds on a busy machine. */
     private static final Duration LOGIN_DEADLINE = Duration.ofSeconds(20);
 
     @Override
@@ -42,7 +42,7 @@ public final class ServedConsole implements MemberConsole {
                 .name("console");
     }
 
-    /** With the rights of users, who have proved to the member or the cluster who they are. */
+    /** Creates clients for users whom the member or the cluster has authenticated. */
     private record SecureClients(Member member, Path certificates) implements ClusterUsers.Clients {
         private static final String AUTHORITIES = "ca.crt";
 
@@ -66,7 +66,7 @@ public final class ServedConsole implements MemberConsole {
         }
     }
 
-    /** Each is made for its first browser. */
+    /** Each console is created when its first browser connects. */
     private static final class Consoles implements Running {
         private final Member member;
         private final AtomicBoolean isPlaintextAllowed = new AtomicBoolean(true);
@@ -108,7 +108,7 @@ public final class ServedConsole implements MemberConsole {
         @Override
         public void allowPlaintext(boolean isAllowed) {
             if (isPlaintextAllowed.getAndSet(isAllowed) && !isAllowed) {
-                // The client that goes with it may wait for members.
+                // Closing its client may block while waiting for members.
                 new Thread(this::endPlaintext, "console-end").start();
             }
         }

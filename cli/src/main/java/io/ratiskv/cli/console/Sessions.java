@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Browsers that are logged in, each known by a cookie that only it has. A session ends after {@link #IDLE_MAX} without a request, after
- * {@link #AGE_MAX} anyway, and if there are more than {@link #SESSIONS_MAX}, when it has been idle for longest.
+ * Tracks logged-in browsers, each identified by a secret cookie. A session expires after {@link #IDLE_MAX} without a
+ * request, or after {@link #AGE_MAX} in total. Beyond {@link #SESSIONS_MAX} sessions, the least recently used one is
+ * evicted.
  *
  * <p>Thread: any.
  */
@@ -28,7 +29,7 @@ final class Sessions {
     private static final int ID_BYTES = 32;
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
 
-    /** One of them. */
+    /** The session of one browser. */
     static final class Session {
         private final String id;
         private final Visitor visitor;
@@ -50,16 +51,16 @@ final class Sessions {
     private final LongSupplier nanoTime;
     private final Consumer<Visitor> left;
     private final SecureRandom random = new SecureRandom();
-    /** The one that has been idle for longest first. */
+    /** Least recently used first. */
     private final Map<String, Session> open = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** @param left notified of each that has ended; may block */
+    /** @param left called for each session that ends; may block */
     Sessions(LongSupplier nanoTime, Consumer<Visitor> left) {
         this.nanoTime = nanoTime;
         this.left = left;
     }
 
-    /** Ends those that the same user has begun with an old password. */
+    /** Starts a session, and ends the sessions that the same user opened with an old password. */
     Session begin(Visitor visitor) {
         byte[] id = new byte[ID_BYTES];
         random.nextBytes(id);
@@ -78,7 +79,7 @@ final class Sessions {
         return session;
     }
 
-    /** Of the browser that has sent this request. */
+    /** Returns the session of the browser that sent the request. */
     synchronized Optional<Session> of(WebRequest request) {
         Session session = open.get(idOf(request));
         if (session == null || isOver(session) || !mayUse(session, request)) {
@@ -88,7 +89,7 @@ final class Sessions {
         return Optional.of(session);
     }
 
-    /** A certificate that was revoked is none any more, and ends its connections. */
+    /** Revoking a certificate closes its connections, and it no longer identifies a user on new ones. */
     private static boolean mayUse(Session session, WebRequest request) {
         return !session.visitor.isCertified() || session.visitor.user().equals(request.certified());
     }
@@ -105,7 +106,7 @@ final class Sessions {
         ended(session);
     }
 
-    /** Ends those whose time is over. To be called now and then. */
+    /** Ends expired sessions. Must be called periodically. */
     void tick() {
         List<Session> over;
         synchronized (this) {
@@ -133,8 +134,8 @@ final class Sessions {
     }
 
     /**
-     * What a browser keeps. Without a path, so that it is sent to this console's questions only; and named by the port, since browsers
-     * have one set of cookies for all ports of a machine.
+     * Returns the session cookie. It has no path, so the browser sends it only to this console's API. Its name includes
+     * the port, because browsers share cookies between all ports of a host.
      */
     static String cookie(Session session, WebRequest request) {
         return name(request) + "=" + session.id + "; HttpOnly; SameSite=Strict"

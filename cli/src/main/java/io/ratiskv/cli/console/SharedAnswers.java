@@ -9,26 +9,27 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Answers equal questions of many pages once. An answer is good for two seconds, and for ten times as long as it took: however many
- * pages are open, they keep a cluster busy for a tenth of the time at most. A failure is good for a second, however long it took.
+ * Shares one response between identical requests from many pages. A response is cached for two seconds or for ten times
+ * as long as it took to compute, whichever is longer. Open pages therefore keep the cluster busy for at most a tenth of
+ * the time, regardless of their number. A failure is cached for one second.
  *
  * <p>Thread: any.
  */
 final class SharedAnswers {
-    /** As long as a page waits before it asks again: one that is alone always gets a new answer. */
+    /** Equal to the polling interval, so that a single page always gets a fresh response. */
     private static final long GOOD_NANOS_MIN = Duration.ofSeconds(2).toNanos();
 
     private static final long FAILURE_NANOS = Duration.ofSeconds(1).toNanos();
     static final Duration GOOD_MAX = Duration.ofSeconds(30);
     private static final int GOOD_PER_EFFORT = 10;
 
-    /** A larger one is shared only by those who wait for it. */
+    /** A larger response is shared only between the requests that are already waiting for it. */
     static final int KEPT_BYTES_MAX = 256 << 10;
 
-    /** More different questions are not shared. */
+    /** Requests beyond this number of distinct ones are not shared. */
     private static final int KEPT_MAX = 100;
 
-    /** One that is good until then; for ever while it is not there. */
+    /** A cached response and its expiry time. It does not expire while it is pending. */
     private static final class Shared {
         private final CompletableFuture<WebAnswer> answer;
         private final long askedNanos;
@@ -47,7 +48,7 @@ final class SharedAnswers {
         this.nanoTime = nanoTime;
     }
 
-    /** @param goodMax how long an answer is good at most, however long it took */
+    /** @param goodMax the maximum time to cache the response, however long it took to compute */
     CompletableFuture<WebAnswer> answer(String question, Duration goodMax, Supplier<CompletableFuture<WebAnswer>> ask) {
         long now = nanoTime.getAsLong();
         Shared asked;
@@ -80,7 +81,7 @@ final class SharedAnswers {
         kept.remove(question, asked);
     }
 
-    /** Something has changed: whoever asks from now on sees it. */
+    /** Clears the cache after a write, so that subsequent requests see the change. */
     synchronized void forget() {
         kept.clear();
     }

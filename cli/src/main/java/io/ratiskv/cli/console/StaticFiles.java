@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
-/** The files that the pages are made of: HTML, scripts, styles. Read once. */
+/** Serves and caches the HTML, script and style files of the pages. */
 final class StaticFiles {
-    /** Leads nowhere but downwards. */
+    /** Excludes path traversal. */
     private static final Pattern NAME = Pattern.compile("([A-Za-z0-9_-][A-Za-z0-9._-]*/)*[A-Za-z0-9_-][A-Za-z0-9._-]*");
 
     private static final Map<String, String> TYPES = Map.ofEntries(
@@ -32,14 +32,14 @@ final class StaticFiles {
             Map.entry("woff2", "font/woff2"),
             Map.entry("json", "application/json"));
 
-    /** Where files come from. */
+    /** A source of files. */
     @FunctionalInterface
     interface Source {
-        /** Empty if there is none of this name. */
+        /** Returns the file's content, or empty if it does not exist. */
         Optional<byte[]> read(String name) throws IOException;
     }
 
-    /** @param tag changes with the content */
+    /** @param tag the ETag, which changes with the content */
     private record File(WebAnswer whole, String tag) {}
 
     private final Source source;
@@ -51,7 +51,7 @@ final class StaticFiles {
         this.mayChange = mayChange;
     }
 
-    /** Those of this build. */
+    /** Returns the bundled files. */
     static StaticFiles built() {
         return new StaticFiles(
                 name -> {
@@ -62,7 +62,7 @@ final class StaticFiles {
                 false);
     }
 
-    /** Those of a directory, read each time: for whoever works on them. */
+    /** Returns the files of a directory, which are read on every request. Intended for developing the pages. */
     static StaticFiles in(Path directory) {
         return new StaticFiles(
                 name -> Files.isRegularFile(directory.resolve(name))
@@ -71,7 +71,7 @@ final class StaticFiles {
                 true);
     }
 
-    /** Whether {@link #answer} needs no disk. */
+    /** Returns whether the file is cached, so that {@link #answer} needs no disk access. */
     boolean isRead(String name) {
         return !mayChange && known.containsKey(nameOf(name));
     }
@@ -80,7 +80,7 @@ final class StaticFiles {
         return path.isEmpty() ? "index.html" : path;
     }
 
-    /** @param path below the console's; empty = the first page */
+    /** @param path relative to the console's path; empty for the start page */
     WebAnswer answer(String path, WebRequest request) throws IOException {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             return text(405, "only GET\n").with("Allow", "GET, HEAD");

@@ -3,13 +3,13 @@ package io.ratiskv.cli.console;
 import io.ratiskv.cli.console.api.ClusterView;
 
 /**
- * A user of the console, for all their browsers at one address.
+ * A user of the console, shared by all of that user's browsers at one address.
  *
- * @param user empty in an insecure cluster
- * @param isCertified known by a certificate, which each of their requests must show
- * @param address that the audit log records for their requests; empty if the console forwards none
- * @param generation differs between visitors of one user who have logged in with different passwords
- * @param answers that these browsers share
+ * @param user empty in an unsecured cluster
+ * @param isCertified whether the user logged in by certificate, which each request must then present
+ * @param address the address that the audit log records for the requests; empty if the console forwards none
+ * @param generation differs between visitors of one user who logged in with different passwords
+ * @param answers the responses that these browsers share
  */
 record Visitor(
         String user, boolean isCertified, String address, long generation, ClusterView view, SharedAnswers answers) {

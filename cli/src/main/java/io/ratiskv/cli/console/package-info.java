@@ -1,9 +1,10 @@
 /**
- * The web console: who may use it, their sessions, the files of its pages. Read {@link io.ratiskv.cli.console.ConsoleSite} first.
+ * The web console: authentication, sessions and static files. Start with {@link io.ratiskv.cli.console.ConsoleSite}.
  *
- * <p>Invariant: whoever is logged in has a client of their own rights; the console itself may do nothing.
+ * <p>Invariant: each logged-in user has a client with that user's permissions; the console has no permissions of its
+ * own.
  *
- * <p>Never here: what the pages show ({@code api}), connections ({@code http}).
+ * <p>Not here: the content of the pages ({@code api}), and connections ({@code http}).
  */
 @NullMarked
 package io.ratiskv.cli.console;

@@ -3,7 +3,11 @@ package io.ratiskv.cli.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.cli.text.JsonValue;
+import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Message;
+import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
@@ -35,8 +39,18 @@ final class PagesInBrowserIT {
 
     private static @Nullable Browser browser;
 
+    private volatile String readablePrefix = "";
+    
     private final MemoryKv db = new MemoryKv() {
-        /** Begins, and has nothing to tell. */
+    @Override
+    public RangeResult range(Range range) {
+    if (!range.keys().start().startsWith(Bytes.utf8(readablePrefix))) {
+    throw new PermissionDeniedException("no role grants read on this range", null);
+    }
+    return super.range(range);
+    }
+    
+        /** Starts a watch that reports no changes. */
         @Override
         public Flow.Publisher<WatchItem> publish(Watch watch) {
             return page -> {
@@ -75,7 +89,7 @@ final class PagesInBrowserIT {
     @AfterEach
     void close() {
         browser.width(0);
-        // Else it goes on asking, and reports that nobody answers.
+        // Otherwise the page keeps polling and reports connection errors.
         browser.open("about:blank");
         browser.await("location.href === 'about:blank'");
         console.close();
@@ -100,6 +114,19 @@ final class PagesInBrowserIT {
     }
 
     @Test
+    void a_user_who_may_read_only_a_prefix_is_asked_for_one() {
+    readablePrefix = "orders/";
+    
+    show("#keys", "Enter a key prefix");
+    assertThat(browser.evaluate("document.querySelector('main').innerText")).doesNotContain("Permission denied");
+    
+    typeInto("prefix", "orders/");
+    click("Show");
+    browser.await("document.querySelector('main').innerText.includes('orders/1')");
+    show("#keys?prefix=users%2F", "Permission denied");
+    }
+    
+    @Test
     void keys_and_values_that_look_like_markup_or_turn_text_around_are_shown_as_text() {
         db.put("<img src=x onerror=alert(1)>", "<script>alert(2)</script>");
         db.put("\u202eexe.txt", "\u0007");
@@ -122,7 +149,7 @@ final class PagesInBrowserIT {
 
         browser.evaluate("[...document.querySelectorAll('tbody a')].find(a => a.innerText.includes('-last')).click()");
         browser.await("document.querySelector('main').innerText.includes('its value')");
-        assertThat(browser.evaluate("document.querySelector('[aria-label=\"Whole key\"] pre').textContent"))
+        assertThat(browser.evaluate("document.querySelector('[aria-label=\"Full key\"] pre').textContent"))
                 .isEqualTo(key);
         assertThat(Integer.parseInt(browser.evaluate("document.querySelector('main .head').innerText.length")))
                 .isLessThan(1_000);
@@ -138,9 +165,9 @@ final class PagesInBrowserIT {
         }
         browser.await(rate + " > 0");
 
-        // Answers come at least two seconds apart.
+        // Responses arrive at least two seconds apart.
         assertThat(Double.parseDouble(browser.evaluate(rate))).isLessThanOrEqualTo(50);
-        assertThat(browser.evaluate("document.querySelector('[data-label=\"Done/s\"]').innerText"))
+        assertThat(browser.evaluate("document.querySelector('[data-label=\"Acked/s\"]').innerText"))
                 .isEqualTo("0");
     }
 
@@ -159,7 +186,7 @@ final class PagesInBrowserIT {
                 + ".then(([{concerns}, {queues: [queue]}]) => "
                 + "concerns({...queue, deadLettersUsed: queue.deadLettersUsed + 0.9}, false))";
 
-        assertThat(browser.evaluate(concerns)).isEqualTo("nobody consumes it,its dead-letter queue is 90 % full");
+        assertThat(browser.evaluate(concerns)).isEqualTo("no consumers,its dead-letter queue is 90 % full");
     }
 
     @Test
@@ -228,7 +255,7 @@ final class PagesInBrowserIT {
     @Test
     void on_a_phone_nothing_is_wider_than_the_page_and_all_that_can_be_pressed_is_seen() {
         browser.width(360);
-        // Of some choices only the label is seen.
+        // Some radio buttons show only their label.
         String unseen = "[...document.querySelectorAll('main a, main button, main input')]"
                 + ".map(each => each.closest('label') ?? each).filter(each => {"
                 + "each.scrollIntoView({block: 'center'}); const {x, y, width, height} = each.getClientRects()[0];"
@@ -255,18 +282,18 @@ final class PagesInBrowserIT {
     }
 
     @Test
-    void an_edit_over_somebody_elses_change_is_refused_and_shows_both() {
+    void an_edit_that_conflicts_with_another_change_is_rejected_and_shows_both_values() {
         show("#key?key=orders%2F1", "paid");
         click("Edit");
         browser.await("document.activeElement.id === 'value'");
         browser.type("mine ");
         db.put("orders/1", "theirs");
         browser.await(
-                "document.querySelector('main [role=alert]').innerText.includes('Somebody has changed this key')");
+                "document.querySelector('main [role=alert]').innerText.includes('Another client changed this key')");
         browser.await("document.querySelector('.diff').innerText.includes('theirs')");
         assertThat(db.get("orders/1").orElseThrow().valueText()).isEqualTo("theirs");
 
-        click("Go on with mine");
+        click("Keep my edit");
         click("Save");
         browser.await("document.querySelector('[role=status]').innerText.startsWith('Written at revision')");
         assertThat(db.get("orders/1").orElseThrow().valueText()).contains("mine ");
@@ -308,7 +335,7 @@ final class PagesInBrowserIT {
         click("Watch live");
         browser.await("document.querySelector('[aria-label=Changes]') !== null");
         browser.open(console.url());
-        browser.await("document.querySelector('[aria-label=Changes]').innerText.includes('From revision 7')");
+        browser.await("document.querySelector('[aria-label=Changes]').innerText.includes('Watching from revision 7')");
     }
 
     @Test
@@ -317,7 +344,7 @@ final class PagesInBrowserIT {
         click("Edit");
         browser.await("document.activeElement.id === 'value'");
         browser.type("mine ");
-        // As a member answers that has been secured meanwhile.
+        // The response of a member that has been secured in the meantime.
         browser.evaluate("void (window.fetch = async () => new Response('the console is served over HTTPS',"
                 + " {status: 403, headers: {'Content-Type': 'text/plain'}}))");
         click("Save");

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Users and what their roles allow, as far as whoever asks may know, and when certificates end. */
+/** Reports users, the grants of their roles, and certificate expiry, as far as the caller is allowed to see them. */
 final class AccessPage {
     private static final String CERTIFICATES = "ratiskv_certificate_remaining_seconds";
 
@@ -33,7 +33,7 @@ final class AccessPage {
                 usersAndRoles(access, json);
             } catch (PermissionDeniedException noAdministrator) {
                 if (status.self().isEmpty() && !status.required()) {
-                    // Nobody is known without TLS, and may do everything but this.
+                    // Without TLS the caller is anonymous, and may do everything except list users and roles.
                     json.texts("users", List.of()).texts("roles", List.of()).texts("revoked", List.of());
                 } else {
                     json.nothing("users").nothing("roles").nothing("revoked");

@@ -5,14 +5,17 @@ import io.ratiskv.client.KvClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Everything that pages can ask and change, by name. Immutable once made; blocks, and throws what {@link Failure} knows. */
+/**
+ * Routes the read and write requests of the pages by name. Immutable after construction. Its methods block, and throw
+ * the exceptions that {@link Failure} maps to responses.
+ */
 public final class Api {
-    /** Answers a question. */
+    /** Handles a read request. */
     interface Reading {
         JsonValue answer(ClusterView view, Query query) throws InterruptedException;
     }
 
-    /** Changes something, and says what. */
+    /** Handles a write request and returns its result. */
     interface Change {
         JsonValue make(KvClient db, Form form) throws InterruptedException;
     }
@@ -41,20 +44,20 @@ public final class Api {
         changes.put(name, change);
     }
 
-    /** @throws Refused if there is no such question, or it is asked wrongly */
+    /** @throws Refused if the route does not exist, or the request is invalid */
     public JsonValue answer(String name, ClusterView view, Query query) throws InterruptedException {
         Reading reading = readings.get(name);
         if (reading == null) {
-            throw new Refused(404, "not-found", "nothing is called " + name);
+            throw new Refused(404, "not-found", "unknown route: " + name);
         }
         return reading.answer(view, query);
     }
 
-    /** @throws Refused if there is no such change, or it is asked for wrongly */
+    /** @throws Refused if the route does not exist, or the request is invalid */
     public JsonValue change(String name, KvClient db, Form form) throws InterruptedException {
         Change change = changes.get(name);
         if (change == null) {
-            throw new Refused(404, "not-found", "nothing is called " + name);
+            throw new Refused(404, "not-found", "unknown route: " + name);
         }
         return change.make(db, form);
     }

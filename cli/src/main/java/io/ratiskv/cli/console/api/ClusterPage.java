@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/** The members: who leads, who lags, what is wrong, and where writes spend their time. */
+/** Reports the state of the cluster: leader, lag, findings, and write latency by stage. */
 final class ClusterPage {
     private static final String REQUESTS = "ratiskv_transport_request_seconds";
 
-    /** A part of a write's way, as the leader measures it. */
+    /** A stage of a write, as measured by the leader. */
     private record Step(String name, String what, String histogram, List<String> labels) {
         Step(String name, String what, String histogram) {
             this(name, what, histogram, List.of());
@@ -23,10 +23,10 @@ final class ClusterPage {
     }
 
     private static final List<Step> STEPS = List.of(
-            new Step("gather", "waits until its entry of the log is proposed", "ratiskv_propose_queue_seconds"),
-            new Step("commit", "is written to the disks of a majority", "ratiskv_propose_commit_seconds"),
-            new Step("apply", "is applied to the state", "ratiskv_apply_entry_seconds"),
-            new Step("answer", "from request to answer, all together", REQUESTS, List.of("kind", "write")));
+            new Step("gather", "waiting for the log entry to be proposed", "ratiskv_propose_queue_seconds"),
+            new Step("commit", "writing to the disks of a majority", "ratiskv_propose_commit_seconds"),
+            new Step("apply", "applying the entry to the store", "ratiskv_apply_entry_seconds"),
+            new Step("answer", "from request to response", REQUESTS, List.of("kind", "write")));
 
     private ClusterPage() {}
 

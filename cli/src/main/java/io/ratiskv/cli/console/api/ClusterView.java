@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The cluster as one user sees it. Thread-safe.
  *
- * @param db with that user's rights
+ * @param db a client with that user's permissions
  */
 public record ClusterView(KvClient db, MemberWatch members) {
     /**

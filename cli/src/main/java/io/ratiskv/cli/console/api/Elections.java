@@ -5,11 +5,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** Who has led, as a console's users have seen it since it began. Thread-safe. */
+/** Records the leader changes that the console's users have observed since it started. Thread-safe. */
 public final class Elections {
     private static final int REMEMBERED_MAX = 50;
 
-    /** Somebody else has led than before. */
+    /** A change of the leader. */
     record Election(Instant at, String leader, long term, String before) {}
 
     private final Deque<Election> newestFirst = new ArrayDeque<>();

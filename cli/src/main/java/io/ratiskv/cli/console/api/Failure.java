@@ -18,10 +18,10 @@ import io.ratiskv.transactions.saga.UnknownSagaException;
 import java.util.Locale;
 
 /**
- * Why a request has failed, as pages receive it.
+ * The error response for a failed request.
  *
- * @param status of HTTP
- * @param json the whole answer
+ * @param status the HTTP status
+ * @param json the response body
  */
 public record Failure(int status, String json) {
     public static Failure of(Throwable cause) {
@@ -42,7 +42,7 @@ public record Failure(int status, String json) {
         return failure(500, "fault", cause, "unknown");
     }
 
-    /** Whether it is a fault of this program, and belongs into a log. */
+    /** Returns whether this is an internal error, which should be logged. */
     public boolean isFault() {
         return status == 500;
     }

@@ -9,18 +9,18 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 
-/** What is to be changed: the JSON object that a page has sent. */
+/** The JSON body of a write request. */
 public record Form(Map<String, JsonValue> fields) {
-    /** @throws Refused if it is none */
+    /** @throws Refused if the body is not a JSON object */
     public static Form parse(byte[] body) {
         try {
             if (JsonReader.parse(new String(body, StandardCharsets.UTF_8)) instanceof JsonValue.Document document) {
                 return new Form(document.fields());
             }
         } catch (IOException malformed) {
-            throw Refused.invalid("the body is no JSON: " + malformed.getMessage());
+            throw Refused.invalid("the body is not valid JSON: " + malformed.getMessage());
         }
-        throw Refused.invalid("the body is no JSON object");
+        throw Refused.invalid("the body is not a JSON object");
     }
 
     public Optional<String> optional(String name) {
@@ -31,7 +31,7 @@ public record Form(Map<String, JsonValue> fields) {
         if (value instanceof JsonValue.Text text) {
             return Optional.of(text.text());
         }
-        throw Refused.invalid(name + ": must be a text");
+        throw Refused.invalid(name + ": must be a string");
     }
 
     public String text(String name) {
@@ -49,13 +49,13 @@ public record Form(Map<String, JsonValue> fields) {
         throw Refused.invalid(name + ": must be a number");
     }
 
-    /** An id, which travels as text. */
+    /** Returns an ID, which is transmitted as a string. */
     Optional<Long> id(String name) {
         return optional(name).map(text -> {
             try {
                 return Long.parseLong(text);
             } catch (NumberFormatException word) {
-                throw Refused.invalid(name + ": is no id");
+                throw Refused.invalid(name + ": is not a valid ID");
             }
         });
     }
@@ -67,14 +67,14 @@ public record Form(Map<String, JsonValue> fields) {
             Optional<String> text = value.optional("text");
             if (text.isPresent()) {
                 if (!StandardCharsets.UTF_8.newEncoder().canEncode(text.get())) {
-                    throw Refused.invalid(name + ": half a character is no text");
+                    throw Refused.invalid(name + ": contains an unpaired surrogate");
                 }
                 return Bytes.of(text.get());
             }
             try {
                 return Bytes.of(Base64.getDecoder().decode(value.text("base64")));
             } catch (IllegalArgumentException malformed) {
-                throw Refused.invalid(name + ": is no base64");
+                throw Refused.invalid(name + ": is not valid base64");
             }
         }
         throw Refused.invalid(name + ": must be {\"text\":…} or {\"base64\":…}");

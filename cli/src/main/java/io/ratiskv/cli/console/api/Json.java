@@ -19,7 +19,7 @@ import java.util.function.Function;
 /** Builds a JSON object as the pages expect it. */
 public final class Json {
     private static final JsonValue NULL = new JsonValue.Word("null");
-    /** Most bytes of a character in UTF-8, without the first. */
+    /** The maximum number of continuation bytes of a UTF-8 character. */
     private static final int REST_OF_CHARACTER = 3;
 
     private final Map<String, JsonValue> fields = new LinkedHashMap<>();
@@ -58,14 +58,14 @@ public final class Json {
         return text(name, value.truncatedTo(ChronoUnit.MILLIS).toString());
     }
 
-    /** {@code null} if it is not known, or no finite number. */
+    /** Adds a number, or {@code null} if it is unknown or not finite. */
     Json decimal(String name, OptionalDouble value) {
         return value.isPresent() && Double.isFinite(value.getAsDouble())
                 ? put(name, new JsonValue.Numeral(String.format(Locale.ROOT, "%.3f", value.getAsDouble())))
                 : nothing(name);
     }
 
-    /** Ids are texts: JavaScript's numbers would round them. 0 = {@code null}. */
+    /** Adds an ID as a string, because JavaScript would round it as a number. 0 becomes {@code null}. */
     Json id(String name, long value) {
         return value == 0 ? nothing(name) : text(name, Long.toString(value));
     }
@@ -74,7 +74,7 @@ public final class Json {
         return text(name, value.name().toLowerCase(Locale.ROOT).replace('_', '-'));
     }
 
-    /** All of them. */
+    /** Adds bytes without truncating them. */
     Json bytes(String name, Bytes value) {
         return put(name, of(value, Integer.MAX_VALUE));
     }
@@ -93,7 +93,10 @@ public final class Json {
         return new JsonValue.Document(fields);
     }
 
-    /** As text if they are UTF-8, else in base64; what is longer is cut, between two characters, and the length is there. */
+    /**
+     * Encodes bytes as text if they are UTF-8, and otherwise as base64. A longer value is truncated at a character
+     * boundary, and its full length is included.
+     */
     static JsonValue of(Bytes value, int bytesMax) {
         boolean isCut = value.length() > bytesMax;
         byte[] shown = isCut ? Arrays.copyOf(value.toArray(), bytesMax) : value.toArray();

@@ -12,26 +12,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Keys with a slash behind a prefix, summed up as folders. However many keys a folder holds, one of them is read. */
+/**
+ * Groups the keys that have a slash after a given prefix into folders. Reads only one key per folder, regardless of the
+ * folder's size.
+ */
 final class KeyFolders {
-    /** Each may cost a read. */
+    /** Each entry may cost a read. */
     static final int SHOWN_MAX = 100;
 
     /**
-     * Some of a range.
+     * One page of a range.
      *
-     * @param entries folders and other keys
-     * @param next the first key that is not among them; empty = none is left
+     * @param entries folders, and keys outside folders
+     * @param next the first key of the next page, or empty if this is the last page
      */
     record Page(long revision, List<JsonValue> entries, Optional<Bytes> next) {}
 
     private KeyFolders() {}
 
     /**
-     * The first of them, at one revision.
+     * Reads the first page, at a single revision.
      *
-     * @param range in which every key begins with the prefix
-     * @param store reads; may answer fewer keys than it was asked for
+     * @param range a range in which every key starts with the prefix
+     * @param store reads a range; may return fewer keys than requested
      */
     static Page read(Bytes prefix, Range range, Function<Range, RangeResult> store) {
         long limit = Math.min(range.limit(), SHOWN_MAX);
@@ -40,7 +43,7 @@ final class KeyFolders {
         while (true) {
             RangeResult found = store.apply(part);
             Optional<Bytes> behind = found.nextKey().filter(key -> found.more());
-            // Keys without folders between them are read together.
+            // Consecutive keys without a folder between them are read in batches.
             long together = Math.min(2 * part.limit(), limit);
             for (KeyValue entry : found.entries()) {
                 if (shown.size() == limit) {
@@ -64,7 +67,7 @@ final class KeyFolders {
         }
     }
 
-    /** Up to the first slash behind the prefix. */
+    /** Returns the key up to the first slash after the prefix. */
     private static Optional<Bytes> folder(Bytes prefix, Bytes key) {
         byte[] bytes = key.toArray();
         for (int i = prefix.length(); i < bytes.length; i++) {

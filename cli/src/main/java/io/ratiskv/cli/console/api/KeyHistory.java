@@ -20,10 +20,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a key has held, newest first, one page of it.
+ * Reads one page of a key's history, newest version first.
  *
- * <p>Since the key was created, each state leads to the one before: one read each. What was before, and deletions, are only in the
- * history of all keys, which a watch reads from its beginning: {@link #PATIENCE} at most.
+ * <p>Back to the creation of the key, each version leads to the previous one with a single read. Deletions and earlier
+ * versions are found only in the history of all keys, which a watch replays from the start for at most
+ * {@link #TIMEOUT}.
  */
 final class KeyHistory {
     private static final int SHOWN_BYTES_MAX = 512;
@@ -35,9 +36,9 @@ final class KeyHistory {
     private final Bytes key;
     private final int limit;
     private final List<JsonValue> versions = new ArrayList<>();
-    /** Up to where nothing is kept, if that was met. */
+    /** The revision up to which history is compacted, if the search reached it. */
     private long compacted;
-    /** What is older than this revision is on the next page; 0 = there is none. */
+    /** Versions older than this revision are on the next page. 0 if there is no next page. */
     private long next;
 
     private KeyHistory(KvClient db, Bytes key, int limit) {
@@ -57,7 +58,7 @@ final class KeyHistory {
                 .done();
     }
 
-    /** @param revision 0 = all */
+    /** @param revision 0 to start at the newest version */
     private void readBefore(long revision) throws InterruptedException {
         if (revision == 1) {
             return;
@@ -88,7 +89,7 @@ final class KeyHistory {
         }
     }
 
-    /** All that there was up to a revision; the newest of it are wanted. */
+    /** Replays all changes up to a revision, and keeps the newest ones. */
     private void replay(long last) throws InterruptedException {
         Deque<JsonValue> newest = new ArrayDeque<>();
         Deque<Long> revisions = new ArrayDeque<>();
@@ -101,7 +102,7 @@ final class KeyHistory {
                         .orElseThrow(() -> new Refused(
                                 503,
                                 "unavailable",
-                                "there is more history than can be read in " + PATIENCE.toSeconds() + " s"));
+                                "the history is too long to be read within " + PATIENCE.toSeconds() + " s"));
                 if (item instanceof WatchItem.Reset reset) {
                     compacted = reset.compactRevision();
                     reset.entries().stream()

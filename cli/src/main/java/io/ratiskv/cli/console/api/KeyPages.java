@@ -18,7 +18,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 
-/** Keys: ranges of them page by page, one of them as it is and was, and changes by compare-and-set. */
+/** Handles requests for keys: paginated ranges, current and past values of a key, and compare-and-set writes. */
 final class KeyPages {
     static final int SHOWN_BYTES_MAX = 512;
     private static final int PAGE_MAX = 1_000;
@@ -34,7 +34,7 @@ final class KeyPages {
         api.change("key/delete", KeyPages::delete);
     }
 
-    /** Of a query's {@code key} or {@code prefix}; without both, all. */
+    /** Returns the range given by the query's {@code key} or {@code prefix}, or all keys if it has neither. */
     static KeyRange keys(Query query) {
         return query.bytes("key")
                 .map(KeyRange::key)
@@ -49,7 +49,7 @@ final class KeyPages {
         Optional<Place> place = query.text("page").map(Place::parse);
         if (place.isPresent()) {
             if (!keys.contains(place.get().next())) {
-                throw Refused.invalid("page: is of another range");
+                throw Refused.invalid("page: belongs to another range");
             }
             range = range.over(new KeyRange(place.get().next(), keys.end()))
                     .atRevision(place.get().revision());
@@ -76,7 +76,10 @@ final class KeyPages {
         return Json.orNull(key.map(next -> new JsonValue.Text(new Place(next, revision).toString())));
     }
 
-    /** A shorter one if values are large: they come whole, though little of them is shown. */
+    /**
+     * Reads a page, with fewer keys if the values are large. Values are read in full although only their start is
+     * shown.
+     */
     private static RangeResult page(KvClient db, Range range) {
         try {
             return db.range(range);
@@ -88,7 +91,7 @@ final class KeyPages {
         }
     }
 
-    /** Where a range goes on: the next key, and the revision that all its pages are read at. */
+    /** The position of the next page: its first key, and the revision at which all pages are read. */
     private record Place(Bytes next, long revision) {
         static Place parse(String text) {
             int dot = text.indexOf('.');
@@ -97,7 +100,7 @@ final class KeyPages {
                         Query.decoded("page", text.substring(0, Math.max(0, dot))),
                         Long.parseLong(text.substring(dot + 1)));
             } catch (NumberFormatException malformed) {
-                throw Refused.invalid("page: is none that this console gave out");
+                throw Refused.invalid("page: is not a valid page token");
             }
         }
 
@@ -131,7 +134,7 @@ final class KeyPages {
                 .done();
     }
 
-    /** As a watch reports it. */
+    /** Encodes a watch event. */
     static JsonValue.Document event(Event event) {
         return event.isPut()
                 ? new Json()
@@ -174,7 +177,7 @@ final class KeyPages {
                 409,
                 "changed",
                 current.map(now -> "the key was changed at revision " + now.modRevision())
-                        .orElse("the key does not exist any more"),
+                        .orElse("the key no longer exists"),
                 Map.of("current", whole(current)));
     }
 }

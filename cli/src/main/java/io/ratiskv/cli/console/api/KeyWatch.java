@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.concurrent.Flow;
 
 /**
- * Changes of keys as server-sent events: {@code ready}, {@code changes}, {@code reset}, {@code end}. Each has its revision as id, so
- * that a browser whose connection broke goes on exactly there.
+ * Publishes key changes as the server-sent events {@code ready}, {@code changes}, {@code reset} and {@code end}. The ID
+ * of an event is its revision, so a browser that reconnects resumes exactly where it stopped.
  */
 public final class KeyWatch implements Flow.Publisher<String> {
-    /** A page shows no more, and reads them anew instead. */
+    /** A page cannot show more events, and reloads the keys instead. */
     private static final int EVENTS_MAX = 1_000;
 
     private final ClusterView view;
@@ -23,8 +23,8 @@ public final class KeyWatch implements Flow.Publisher<String> {
     }
 
     /**
-     * @param lastId of the last event that the browser has; empty = of none
-     * @throws Refused if it is asked for wrongly
+     * @param lastId the ID of the last event that the browser received, or empty
+     * @throws Refused if the request is invalid
      */
     public static KeyWatch of(ClusterView view, Query query, String lastId) {
         long from = lastId.isEmpty()
@@ -39,7 +39,7 @@ public final class KeyWatch implements Flow.Publisher<String> {
         view.db().publish(watch).subscribe(new Translator(browser));
     }
 
-    /** Signals come one after the other. */
+    /** Signals arrive sequentially. */
     private static final class Translator implements Flow.Subscriber<WatchItem> {
         private final Flow.Subscriber<? super String> browser;
         private boolean isReady;
@@ -80,7 +80,7 @@ public final class KeyWatch implements Flow.Publisher<String> {
 
         @Override
         public void onError(Throwable end) {
-            // Beyond what was asked for, but it is the last.
+            // This exceeds the subscriber's demand, but it is the final event.
             browser.onNext("event: end\ndata: " + Failure.of(end).json() + "\n\n");
             browser.onComplete();
         }
@@ -91,7 +91,7 @@ public final class KeyWatch implements Flow.Publisher<String> {
         }
     }
 
-    /** JSON has no line breaks of its own. */
+    /** Compact JSON contains no line breaks. */
     private static String named(String event, JsonValue data) {
         return "event: " + event + "\ndata: " + data.compact() + "\n\n";
     }

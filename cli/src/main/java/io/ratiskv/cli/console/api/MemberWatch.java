@@ -22,25 +22,22 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How the members are, and how busy they were lately: remembers what it saw when it was asked before. Thread-safe;
- * blocks.
- */
+/** Collects the state and recent load of the members, computing rates from the previous poll. Thread-safe; blocks. */
 public final class MemberWatch {
-    /** One that hangs shall not hold back the others' figures. */
+    /** A hung member must not delay the statistics of the others. */
     private static final Duration ANSWER_TIME = Duration.ofMillis(1_500);
 
     /** Metrics are some hundred KiB of text, and cost a member milliseconds. */
     private static final Duration SCRAPE_EVERY = Duration.ofSeconds(5);
 
-    /** Each refusal stands in the members' audit logs. */
+    /** Each rejected request is recorded in the members' audit logs. */
     static final Duration AFTER_DENIAL = Duration.ofMinutes(10);
 
     /**
-     * What is known of all of them.
+     * The state of all members at one time.
      *
-     * @param pulses of those that have answered twice, by endpoint
-     * @param scrapes the newest of each, by endpoint
+     * @param pulses the load of the members that have responded twice, by endpoint
+     * @param scrapes the newest metrics, by endpoint
      * @param elections newest first
      */
     record Look(
@@ -86,7 +83,7 @@ public final class MemberWatch {
         return all;
     }
 
-    /** @throws PermissionDeniedException if members tell this user nothing, which looks like a cluster that is down */
+    /** @throws PermissionDeniedException if the members reject this user, which would otherwise look like an outage */
     synchronized Look look() {
         List<MemberView> views = MemberView.ask(db, endpoints, ANSWER_TIME);
         if (views.stream().allMatch(view -> view.status().isEmpty())) {
@@ -121,7 +118,7 @@ public final class MemberWatch {
             findings.add(new Finding(
                     Finding.Severity.NOTE,
                     "",
-                    "disks, clocks and load are not looked at: no role of yours grants observe",
+                    "disks, clocks and load are not checked: none of your roles grants observe",
                     "kvctl role grant ROLE observe"));
         }
         return findings;
@@ -164,7 +161,7 @@ public final class MemberWatch {
                         answer.orTimeout(ANSWER_TIME.toMillis(), TimeUnit.MILLISECONDS)
                                 .join());
             } catch (CompletionException failed) {
-                // One that does not answer is a finding already.
+                // An unresponsive member is already reported as a finding.
                 isDenied |= failed.getCause() instanceof PermissionDeniedException;
             }
         });

@@ -5,7 +5,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 
-/** What is asked for, from the part of the address behind the question mark. */
+/** The query parameters of a read request. */
 public record Query(Map<String, String> parameters) {
     Optional<String> text(String name) {
         return Optional.ofNullable(parameters.get(name));
@@ -30,12 +30,12 @@ public record Query(Map<String, String> parameters) {
                 return number;
             }
         } catch (NumberFormatException word) {
-            throw Refused.invalid(name + ": is no number");
+            throw Refused.invalid(name + ": is not a number");
         }
         throw Refused.invalid(name + ": must be " + min + " to " + max);
     }
 
-    /** {@code name} as text, or {@code name64} in base64 as addresses have it. */
+    /** Returns the bytes of the parameter {@code name} (text) or {@code name64} (base64url). */
     Optional<Bytes> bytes(String name) {
         String coded = parameters.get(name + "64");
         if (coded == null) {
@@ -48,7 +48,7 @@ public record Query(Map<String, String> parameters) {
         try {
             return Bytes.of(Base64.getUrlDecoder().decode(coded));
         } catch (IllegalArgumentException malformed) {
-            throw Refused.invalid(name + ": is no base64url");
+            throw Refused.invalid(name + ": is not valid base64url");
         }
     }
 }

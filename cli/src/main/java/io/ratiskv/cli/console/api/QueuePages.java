@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/** Queues and topics: how full they are, who takes messages, the messages themselves, and what operators do about them. */
+/** Handles requests for queues and topics: their depth, consumers and messages, and the operator's actions. */
 final class QueuePages {
     private static final int BODY_BYTES_MAX = 2_048;
     private static final int PAGE = 50;
@@ -167,7 +167,7 @@ final class QueuePages {
         long after = query.number("after", 0, 0, Long.MAX_VALUE);
         List<QueuedMessage> page = queues.peek(query.required("name"), after, limit);
         Json answer = new Json().list("messages", page, message -> message(message, BODY_BYTES_MAX));
-        // Fewer come if they are large: only an empty page is surely the last.
+        // Large messages make a page shorter, so only an empty page is known to be the last.
         return answer.id("next", page.isEmpty() ? 0 : page.get(page.size() - 1).id())
                 .done();
     }
@@ -177,7 +177,7 @@ final class QueuePages {
         QueuedMessage found = queues.peek(query.required("name"), Math.max(0, id - 1), 1).stream()
                 .filter(message -> message.id() == id)
                 .findFirst()
-                .orElseThrow(() -> new Refused(404, "not-found", "message " + id + " is not there any more"));
+                .orElseThrow(() -> new Refused(404, "not-found", "message " + id + " no longer exists"));
         return new Json().put("message", message(found, Integer.MAX_VALUE)).done();
     }
 

@@ -3,7 +3,7 @@ package io.ratiskv.cli.console.api;
 import io.ratiskv.cli.text.JsonValue;
 import java.util.Map;
 
-/** A request is refused; nothing has changed. */
+/** Thrown when the console rejects a request. Nothing has been changed. */
 public final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -12,15 +12,15 @@ public final class Refused extends RuntimeException {
     private final transient Map<String, JsonValue> more;
 
     /**
-     * @param status of HTTP
-     * @param code for pages
-     * @param message for people
+     * @param status the HTTP status
+     * @param code the machine-readable error code
+     * @param message the message for the user
      */
     public Refused(int status, String code, String message) {
         this(status, code, message, Map.of());
     }
 
-    /** @param more fields beside the error */
+    /** @param more additional fields of the response */
     Refused(int status, String code, String message, Map<String, JsonValue> more) {
         super(message);
         this.status = status;

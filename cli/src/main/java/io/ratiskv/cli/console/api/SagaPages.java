@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** Sagas: stuck ones first, and how they go on, as {@code kvctl saga} has them. */
+/** Lists sagas, stuck ones first, and performs the actions of {@code kvctl saga}. */
 final class SagaPages {
     private static final int ANSWER_BYTES_MAX = 512;
     private static final int LISTED = 100;
     private static final int LISTED_MAX = 1_000;
-    /** Finished ones are kept for a day, and are passed over. */
+    /** Finished sagas are kept for a day, and must be skipped. */
     private static final int LOOKED_AT_MAX = 20_000;
 
     private SagaPages() {}
@@ -61,7 +61,7 @@ final class SagaPages {
                         .filter(saga -> saga.phase() != SagaStatus.Phase.STUCK
                                 && (all || !saga.phase().isFinished()))
                         .limit(limit)
-                        // One by one: what is shown of them is small.
+                        // Converted one at a time, because only a small part of each is kept.
                         .forEach(saga -> found.add(saga(saga, ANSWER_BYTES_MAX)));
             }
             answer.put("sagas", new JsonValue.Array(found));

@@ -7,7 +7,7 @@ import io.ratiskv.transactions.TransactionAdmin.Details;
 import io.ratiskv.transactions.TransactionAdmin.Settled;
 import io.ratiskv.transactions.TransactionAdmin.Unfinished;
 
-/** Transactions over several databases that are not over, as {@code kvctl tx} has them. */
+/** Lists and settles unfinished transactions over several databases, like {@code kvctl tx}. */
 final class TransactionPages {
     private TransactionPages() {}
 
@@ -48,10 +48,10 @@ final class TransactionPages {
                         "advice",
                         switch (entry.state()) {
                             case DAMAGED ->
-                                "A branch was ended by hand against the decision. Repair the data there, then settle it here.";
+                                "A branch was committed or rolled back manually, contrary to the decision. Repair the"
++ " data in the database, then settle the transaction here.";
                             case COMMITTING, ROLLING_BACK ->
-                                "It needs database " + entry.database()
-                                        + " and one instance of a service that uses it.";
+                                "Start database " + entry.database() + " and one instance of a service that uses it.";
                         })
                 .done();
     }
@@ -72,10 +72,11 @@ final class TransactionPages {
                 .text(
                         "done",
                         switch (settled) {
-                            case DAMAGE_FORGOTTEN -> "The damage is not listed any more.";
-                            case NOTHING -> "It is decided and not damaged; its databases do the rest by themselves.";
+                            case DAMAGE_FORGOTTEN -> "The transaction is no longer listed as damaged.";
+                            case NOTHING -> "The transaction is decided and not damaged; it will be completed automatically.";
                             case NOT_KNOWN ->
-                                "It was never decided, or forgotten after its time: databases roll back what is still prepared.";
+                                "The transaction was never decided, or its decision has expired: branches that are still"
++ " prepared will be rolled back.";
                         })
                 .done();
     }

@@ -1,9 +1,9 @@
 /**
- * What the console's pages ask and change, as JSON: one class for each page. Read {@link io.ratiskv.cli.console.api.Api} first.
+ * The JSON API behind the console's pages, with one class per page. Start with {@link io.ratiskv.cli.console.api.Api}.
  *
- * <p>Invariant: everything goes through the client of whoever asks, so that a page shows and does what that user may.
+ * <p>Invariant: every request goes through the caller's own client, so a page can show and do only what that user may.
  *
- * <p>Never here: HTTP, logins, or HTML.
+ * <p>Not here: HTTP, logins and HTML.
  */
 @NullMarked
 package io.ratiskv.cli.console.api;

@@ -14,15 +14,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What the bodies of all requests that are not answered yet may take together: strangers can send some, too. If one more is too
- * much, the connection that has sent most of a body, and not all of it, is closed.
+ * Limits the total size of the bodies of all pending requests, which unauthenticated clients can send too. When the
+ * limit is exceeded, the connection with the largest incomplete body is closed.
  *
  * <p>Thread: any.
  */
 final class BodyBudget {
     private final long bytesMax;
     private final AtomicLong taken = new AtomicLong();
-    /** Those whose body has begun, and not ended. */
+    /** The connections that are in the middle of sending a body. */
     private final Set<Meter> incomplete = ConcurrentHashMap.newKeySet();
 
     BodyBudget(long bytesMax) {

@@ -11,13 +11,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends events to a browser, one at a time: the next is asked for when the one before is gone. A browser that takes none for
- * {@link WebConnection#PATIENCE} is left; one that is gone is noticed at the next event, or the next sign of life.
+ * Sends events to a browser one at a time, requesting the next when the previous one has been written. A browser that
+ * reads nothing for {@link WebConnection#IDLE_TIMEOUT} is disconnected. A closed browser is detected at the next event
+ * or heartbeat.
  *
- * <p>Thread: signals come on any, one after the other.
+ * <p>Thread: signals arrive sequentially, on any thread.
  */
 final class EventStream implements Flow.Subscriber<String> {
-    /** Proxies close what is silent for a minute. */
+    /** Proxies close connections that are idle for a minute. */
     private static final Duration ALIVE_EVERY = Duration.ofSeconds(15);
 
     private final Channel channel;

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.concurrent.Flow;
 
 /**
- * What a request is answered. Immutable.
+ * An HTTP response. Immutable.
  *
- * @param body stays here if the status is 304, or only the head is asked for
- * @param events follow the head one by one, each as soon as the browser has taken the one before; then there is no body
+ * @param body not sent for status 304 or a HEAD request
+ * @param events sent instead of a body, each as soon as the browser has read the previous one
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record WebAnswer(int status, Map<String, String> headers, byte[] body, Optional<Flow.Publisher<String>> events) {
@@ -25,7 +25,10 @@ public record WebAnswer(int status, Map<String, String> headers, byte[] body, Op
                 .with("Cache-Control", "no-store");
     }
 
-    /** Server-sent events, each as it is sent, with the empty line at its end. Proxies must neither buffer nor compress them. */
+    /**
+     * Creates a stream of server-sent events. Each event must be in wire format, including its final empty line.
+     * Proxies must neither buffer nor compress the stream.
+     */
     public static WebAnswer stream(Flow.Publisher<String> events) {
         return new WebAnswer(
                 200,
@@ -34,17 +37,17 @@ public record WebAnswer(int status, Map<String, String> headers, byte[] body, Op
                 Optional.of(events));
     }
 
-    /** The same with another status. */
+    /** Returns a copy with another status. */
     public WebAnswer status(int newStatus) {
         return new WebAnswer(newStatus, headers, body, events);
     }
 
-    /** With a further header. */
+    /** Returns a copy with an additional header. */
     public WebAnswer with(String name, String value) {
         return with(Map.of(name, value));
     }
 
-    /** With further headers. */
+    /** Returns a copy with additional headers. */
     public WebAnswer with(Map<String, String> more) {
         Map<String, String> all = new LinkedHashMap<>(headers);
         all.putAll(more);

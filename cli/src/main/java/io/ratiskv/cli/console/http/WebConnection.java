@@ -33,14 +33,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One browser's connection: answers a request before it reads the next. One that has not sent a whole request, or taken its
- * answer, after {@link #PATIENCE} is closed.
+ * Handles one browser connection, responding to each request before it reads the next. The connection is closed if the
+ * browser does not send a complete request, or read the response, within {@link #IDLE_TIMEOUT}.
  *
- * <p>Thread: the channel's; answers come from any.
+ * <p>Thread: the channel's event loop; responses may complete on any thread.
  */
 final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(WebConnection.class);
-    /** Longer than a page waits between two questions. */
+    /** Longer than the polling interval of a page. */
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final int QUERY_PARAMETERS_MAX = 32;
@@ -76,14 +76,14 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         try {
             whole = request(ctx, request);
         } catch (IllegalArgumentException malformed) {
-            LOG.debug("A request of {} is not HTTP: {}", ctx.channel().remoteAddress(), malformed.getMessage());
+            LOG.debug("Malformed HTTP request from {}: {}", ctx.channel().remoteAddress(), malformed.getMessage());
             send(ctx, WebAnswer.of(400, "text/plain", new byte[0]), headOnly, false);
             return;
         }
         site.answer(whole)
                 .whenComplete((answer, failure) -> ctx.executor().execute(() -> {
                     if (failure != null) {
-                        LOG.error("{} could not be answered", whole.path(), failure);
+                        LOG.error("Request {} failed", whole.path(), failure);
                         send(ctx, WebAnswer.of(500, "text/plain", new byte[0]), headOnly, false);
                     } else if (answer.events().isPresent() && !headOnly) {
                         stream(ctx, answer, knowsChunks);
@@ -150,7 +150,7 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         });
     }
 
-    /** Whoever waits for an answer here is not to blame for how long that takes. */
+    /** The idle timeout does not run while the browser is waiting for a response. */
     private void pause(ChannelHandlerContext ctx) {
         ctx.channel().config().setAutoRead(false);
         cancelEnd();
@@ -174,7 +174,7 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        LOG.debug("A connection of the console with {} broke: {}", ctx.channel().remoteAddress(), cause.toString());
+        LOG.debug("Console connection with {} failed: {}", ctx.channel().remoteAddress(), cause.toString());
         ctx.close();
     }
 }

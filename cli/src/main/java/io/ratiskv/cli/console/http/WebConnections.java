@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Has connections speak HTTP, and bounds them: {@link #CONNECTIONS_MAX}, above which the one that has asked least recently is
- * closed; {@link #HEAD_BYTES_MAX}; {@link #BODY_BYTES_MAX}. See also {@link WebConnection}.
+ * Sets up HTTP on connections and enforces their limits: {@link #HEAD_BYTES_MAX}, {@link #BODY_BYTES_MAX}, and
+ * {@link #CONNECTIONS_MAX}, above which the least recently used connection is closed. See also {@link WebConnection}.
  *
  * <p>Thread: any.
  */
 public final class WebConnections implements AutoCloseable {
-    /** Some for each of a hundred browsers. */
+    /** Enough for a hundred browsers with several connections each. */
     static final int CONNECTIONS_MAX = 1_024;
 
     static final int LINE_BYTES_MAX = MemberConsole.LINE_BYTES_MAX;
@@ -36,7 +36,7 @@ public final class WebConnections implements AutoCloseable {
     private final WebSite site;
     private final TrustedProxies proxies;
     private final BodyBudget bodies = new BodyBudget(BODIES_BYTES_MAX);
-    /** The one that has asked least recently first. Guarded by itself. */
+    /** Least recently used first. Guarded by itself. */
     private final Set<Channel> open = new LinkedHashSet<>();
 
     private boolean isClosed;
@@ -52,7 +52,7 @@ public final class WebConnections implements AutoCloseable {
         this.proxies = new TrustedProxies(trustedProxies);
     }
 
-    /** Whatever this connection receives from now on is a request. */
+    /** Treats everything that the connection receives from now on as HTTP requests. */
     public void serve(ChannelPipeline pipeline, MemberConsole.Browser browser) {
         Channel channel = pipeline.channel();
         active(channel);

@@ -18,7 +18,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An HTTP port of kvctl's own, by default for this machine only.
+ * An HTTP port that kvctl listens on, by default on the loopback address only.
  *
  * <p>Thread: one, {@code console-net}.
  */
@@ -49,16 +49,16 @@ public final class WebPort implements AutoCloseable {
     }
 
     /**
-     * Starts to serve.
+     * Starts listening on the loopback address.
      *
-     * @param port 0 = any free one
-     * @throws IOException if it cannot be used, naming it
+     * @param port the port, or 0 for any free port
+     * @throws IOException if the port cannot be bound; the message names the port
      */
     public static WebPort open(int port, WebConnections connections) throws IOException {
         return open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), connections);
     }
 
-    /** The same at any address of this machine. */
+    /** Starts listening on the given local address. */
     public static WebPort open(InetSocketAddress address, WebConnections connections) throws IOException {
         return new WebPort(address, connections);
     }

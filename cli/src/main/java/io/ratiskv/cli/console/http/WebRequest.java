@@ -3,14 +3,14 @@ package io.ratiskv.cli.console.http;
 import java.util.Map;
 
 /**
- * A whole request.
+ * A complete HTTP request.
  *
- * @param path decoded
- * @param query decoded; of several parameters of one name the first
- * @param headers by name, whatever its case; of several of one name the first
- * @param peer address of the machine that asks; behind a trusted proxy, that of the browser
- * @param isEncrypted whether it came over TLS, to this port or to a trusted proxy
- * @param certified the user whom the certificate of its connection names; empty: it has shown none
+ * @param path the decoded path
+ * @param query the decoded parameters; only the first of several with the same name
+ * @param headers by case-insensitive name; only the first of several with the same name
+ * @param peer the client's address; behind a trusted proxy, the browser's address
+ * @param isEncrypted whether the request was sent over TLS, to this port or to a trusted proxy
+ * @param certified the user in the connection's client certificate, or empty if there is none
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record WebRequest(
@@ -22,7 +22,7 @@ public record WebRequest(
         String peer,
         boolean isEncrypted,
         String certified) {
-    /** Empty text if there is none. */
+    /** Returns the header's value, or an empty string if it is absent. */
     public String header(String name) {
         return headers.getOrDefault(name, "");
     }

@@ -2,7 +2,10 @@ package io.ratiskv.cli.console.http;
 
 import java.util.concurrent.CompletionStage;
 
-/** What is asked. Called on a thread of connections: must not block. A failed answer is a fault, and reported as such. */
+/**
+ * Handles HTTP requests. Called on a network thread, so it must not block. A future that fails is reported as an
+ * internal error.
+ */
 @FunctionalInterface
 public interface WebSite {
     CompletionStage<WebAnswer> answer(WebRequest request);

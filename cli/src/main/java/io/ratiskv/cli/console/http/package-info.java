@@ -1,10 +1,10 @@
 /**
- * HTTP/1.1 of the console, on connections of its own port or on those that a member hands over. Read {@link
- * io.ratiskv.cli.console.http.WebConnections} first.
+ * The console's HTTP/1.1 server, for connections on its own port or those that a member hands over. Start with
+ * {@link io.ratiskv.cli.console.http.WebConnections}.
  *
- * <p>Invariant: no thread waits for a browser, and every connection has a bound on what it may send, hold and last.
+ * <p>Invariant: no thread waits for a browser, and each connection's input, memory and idle time are limited.
  *
- * <p>Never here: what is asked for. Nobody else in this module uses Netty, but to hand over a connection.
+ * <p>Not here: the meaning of requests. Other packages of this module use Netty only to hand over a connection.
  */
 @NullMarked
 package io.ratiskv.cli.console.http;

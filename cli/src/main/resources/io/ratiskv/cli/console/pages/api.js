@@ -1,13 +1,13 @@
-// Questions to the member behind this page, and changes through it.
+// Sends read and write requests to the member that serves this page.
 import {fromBase64, toAnswer, toBase64, toBytes} from './parts/bytes.js';
 import {store} from './parts/store.js';
 
-const ANSWER_MS = 20_000;
+const TIMEOUT_MS = 20_000;
 
-/** Set when an answer says that nobody is logged in: the login is shown above the page, which keeps what was typed. */
+/** Set when a response requires a login. The login dialog covers the page, so form input is kept. */
 export const loginNeeded = store(false);
 
-/** Why there is no answer: `code` as in the answers, or `unreachable` if nothing came back at all. */
+/** A failed request. `code` is that of the error response, or `unreachable` if there was no response. */
 export class Failure extends Error {
     constructor({code, message, outcome = null}) {
         super(message);
@@ -23,7 +23,7 @@ export const change = (path, body) =>
 
 async function send(path, options) {
     const isChange = options.method === 'POST';
-    const time = AbortSignal.timeout(ANSWER_MS);
+    const time = AbortSignal.timeout(TIMEOUT_MS);
     let response;
     let text;
     try {
@@ -35,7 +35,7 @@ async function send(path, options) {
         }
         throw new Failure({
             code: 'unreachable',
-            message: 'The member that serves this page does not answer.',
+            message: 'The member that serves this page is not responding.',
             outcome: isChange ? 'unknown' : null,
         });
     }
@@ -49,7 +49,7 @@ async function send(path, options) {
     throw new Failure(answer?.error ?? foreign(response, text, isChange));
 }
 
-/** Null if it is no JSON. */
+/** Returns null if the text is not JSON. */
 function parsed(text) {
     try {
         return JSON.parse(text);
@@ -58,13 +58,13 @@ function parsed(text) {
     }
 }
 
-/** What a member says before the console is asked, or a proxy in between. */
+/** Describes a response that came from a proxy, or from the member before the request reached the console. */
 function foreign({status, headers}, text, isChange) {
     const isSentence = headers.get('Content-Type')?.startsWith('text/plain') && text.trim() !== '';
     const isRefused = status >= 400 && status < 500;
     return {
         code: isRefused ? 'fault' : 'unreachable',
-        message: isSentence ? text.trim() : `The answer is not the console's: HTTP status ${status}`,
+        message: isSentence ? text.trim() : `Unexpected response: HTTP status ${status}`,
         outcome: isChange ? (isRefused ? 'not-applied' : 'unknown') : null,
     };
 }
@@ -72,14 +72,14 @@ function foreign({status, headers}, text, isChange) {
 /** Percent-encoding can triple the length of a key, and the member limits the length of a request's address. */
 const PERCENT_ENCODED_MAX = 1024;
 
-/** `name=…` for short text and `name64=…` for other bytes, as the console's questions and its own links have them. */
+/** `name=…` for short text and `name64=…` for other bytes, in the form that API requests and links use. */
 export function bytesParameter(name, bytes) {
     return bytes.base64 === undefined && bytes.text.length <= PERCENT_ENCODED_MAX
         ? `${name}=${encodeURIComponent(bytes.text)}`
         : `${name}64=${(bytes.base64 ?? toBase64(toBytes(bytes))).replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '')}`;
 }
 
-/** Undoes it for the parameters of a link; null if there is no such parameter. */
+/** Decodes such a parameter of a link. Returns null if it is absent. */
 export function parameterBytes(parameters, name) {
     if (parameters.has(`${name}64`)) {
         const digits = parameters.get(`${name}64`).replaceAll('-', '+').replaceAll('_', '/');

@@ -1,4 +1,4 @@
-// Begins here: who looks, then which page.
+// Entry point: opens the session, then renders the page that the URL selects.
 import {html, render, useEffect} from './vendor/preact.js';
 import {loginNeeded} from './api.js';
 import {useCluster} from './cluster-state.js';
@@ -41,7 +41,7 @@ function Console() {
     const {page, parameters} = route.use();
     const {show, entry} = PAGES[page] ?? PAGES.cluster;
     const cluster = useCluster(show === Cluster);
-    // A page begins anew when its address changes.
+    // The key resets a page's state when its URL changes.
     return html`<${Header} entry=${entry} cluster=${cluster} />
         <main id="main" tabindex="-1"><${show} key=${location.hash} parameters=${parameters} cluster=${cluster} /></main>
         <${Said} /><${Confirmation} />`;
@@ -53,7 +53,7 @@ function App() {
     const {run, problem} = useAction();
     useEffect(() => {
         run(openSession);
-        // Pasted into this tab, a URL with a token loads nothing anew: the page goes on where it was.
+        // Pasting a URL with a token into this tab does not reload it, so the page keeps its state.
         addEventListener('hashchange', ({oldURL}) => hasToken() && run(() => openSession(oldURL)));
     }, []);
     const hasBegun = known?.loggedIn === true;

@@ -1,4 +1,4 @@
-// How the cluster is: asked for once, and shown in the header of every page and on the page of the cluster.
+// Polls the state of the cluster, which both the header and the Cluster page display.
 import {useEffect, useState} from './vendor/preact.js';
 import {LIVE_MS, useAnswer} from './live.js';
 import {setClock} from './parts/clock.js';
@@ -6,13 +6,13 @@ import {setClock} from './parts/clock.js';
 /** Enough for five minutes. */
 const SAMPLES_MAX = 150;
 
-/** Where the header alone shows it. */
+/** Polling interval while only the header displays the state. */
 const HEADER_MS = 3 * LIVE_MS;
 
 /**
- * The answer, and `samples` of the last minutes: {at, writes, reads, p99}; null where nothing was known.
+ * Returns the response and recent `samples`: {at, writes, reads, p99}, with null for unknown values.
  *
- * @param {boolean} isShown whether the page is about it
+ * @param {boolean} isShown whether the Cluster page is open
  */
 export function useCluster(isShown) {
     const answer = useAnswer('api/cluster', isShown ? LIVE_MS : HEADER_MS);
@@ -38,30 +38,30 @@ function sample({at, members, writePath}) {
     };
 }
 
-/** One sentence, and how bad it is: '' well, 'warn' or 'bad'. */
+/** Returns a one-sentence summary and its severity: '' (healthy), 'warn' or 'bad'. */
 export function summary({data, failure}) {
     if (failure?.code === 'denied' || failure?.code === 'login') {
         return {look: '', text: ''};
     }
     if (!data) {
-        return failure ? {look: 'bad', text: failure.message} : {look: '', text: 'Asking the members …'};
+        return failure ? {look: 'bad', text: failure.message} : {look: '', text: 'Contacting the members …'};
     }
     if (failure) {
-        return {look: 'bad', text: failure.code === 'unavailable' ? 'The cluster does not answer.' : failure.message};
+        return {look: 'bad', text: failure.code === 'unavailable' ? 'The cluster is not responding.' : failure.message};
     }
     const answering = data.members.filter(member => member.answers).length;
     const all = data.members.length;
-    const answer = answering === all ? `all ${all} members answer` : `${answering} of ${all} members answer`;
+    const answer = answering === all ? `all ${all} members are up` : `${answering} of ${all} members are up`;
     const isMajority = answering > all / 2;
     if (!isMajority) {
-        return {look: 'bad', text: `No majority: ${answer}. Writes wait.`};
+        return {look: 'bad', text: `No majority: ${answer}. Writes are blocked.`};
     }
     if (!data.leader) {
-        return {look: 'bad', text: `Nobody leads: ${answer}. Writes wait for an election.`};
+        return {look: 'bad', text: `No leader: ${answer}. Writes are waiting for an election.`};
     }
     const worst = data.findings[0]?.severity;
     return {
         look: worst === 'critical' ? 'bad' : worst === 'warning' ? 'warn' : '',
-        text: all === 1 ? `${data.leader} is the only member.` : `${data.leader} leads, ${answer}.`,
+        text: all === 1 ? `${data.leader} is the only member.` : `${data.leader} is the leader; ${answer}.`,
     };
 }

@@ -1,36 +1,36 @@
-// An answer of the member, asked for again and again while somebody looks.
+// Polls an API route while the page is visible.
 import {useCallback, useEffect, useRef, useState} from './vendor/preact.js';
 import {ask, loginNeeded} from './api.js';
 
-/** How often what is live is asked for. */
+/** Polling interval for live data. */
 export const LIVE_MS = 2000;
 const PAUSE_MAX_MS = 15_000;
-/** These end by themselves. Other failures stay until somebody does something. */
-const PASSING = new Set(['unavailable', 'unreachable', 'busy']);
+/** Failures that are retried automatically. All others require an action by the user. */
+const TRANSIENT = new Set(['unavailable', 'unreachable', 'busy']);
 const NOTHING = {data: null, failure: null, at: 0};
 
 /**
- * Answers {data, failure, at, again}. After a failure the last data stays, and `at` says when it came.
+ * Returns {data, failure, at, again}. After a failure the last data is kept, and `at` is the time it arrived.
  *
- * @param {string|null} path null asks nothing
- * @param {number} everyMs 0 asks until there is an answer
+ * @param {string|null} path null sends no request
+ * @param {number} everyMs 0 retries until the first response and then stops
  */
 export function useAnswer(path, everyMs = 0) {
     const [state, setState] = useState({...NOTHING, path});
-    const question = useRef(null);
+    const poller = useRef(null);
     const locked = loginNeeded.use();
     useEffect(() => {
         if (path === null || locked) {
             return undefined;
         }
-        question.current = new Question(path, everyMs, setState);
-        return () => question.current.end();
+        poller.current = new Poller(path, everyMs, setState);
+        return () => poller.current.end();
     }, [path, everyMs, locked]);
-    const again = useCallback(() => question.current?.again(), []);
+    const again = useCallback(() => poller.current?.again(), []);
     return {...(state.path === path ? state : NOTHING), again};
 }
 
-/** Calls `act` when the value changes, and not at first. */
+/** Calls `act` when the value changes, but not on the first render. */
 export function useChange(value, act) {
     const seen = useRef(value);
     useEffect(() => {
@@ -41,7 +41,7 @@ export function useChange(value, act) {
     }, [value]);
 }
 
-/** Whether nobody sees this tab. */
+/** Returns whether this tab is hidden. */
 export function useHidden() {
     const [isHidden, setHidden] = useState(document.hidden);
     useEffect(() => {
@@ -52,7 +52,7 @@ export function useHidden() {
     return isHidden;
 }
 
-class Question {
+class Poller {
     #path;
     #everyMs;
     #setState;
@@ -78,7 +78,7 @@ class Question {
 
     async again() {
         if (this.#isAsking || this.#end.signal.aborted) {
-            // What is on its way may be older than the reason to ask.
+            // The request in flight may predate the change that caused this call.
             this.#isStale = true;
             return;
         }
@@ -105,7 +105,7 @@ class Question {
             return;
         }
         this.#failures = failure ? this.#failures + 1 : 0;
-        if (this.#everyMs > 0 || PASSING.has(failure?.code)) {
+        if (this.#everyMs > 0 || TRANSIENT.has(failure?.code)) {
             const pause = Math.min(PAUSE_MAX_MS, (this.#everyMs || LIVE_MS) * 2 ** this.#failures);
             this.#timer = setTimeout(() => this.#unlessHidden(), pause);
         }

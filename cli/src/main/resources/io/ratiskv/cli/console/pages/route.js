@@ -1,4 +1,4 @@
-// Which page is shown is in the fragment of the address: #queue?name=orders. Members never see it.
+// Routing. The URL fragment selects the page, as in #queue?name=orders, and is never sent to a member.
 import {bytesParameter} from './api.js';
 import {store} from './parts/store.js';
 
@@ -8,11 +8,11 @@ const parse = () => {
 };
 
 export const route = store(parse());
-/** A URL that `kvctl console` printed brings a token in place of a page. */
+/** A URL printed by `kvctl console` has a token instead of a page in its fragment. */
 export const hasToken = () => location.hash.startsWith('#token=');
 addEventListener('hashchange', () => hasToken() || route.set(parse()));
 
-/** The address of a page; parameters that are null are left out. */
+/** Returns the URL of a page. Null parameters are omitted. */
 export function link(page, parameters = {}) {
     const given = Object.entries(parameters)
         .filter(([, value]) => value !== null && value !== undefined && value !== '')

@@ -1,17 +1,17 @@
-// Who looks, and what they may do here.
+// The current user and their permissions in this console.
 import {ask, change, loginNeeded} from './api.js';
 import {store} from './parts/store.js';
 import {hasToken} from './route.js';
 
-/** As `api/session` answers, or null until it has. */
+/** The response of `api/session`, or null until it has arrived. */
 export const session = store(null);
 
 export const mayChange = () => session.get()?.changes === true;
 
 /**
- * Also takes the token of a URL that `kvctl console` printed, and removes it from the address bar and the history.
+ * Opens the session. A token from `kvctl console` is used and removed from the address bar and the history.
  *
- * @param {string} address to be shown in its place
+ * @param {string} address the URL that replaces the one with the token
  */
 export async function openSession(address = location.pathname) {
     const token = hasToken() ? location.hash.slice('#token='.length) : null;
@@ -27,10 +27,10 @@ export async function openSession(address = location.pathname) {
 }
 
 /**
- * Another tab may have logged in again. If not, answers how to log in: {login, certificate}. `login` is `password` or `token`; `certificate`
- * the user whom the browser's certificate names, if it has shown one.
+ * Reloads the session, because another tab may have logged in. Otherwise returns the login options {login, certificate}.
+ * `login` is `password` or `token`; `certificate` is the user in the browser's certificate, if it presented one.
  */
-export async function lookAgain() {
+export async function refreshSession() {
     const found = await ask('api/session');
     if (found.loggedIn) {
         take(found);
@@ -44,7 +44,7 @@ export async function logIn(credentials) {
 
 export async function logOut() {
     await change('api/logout', {});
-    // Nothing of what was seen shall stay in this page.
+    // Reloading removes the user's data from the page.
     location.reload();
 }
 

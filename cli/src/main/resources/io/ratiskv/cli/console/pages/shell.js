@@ -1,4 +1,4 @@
-// What stands above every page: where one is, how the cluster is, who one is.
+// The header of every page: navigation, cluster state and current user.
 import {html} from './vendor/preact.js';
 import {summary} from './cluster-state.js';
 import {useAction} from './parts/actions.js';
@@ -24,7 +24,7 @@ export function Header({entry, cluster}) {
         event.preventDefault();
         document.getElementById('main').focus();
     };
-    return html`<a class="skip unseen" href="#main" onClick=${skip}>Skip to the content</a>
+    return html`<a class="skip unseen" href="#main" onClick=${skip}>Skip to content</a>
         <header>
             <div class="bar">
                 <a class="brand" href=${link('cluster')}><img src="icon.svg" alt="" width="24" height="24" /><${Visible} text=${name} /></a>

@@ -1,4 +1,4 @@
-// Changes of keys while they happen.
+// The live list of key changes.
 import {html, useEffect, useRef, useState} from '../vendor/preact.js';
 import {loginNeeded} from '../api.js';
 import {useHidden} from '../live.js';
@@ -15,12 +15,12 @@ const COLUMNS = [
     {head: 'Key', wide: 1, cell: ({key}) => html`<a href=${link('key', {key})}><${KeyName} of=${key} /></a>`},
     {head: 'Change', wide: 2, cell: ({type, value}) =>
         type === 'delete' ? html`<strong>deleted</strong>` : html`<span class="one-line"><${Bytes} of=${value} /></span>`},
-    {head: 'Seen', cell: ({seen}) => html`<${Time} at=${seen} />`},
+    {head: 'Received', cell: ({seen}) => html`<${Time} at=${seen} />`},
     {head: 'Revision', number: true, cell: ({revision}) => count(revision)},
 ];
 
 /**
- * @param {string} question which keys
+ * @param {string} question the query that selects the keys
  * @param {function} onChange called when something has changed, at most once a second
  */
 export function Changes({question, onChange}) {
@@ -29,7 +29,7 @@ export function Changes({question, onChange}) {
     const [refusals, setRefusals] = useState(0);
     const last = useRef(null);
     const isLocked = loginNeeded.use();
-    // A browser has six connections to a member, for all tabs.
+    // A browser opens at most six connections to a member across all tabs, so hidden tabs do not watch.
     const isHidden = useHidden();
     useEffect(() => {
         if (isLocked || isHidden) {
@@ -49,7 +49,7 @@ export function Changes({question, onChange}) {
                 onChange();
             }, 1000);
         };
-        source.addEventListener('ready', event => setState(`From revision ${count(take(event).revision)} on.`));
+        source.addEventListener('ready', event => setState(`Watching from revision ${count(take(event).revision)}.`));
         source.addEventListener('changes', event => {
             const seen = new Date(now()).toISOString();
             const fresh = take(event).events.map((one, i) => ({...one, ...one.entry, seen, id: `${event.lastEventId} ${i}`}));
@@ -58,16 +58,16 @@ export function Changes({question, onChange}) {
         });
         source.addEventListener('reset', event => {
             take(event);
-            setState('Too much happened at once: some changes are not listed here.');
+            setState('Too many changes: some are not listed.');
             notify();
         });
         source.addEventListener('end', event => {
             source.close();
-            setState(`Ended: ${JSON.parse(event.data).error.message}`);
+            setState(`Stopped: ${JSON.parse(event.data).error.message}`);
         });
         source.addEventListener('error', () => {
-            setState('Interrupted; it goes on where it stopped.');
-            // After a refusal the browser does not try again by itself.
+            setState('Connection lost. The watch will resume where it stopped.');
+            // The browser does not reconnect after an error response.
             if (source.readyState === EventSource.CLOSED) {
                 again = setTimeout(() => setRefusals(refusals + 1), REFUSED_MS);
             }
@@ -80,8 +80,8 @@ export function Changes({question, onChange}) {
     return html`<section class="panel" aria-label="Changes">
         <div class="head"><h2>Changes</h2><p class="hint" role="status">${state}</p></div>
         ${events.length === 0
-            ? html`<p class="hint">Nothing has changed yet.</p>`
-            : html`<${Table} caption="The last changes, newest first" columns=${COLUMNS} rows=${events} keyOf=${({id}) => id}
+            ? html`<p class="hint">No changes yet.</p>`
+            : html`<${Table} caption="Recent changes, newest first" columns=${COLUMNS} rows=${events} keyOf=${({id}) => id}
                 look=${() => 'fresh'} />`}
     </section>`;
 }

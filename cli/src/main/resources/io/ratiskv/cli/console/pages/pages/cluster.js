@@ -1,4 +1,4 @@
-// How the cluster is, what to do about it, and where writes take their time.
+// The Cluster page: findings, members, write latency and elections.
 import {html} from '../vendor/preact.js';
 import {Chart} from '../parts/chart.js';
 import {Time} from '../parts/clock.js';
@@ -17,11 +17,11 @@ export function Cluster({cluster}) {
         <${Answer} answer=${cluster}>${data && html`
             <${Findings} of=${data.findings} />
             <${Section} title="Members"><${Members} of=${data.members} /><//>
-            <${Section} title="Path of a write"><${WritePath} of=${data.writePath} /><//>
-            <${Section} title="Last minutes"><div class="charts">
+            <${Section} title="Write latency"><${WritePath} of=${data.writePath} /><//>
+            <${Section} title="Recent activity"><div class="charts">
                 <${Chart} title="Writes per second" samples=${samples} of="writes" show=${perSecond} />
                 <${Chart} title="Reads per second" samples=${samples} of="reads" show=${perSecond} />
-                <${Chart} title="Time of a write, p99" samples=${samples} of="p99" show=${duration} />
+                <${Chart} title="Write latency, p99" samples=${samples} of="p99" show=${duration} />
             </div><//>
             <${Section} title="Elections"><${Elections} of=${data.elections} term=${data.term} /><//>
         `}<//>
@@ -29,13 +29,13 @@ export function Cluster({cluster}) {
 }
 
 const ELECTION_COLUMNS = [
-    {head: 'When', cell: ({at}) => html`<${Time} at=${at} />`},
+    {head: 'Time', cell: ({at}) => html`<${Time} at=${at} />`},
     {head: 'Leader', cell: ({leader}) => html`<${Visible} text=${leader} />`},
-    {head: 'Before', cell: ({before}) => (before ? html`<${Visible} text=${before} />` : '–')},
+    {head: 'Previous leader', cell: ({before}) => (before ? html`<${Visible} text=${before} />` : '–')},
     {head: 'Term', number: true, cell: ({term}) => count(term)},
 ];
 
 const Elections = ({of, term}) =>
     of.length === 0
-        ? html`<${Empty}>None since this console began to look. The term is ${count(term)}.<//>`
+        ? html`<${Empty}>No elections since this console started. The current term is ${count(term)}.<//>`
         : html`<${Table} caption="Elections, newest first" columns=${ELECTION_COLUMNS} rows=${of} keyOf=${one => one.term} />`;

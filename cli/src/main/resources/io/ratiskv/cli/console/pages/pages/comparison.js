@@ -1,19 +1,19 @@
-// Two values line by line: what only the first has, and what only the second has.
+// A line-by-line comparison of two values.
 import {html, useMemo} from '../vendor/preact.js';
 import {asJson, asText, hexLines} from '../parts/bytes.js';
 import {diff} from '../parts/diff.js';
 import {some} from '../parts/format.js';
 import {Visible} from '../parts/text.js';
 
-/** Equal lines around a change that are shown. */
+/** Number of unchanged lines that are shown around a change. */
 const AROUND = 3;
 const LINES_MAX = 2000;
 
-/** @param {Uint8Array|null} before null: there was none */
+/** @param {Uint8Array|null} before null if the key did not exist */
 export function Comparison({before, after}) {
     const steps = useMemo(() => compare(before, after), [before, after]);
     if (steps === null) {
-        return html`<p class="hint">They differ in too many places to be compared line by line.</p>`;
+        return html`<p class="hint">The values differ too much for a line-by-line comparison.</p>`;
     }
     if (steps.every(({kind}) => kind === 'same')) {
         const about = before ? 'Deleted; the value was empty.' : 'Written with an empty value.';
@@ -21,7 +21,7 @@ export function Comparison({before, after}) {
     }
     return html`<div class="diff" tabindex="0" role="region" aria-label="Differences">${folded(steps).slice(0, LINES_MAX).map(({kind, value}) =>
         kind === 'folded'
-            ? html`<p class="hint">${some(value, 'equal line')}</p>`
+            ? html`<p class="hint">${some(value, 'unchanged line')}</p>`
             : html`<${{same: 'p', removed: 'del', added: 'ins'}[kind]}><span>${{same: ' ', removed: '−', added: '+'}[kind]}</span><${Visible}
                 text=${value} /><//>`)}</div>`;
 }
@@ -33,7 +33,7 @@ function compare(before, after) {
         return diff(...both.map(hexLines));
     }
     const jsons = texts.map(asJson);
-    // Indented alike, so that only what it means is compared.
+    // Both are indented the same way, so that differences in formatting are ignored.
     return diff(...(jsons.includes(null) ? texts : jsons).map(text => (text === '' ? [] : text.split('\n'))));
 }
 

@@ -1,4 +1,4 @@
-// Changes a value, if nobody else has changed it meanwhile.
+// Edits a value with compare-and-set, so that a concurrent change is never overwritten.
 import {html, useEffect, useMemo, useState} from '../vendor/preact.js';
 import {change} from '../api.js';
 import {useAction} from '../parts/actions.js';
@@ -10,10 +10,10 @@ import {Comparison} from './comparison.js';
 import {draftOf, Field} from './value-field.js';
 
 /**
- * @param {object} draft {bytes to begin with, revision that they are based on}
- * @param {object|null} present the entry as it is now
- * @param {function} onRebase the reader wants to write these bytes on top of the present revision
- * @param {function} onStale the entry has changed since it was asked for
+ * @param {object} draft {the initial bytes, the revision that they are based on}
+ * @param {object|null} present the current entry
+ * @param {function} onRebase called when the user keeps these bytes despite the current revision
+ * @param {function} onStale called when the entry has changed since it was loaded
  */
 export function Editor({target, draft, present, onRebase, onStale, onSaved, onCancel}) {
     const [value, setValue] = useState(() => draftOf(draft.bytes));
@@ -46,9 +46,9 @@ export function Editor({target, draft, present, onRebase, onStale, onSaved, onCa
         <div class="actions">
             <button class="main" disabled=${isBusy || isChanged || bytes === null}>Save</button>
             <button type="button" onClick=${onCancel}>Cancel</button>
-            <span class="hint">Written only if ${draft.revision === 0
+            <span class="hint">Saved only if ${draft.revision === 0
                 ? 'the key does not exist.'
-                : `nobody has changed revision ${count(draft.revision)}.`}</span>
+                : `the key is still at revision ${count(draft.revision)}.`}</span>
         </div>
     </form><//>`;
 }
@@ -56,13 +56,13 @@ export function Editor({target, draft, present, onRebase, onStale, onSaved, onCa
 function Conflict({theirs, mine, onMine, onTheirs}) {
     const before = useMemo(() => theirs && toBytes(theirs.value), [theirs]);
     return html`<div class="notice warn">
-        <p role="alert"><strong>${theirs ? `Somebody has changed this key: revision ${count(theirs.revision)}.` : 'Somebody has deleted this key.'}</strong>
-            ${' '}Your text is not written.</p>
-        <p>From theirs to yours:</p>
+        <p role="alert"><strong>${theirs ? `Another client changed this key at revision ${count(theirs.revision)}.` : 'Another client deleted this key.'}</strong>
+            ${' '}Your edit has not been saved.</p>
+        <p>Differences between the current value and your edit:</p>
         <${Comparison} before=${before} after=${mine} />
         <div class="actions">
-            <button type="button" onClick=${onTheirs}>Keep theirs</button>
-            <button type="button" disabled=${mine === null} onClick=${onMine}>Go on with mine</button>
+            <button type="button" onClick=${onTheirs}>Discard my edit</button>
+            <button type="button" disabled=${mine === null} onClick=${onMine}>Keep my edit</button>
         </div>
     </div>`;
 }

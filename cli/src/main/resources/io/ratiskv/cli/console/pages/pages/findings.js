@@ -1,4 +1,4 @@
-// What is wrong and what to do, as `kvctl doctor` has it.
+// The findings of `kvctl doctor`, with the recommended actions.
 import {html} from '../vendor/preact.js';
 import {Visible} from '../parts/text.js';
 
@@ -7,15 +7,15 @@ const WORDS = {critical: 'Critical', warning: 'Warning', note: 'Note'};
 
 export function Findings({of}) {
     if (of.length === 0) {
-        return html`<p class="notice well">Nothing to do: no member reports a problem.</p>`;
+        return html`<p class="notice well">No problems found.</p>`;
     }
     return html`<ul class="plain findings">${of.map(({severity, member, what, advice}) =>
         html`<li key=${`${member} ${what}`} class=${`notice ${LOOKS[severity]}`}>
             <p><strong>${WORDS[severity]}</strong> ${member && html`<${Visible} text=${member} />: `}<${Visible} text=${what} /></p>
-            <p>What to do: <${Advice} text=${advice} /></p>
+            <p>Action: <${Advice} text=${advice} /></p>
         </li>`)}</ul>`;
 }
 
-/** Commands in it stand between single quotes. */
+/** Formats the single-quoted kvctl commands in a text as code. */
 export const Advice = ({text}) =>
     text.split(/'(kvctl [^']*)'/).map((part, i) => (i % 2 === 1 ? html`<code>${part}</code>` : html`<${Visible} text=${part} />`));

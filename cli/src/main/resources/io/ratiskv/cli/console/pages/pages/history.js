@@ -1,4 +1,4 @@
-// The versions of a key that are kept, and what changed between any two.
+// The retained versions of a key, and the differences between any two of them.
 import {html, useMemo, useState} from '../vendor/preact.js';
 import {bytesParameter} from '../api.js';
 import {useAnswer, useChange} from '../live.js';
@@ -11,8 +11,8 @@ import {Bytes} from '../parts/text.js';
 import {Comparison} from './comparison.js';
 
 /**
- * @param {number} revision of the present value: the list is loaded anew when it changes
- * @param {function|null} onEdit the reader wants to write these bytes again
+ * @param {number} revision of the current value; the list is reloaded when it changes
+ * @param {function|null} onEdit called when the user wants to restore these bytes
  */
 export function History({of: key, revision, onEdit}) {
     const [page, setPage] = useState(null);
@@ -20,7 +20,7 @@ export function History({of: key, revision, onEdit}) {
     const [chosen, setChosen] = useState({});
     useChange(revision, answer.again);
     const {versions = [], next = null, compacted = 0} = answer.data ?? {};
-    // Until somebody chooses: the last change.
+    // The most recent change is selected by default.
     const from = chosen.from ?? versions[1]?.revision;
     const to = chosen.to ?? versions[0]?.revision;
     const pick = side => ({revision: each}) => html`<input type="radio" name=${side}
@@ -34,12 +34,12 @@ export function History({of: key, revision, onEdit}) {
     ];
     return html`<${Section} title="History"><${Answer} answer=${answer}>
         ${versions.length === 0
-            ? html`<${Empty}>${page ? 'Nothing older is kept.' : 'Nothing of its past is kept.'}<//>`
+            ? html`<${Empty}>${page ? 'No older versions are retained.' : 'No history is retained for this key.'}<//>`
             : html`<${Table} caption="Versions, newest first" columns=${columns} rows=${versions} keyOf=${version => version.revision} />`}
         <div class="actions">
             ${page && html`<button type="button" onClick=${() => setPage(null)}>Newest</button>`}
             ${next && html`<button type="button" onClick=${() => setPage(next)}>Older</button>`}
-            ${compacted > 0 && html`<span class="hint">Changes up to revision ${count(compacted)} are not kept.</span>`}
+            ${compacted > 0 && html`<span class="hint">Changes up to revision ${count(compacted)} have been compacted.</span>`}
         </div>
         ${from && to && from !== to && html`<${Between} ...${{key: `${from} ${to}`, target: key, from, to, onEdit}} />`}
     <//><//>`;
@@ -58,7 +58,7 @@ function Between({target, from, to, onEdit}) {
         <${Answer} answer=${before}><${Answer} answer=${after}>${before.data && after.data && html`
             <${Comparison} before=${old} after=${late} />
             ${onEdit && old && html`<div class="actions"><button type="button" onClick=${() => onEdit(old)}>
-                Edit the value of revision ${count(from)}</button><span class="hint">To write it again.</span></div>`}
+                Edit the value of revision ${count(from)}</button><span class="hint">Save it to restore that value.</span></div>`}
         `}<//><//>
     </div>`;
 }

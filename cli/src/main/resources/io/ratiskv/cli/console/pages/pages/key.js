@@ -1,4 +1,4 @@
-// One key: its value, the way to change it, and its past.
+// The page of one key: its value, the editor and its history.
 import {html, useEffect, useMemo, useState} from '../vendor/preact.js';
 import {bytesParameter, change, parameterBytes} from '../api.js';
 import {LIVE_MS, useAnswer} from '../live.js';
@@ -15,7 +15,7 @@ import {NewKey} from './new-key.js';
 import {Trail} from './trail.js';
 import {Value} from './value.js';
 
-/** Larger values are asked for more rarely. */
+/** Larger values are polled less often. */
 const LARGE_BYTES = 64 * 1024;
 
 export function Key({parameters}) {
@@ -51,14 +51,14 @@ function Known({of: key}) {
                     ['Created at revision', count(entry.created)],
                     ['Version', count(entry.version)],
                     ['Size', size(length)],
-                    ['Lease', entry.lease && html`${entry.lease} <span class="hint">deleted when it ends</span>`],
+                    ['Lease', entry.lease && html`${entry.lease} <span class="hint">the key is deleted when the lease expires</span>`],
                 ]} />`
-                : !draft && html`<${Empty}>This key does not exist${' '}at revision ${count(answer.data.revision)}. Its past may be below.<//>`}
+                : !draft && html`<${Empty}>This key does not exist${' '}at revision ${count(answer.data.revision)}. Any earlier versions are listed below.<//>`}
             ${draft
                 ? html`<${Editor} target=${key} draft=${draft} present=${entry ?? null} onRebase=${edit}
                     onStale=${answer.again} onSaved=${saved} onCancel=${() => setDraft(null)} />`
                 : entry && html`<${Value} of=${bytes} />`}
-            ${shortened(wholeKey) !== wholeKey && html`<${Section} title="Whole key"><${LongText} text=${wholeKey} /><//>`}
+            ${shortened(wholeKey) !== wholeKey && html`<${Section} title="Full key"><${LongText} text=${wholeKey} /><//>`}
             <${History} of=${key} revision=${entry?.revision ?? 0} onEdit=${mayChange() && !draft ? edit : null} />
         `}<//>
     <//>`;
@@ -69,8 +69,8 @@ function Delete({of: key, revision, onDone}) {
     const remove = async () => {
         const isSure = await confirmed({
             title: 'Delete this key?',
-            text: html`<p><${KeyName} of=${key} /></p><p>Programs that read it will not find it. Its past stays readable for a while, so it can be
-                written again from there.</p>`,
+            text: html`<p><${KeyName} of=${key} /></p><p>Applications will no longer find this key. You can restore it from its
+                history until that is compacted.</p>`,
             action: 'Delete key',
         });
         if (isSure) {

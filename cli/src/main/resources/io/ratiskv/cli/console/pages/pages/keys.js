@@ -1,4 +1,4 @@
-// Keys by prefix: folders, pages, and changes as they happen.
+// The Keys page: keys by prefix, with folders, pagination and live changes.
 import {html, useState} from '../vendor/preact.js';
 import {bytesParameter, parameterBytes} from '../api.js';
 import {useAnswer} from '../live.js';
@@ -20,7 +20,7 @@ const NO_PREFIX = {text: ''};
 export function Keys({parameters}) {
     const prefix = parameterBytes(parameters, 'prefix') ?? NO_PREFIX;
     const page = parameters.get('page');
-    // Keys below folders, too.
+    // A flat list includes the keys inside folders.
     const flat = parameters.get('flat');
     const question = `${bytesParameter('prefix', prefix)}${flat ? '' : '&folders=true'}&limit=${PAGE_KEYS}`;
     const answer = useAnswer(`api/keys?${question}${page ? `&page=${encodeURIComponent(page)}` : ''}`);
@@ -32,7 +32,7 @@ export function Keys({parameters}) {
         <div class="bar">
             <${Trail} of=${prefix} />
             <div class="actions">
-                ${(flat || hasFolders) && html`<${Choice} label="Keys with more slashes" name="flat"
+                ${(flat || hasFolders) && html`<${Choice} label="View" name="flat"
                     options=${{folders: 'Folders', flat: 'Flat list'}} value=${flat ? 'flat' : 'folders'}
                     onChange=${view => go('keys', {prefix, flat: view === 'flat' ? 'yes' : null})} />`}
                 <${Count} question=${bytesParameter('prefix', prefix)} />
@@ -51,7 +51,7 @@ function Prefix({of}) {
         go('keys', {prefix: typed});
     };
     return html`<form class="line" role="search" onSubmit=${submit}>
-        <div class="field"><label for="prefix">Keys that begin with</label>
+        <div class="field"><label for="prefix">Key prefix</label>
             <input id="prefix" class="mono" type="search" spellcheck=${false} autocapitalize="none" autocomplete="off"
                 value=${typed} onInput=${event => setTyped(event.target.value)} /></div>
         <button class="main">Show</button>
@@ -62,7 +62,7 @@ function Count({question}) {
     const [isAsked, setAsked] = useState(false);
     const {data, failure} = useAnswer(isAsked ? `api/keys?${question}&limit=1&count=true` : null);
     if (!isAsked || failure) {
-        return html`<button type="button" onClick=${() => setAsked(true)}>${failure ? 'Could not be counted' : 'Count'}</button>`;
+        return html`<button type="button" onClick=${() => setAsked(true)}>${failure ? 'Count failed' : 'Count'}</button>`;
     }
     return html`<span role="status">${data ? `${count(data.count)} keys` : 'Counting …'}</span>`;
 }
@@ -82,7 +82,7 @@ function List({of: {entries, next, revision}, prefix, page, flat}) {
     if (entries.length === 0) {
         return html`<${Empty}>${prefix.text === ''
             ? 'The store is empty.'
-            : 'No key begins with this. Upper and lower case differ, and so do spaces.'}<//>`;
+            : 'No key has this prefix. The prefix is case-sensitive, and spaces are significant.'}<//>`;
     }
     return html`<${Table} caption="Keys" columns=${COLUMNS} rows=${entries} keyOf=${({folder, key}) => JSON.stringify(folder ?? key)} />
         <nav class="actions" aria-label="Pages of keys">

@@ -1,27 +1,27 @@
-// The login; above the page if a session has ended, so that nothing typed there is lost.
+// The login dialog. When a session expires, it covers the page so that form input is not lost.
 import {html, useEffect, useRef, useState} from '../vendor/preact.js';
 import {useAction} from '../parts/actions.js';
 import {Problem} from '../parts/notices.js';
 import {Visible} from '../parts/text.js';
-import {logIn, lookAgain} from '../session.js';
+import {logIn, refreshSession} from '../session.js';
 
-/** @param {Failure} refusal of a token */
+/** @param {Failure} refusal why a token was rejected */
 export function Login({isAgain, refusal}) {
     const dialog = useRef(null);
     const [{login, certificate}, setWays] = useState({});
     const {run, problem} = useAction();
     useEffect(() => {
         dialog.current.showModal();
-        run(async () => setWays(await lookAgain()));
+        run(async () => setWays(await refreshSession()));
     }, []);
-    // There is nothing to go back to.
+    // The dialog cannot be dismissed.
     const stay = event => event.preventDefault();
     return html`<dialog ref=${dialog} class="login" aria-labelledby="login" onCancel=${stay}>
         <div class="stack">
-            <h1 id="login">${isAgain ? 'Your session has ended' : 'Log in'}</h1>
-            ${isAgain && html`<p>Log in to go on. What you have typed is still there.</p>`}
-            ${certificate && html`<${Certificate} user=${certificate} /><p>Or with a password:</p>`}
-            ${login === 'token' && html`<p>Open the URL that <code>kvctl console</code> has printed. Each start of it makes a new one.</p>`}
+            <h1 id="login">${isAgain ? 'Your session has expired' : 'Log in'}</h1>
+            ${isAgain && html`<p>Log in to continue. Your unsaved input has been kept.</p>`}
+            ${certificate && html`<${Certificate} user=${certificate} /><p>Or log in with a password:</p>`}
+            ${login === 'token' && html`<p>Open the URL that <code>kvctl console</code> printed. The URL changes every time the command starts.</p>`}
             ${login !== 'token' && html`<${Password} />`}
             <${Problem} of=${refusal ?? problem} />
         </div>
@@ -32,10 +32,10 @@ function Certificate({user}) {
     const {run, problem, isBusy} = useAction();
     const button = useRef(null);
     useEffect(() => button.current.focus(), []);
-    return html`<p>Your browser has shown the certificate of <strong><${Visible} text=${user} /></strong>.</p>
+    return html`<p>Your browser presented the certificate of <strong><${Visible} text=${user} /></strong>.</p>
         <${Problem} of=${problem} />
         <div class="actions"><button ref=${button} type="button" class="main" disabled=${isBusy}
-            onClick=${() => run(() => logIn({certificate: user}))}>Log in with it</button></div>`;
+            onClick=${() => run(() => logIn({certificate: user}))}>Log in with this certificate</button></div>`;
 }
 
 function Password() {
@@ -54,7 +54,7 @@ function Password() {
             <input id="password" type="password" autocomplete="current-password" required
                 value=${password} onInput=${event => setPassword(event.target.value)} /></div>
         <${Problem} of=${problem} />
-        <p class="hint">The same user and password as for <code>kvctl --user</code>.</p>
+        <p class="hint">Use the same user name and password as for <code>kvctl --user</code>.</p>
         <div class="actions"><button class="main" disabled=${isBusy}>Log in</button></div>
     </form>`;
 }

@@ -1,4 +1,4 @@
-// The members: who leads, who lags, how full they are, how busy.
+// The table of members: role, lag, storage and load.
 import {html} from '../vendor/preact.js';
 import {count, duration, size, some} from '../parts/format.js';
 import {Meter} from '../parts/chart.js';
@@ -7,17 +7,17 @@ import {Visible} from '../parts/text.js';
 
 const NONE = '–';
 const SPACE = {
-    pressed: 'History is kept for a shorter time, because space gets short',
-    full: 'Writes that add data are refused',
-    critical: 'Writes that add data are refused, because this member would be the next to stop',
+    pressed: 'Space is low, so history is compacted early',
+    full: 'Writes that add data are rejected',
+    critical: 'Writes that add data are rejected, because this member would otherwise run out of disk space',
 };
 
 const COLUMNS = [
     {head: 'Member', cell: ({id, address, version}) => html`<strong><${Visible} text=${id} /></strong>
         <span class="hint">${address}${version && ` · ${version}`}</span>`},
     {head: 'Role', wide: 2, cell: Role},
-    {head: 'Behind', number: true, cell: ({answers, lag}) => (answers ? (lag === 0 ? '0' : some(lag, 'entry', 'entries')) : NONE)},
-    {head: 'Data of quota', wide: 3, cell: ({space}) => space
+    {head: 'Lag', number: true, cell: ({answers, lag}) => (answers ? (lag === 0 ? '0' : some(lag, 'entry', 'entries')) : NONE)},
+    {head: 'Storage used', wide: 3, cell: ({space}) => space
         ? html`<${Meter} value=${space.usedBytes} max=${space.quotaBytes} isBad=${space.level !== 'roomy'} />
             ${size(space.usedBytes)}${space.quotaBytes > 0 && ` of ${size(space.quotaBytes)}`}
             ${SPACE[space.level] && html`<span class="hint">${SPACE[space.level]}</span>`}`
@@ -27,13 +27,13 @@ const COLUMNS = [
     {head: 'Writes/s', number: true, cell: ({load}) => (load ? count(Math.round(load.writesPerSecond)) : NONE)},
     {head: 'Reads/s', number: true, cell: ({load}) => (load ? count(Math.round(load.readsPerSecond)) : NONE)},
     {head: 'CPU', number: true, cell: ({load}) => (load?.cpu == null ? NONE : `${Math.round(load.cpu * 100)} %`)},
-    {head: 'Runs for', number: true, cell: ({uptimeMs}) => (uptimeMs == null ? NONE : duration(uptimeMs))},
+    {head: 'Uptime', number: true, cell: ({uptimeMs}) => (uptimeMs == null ? NONE : duration(uptimeMs))},
 ];
 
 function Role({answers, problem, role}) {
     return answers
         ? html`<span class=${role === 'leader' ? 'tag strong' : ''}>${role}</span>`
-        : html`<strong class="bad">does not answer</strong> <span class="hint"><${Visible} text=${problem ?? ''} /></span>`;
+        : html`<strong class="bad">not responding</strong> <span class="hint"><${Visible} text=${problem ?? ''} /></span>`;
 }
 
 export const Members = ({of}) => html`<${Table} caption="Members" columns=${COLUMNS} rows=${of}

@@ -1,4 +1,4 @@
-// One message, whole.
+// The page of one message.
 import {html, useMemo} from '../vendor/preact.js';
 import {change} from '../api.js';
 import {useAnswer} from '../live.js';
@@ -28,19 +28,19 @@ export function Message({parameters}) {
     return html`<${Page} title=${`Message ${id}`} above=${html`<a href=${link('queue', {name: queue})}><${Visible} text=${queue} /></a>`}
         actions=${message && mayChange() && html`<${Actions} ...${{queue, message}} />`}>
         <${Answer} answer=${answer}>${message && html`
-            ${message.reason && html`<p class="notice warn"><strong>${isDead(message, queue) ? 'Died of' : 'Last failure'}</strong>${' '}
+            ${message.reason && html`<p class="notice warn"><strong>${isDead(message, queue) ? 'Failure reason' : 'Last failure'}</strong>${' '}
                 <${Visible} text=${message.reason} lines /></p>`}
             <${Facts} of=${[
                 ['State', `${message.state} for ${duration(message.stateMs)}`],
                 ['Due in', message.dueMs && duration(message.dueMs)],
                 ['Held by consumer', message.consumer],
                 ['Failures', count(message.failures)],
-                ['Came from', isDead(message, queue) && html`<${Visible} text=${message.queue} />`],
+                ['Source queue', isDead(message, queue) && html`<${Visible} text=${message.queue} />`],
                 ['Topic', message.topic && html`<${Visible} text=${message.topic} />`],
                 ['Routing key', message.routingKey && html`<${Visible} text=${message.routingKey} />`],
                 ['Group', message.group && html`<${Visible} text=${message.group} />`],
                 ['Priority', message.priority || null],
-                ['Message id', message.messageId && html`<${Visible} text=${message.messageId} />`],
+                ['Message ID', message.messageId && html`<${Visible} text=${message.messageId} />`],
                 ['Size', size(message.bytes)],
             ]} />
             ${message.headers.length > 0 && html`<${Section} title="Headers">
@@ -55,22 +55,22 @@ function Actions({queue, message}) {
     const send = (action, done) =>
         run(async () => {
             const {changed} = await change(`api/queue/${action}`, {queue, id: message.id});
-            say(changed > 0 ? done : 'It is not there any more, or a consumer has it.');
+            say(changed > 0 ? done : 'The message no longer exists, or a consumer holds it.');
             go('queue', {name: queue});
         });
     const remove = async () => {
         const isSure = await confirmed({
             title: `Delete message ${message.id}?`,
-            text: html`<p>It is gone for good, and nobody will handle it. If its group waits for it, the group goes on.</p>`,
+            text: html`<p>The message will be deleted permanently without being processed. If it blocks its group, the group continues.</p>`,
             action: 'Delete message',
         });
         if (isSure) {
-            send('purge', 'The message is deleted.');
+            send('purge', 'Message deleted.');
         }
     };
     return html`
         ${isDead(message, queue) && html`<button type="button" class="main" disabled=${isBusy}
-            onClick=${() => send('redrive', 'The message is back in its queue.')}>Redrive</button>`}
+            onClick=${() => send('redrive', 'Message returned to its source queue.')}>Redrive</button>`}
         <button type="button" class="danger" disabled=${isBusy || message.state === 'held'} onClick=${remove}>Delete</button>
         <${Problem} of=${problem} />`;
 }

@@ -1,4 +1,4 @@
-// The messages of a queue, and what dead letters died of.
+// The messages of a queue, and the failure reasons of dead letters.
 import {html, useState} from '../vendor/preact.js';
 import {change} from '../api.js';
 import {useAnswer, useChange} from '../live.js';
@@ -13,12 +13,12 @@ import {mayChange} from '../session.js';
 
 const PAGE_MESSAGES = 50;
 
-/** Of a dead letter, `queue` is where it came from. */
+/** The `queue` field of a dead letter is its source queue. */
 export const isDead = (message, queue) => message.queue !== '' && message.queue !== queue;
 
 /**
- * @param {number} total of all pages
- * @param {number} done grows when messages have gone, so that the list is loaded anew
+ * @param {number} total number of messages on all pages
+ * @param {number} done incremented when messages are removed, which reloads the list
  */
 export function Messages({queue, total, done, onDone}) {
     const [after, setAfter] = useState(null);
@@ -31,13 +31,13 @@ export function Messages({queue, total, done, onDone}) {
         {head: 'State', cell: ({state, stateMs}) => html`${state} <span class="hint">for ${duration(stateMs)}</span>`},
         {head: 'Failures', number: true, cell: ({failures}) => count(failures)},
         {head: 'Group', wide: 1, cell: ({group}) => (group ? html`<${Visible} text=${group} />` : '–')},
-        dead.length > 0 && {head: 'From', wide: 1, cell: ({queue: from}) => html`<${Visible} text=${from} />`},
-        {head: dead.length > 0 ? 'Died of' : 'Last failure', wide: 3, cell: ({reason}) => (reason ? html`<${Visible} text=${reason} />` : '–')},
+        dead.length > 0 && {head: 'Source', wide: 1, cell: ({queue: from}) => html`<${Visible} text=${from} />`},
+        {head: dead.length > 0 ? 'Failure reason' : 'Last failure', wide: 3, cell: ({reason}) => (reason ? html`<${Visible} text=${reason} />` : '–')},
         {head: 'Body', wide: 3, cell: ({body}) => html`<span class="one-line"><${Bytes} of=${body} /></span>`},
     ].filter(Boolean);
     return html`<${Section} title=${dead.length > 0 ? 'Dead letters' : 'Messages'} actions=${html`
             ${dead.length > 0 && mayChange() && html`<${RedriveAll} ...${{queue, onDone}} />`}
-            <button type="button" onClick=${answer.again}>Load again</button>`}>
+            <button type="button" onClick=${answer.again}>Refresh</button>`}>
         <${Answer} answer=${answer}>
             ${messages.length === 0
                 ? html`<${Empty}>${after ? 'No more messages.' : 'The queue is empty.'}<//>`
@@ -46,13 +46,13 @@ export function Messages({queue, total, done, onDone}) {
             <div class="actions">
                 ${after && html`<button type="button" onClick=${() => setAfter(null)}>First page</button>`}
                 ${next && (after || messages.length < total) && html`<button type="button" onClick=${() => setAfter(next)}>Next page</button>`}
-                <span class="hint">Looking does not take messages out.</span>
+                <span class="hint">Viewing messages does not consume them.</span>
             </div>
         <//>
     <//>`;
 }
 
-/** The same failure often has killed many. */
+/** Counts dead letters by reason, because many often share one. */
 function Reasons({of}) {
     const counts = new Map();
     of.forEach(({reason}) => counts.set(reason, (counts.get(reason) ?? 0) + 1));
@@ -66,14 +66,14 @@ function RedriveAll({queue, onDone}) {
     const redrive = async () => {
         const isSure = await confirmed({
             title: 'Redrive all dead letters?',
-            text: html`<p>Every message of <strong><${Visible} text=${queue} /></strong> goes back to the queue that it came from, to its old
-                place, with no failures counted. If the cause is still there, they fail again.</p>`,
+            text: html`<p>Every message in <strong><${Visible} text=${queue} /></strong> returns to its original position in its
+                source queue, and its failure count is reset. If the cause has not been fixed, the messages will fail again.</p>`,
             action: 'Redrive all',
         });
         if (isSure) {
             run(async () => {
                 const {changed} = await change('api/queue/redrive', {queue});
-                say(`${some(changed, 'message')} sent back.`);
+                say(`${some(changed, 'message')} redriven.`);
                 onDone();
             });
         }

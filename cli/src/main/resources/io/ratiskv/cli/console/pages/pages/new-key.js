@@ -1,4 +1,4 @@
-// Writes a key that does not exist.
+// The form that creates a key.
 import {html, useState} from '../vendor/preact.js';
 import {change} from '../api.js';
 import {useAction} from '../parts/actions.js';
@@ -28,7 +28,7 @@ export function NewKey({begin}) {
                 value=${key} onInput=${event => setKey(event.target.value)} /></div>
         <${Field} label="Value" value=${value} onChange=${setValue} />
         <${Problem} of=${problem} />
-        ${problem?.code === 'changed' && html`<p><a href=${link('key', {key: {text: key}})}>Look at the key that exists</a></p>`}
+        ${problem?.code === 'changed' && html`<p><a href=${link('key', {key: {text: key}})}>View the existing key</a></p>`}
         <div class="actions">
             <button class="main" disabled=${isBusy || bytes === null}>Write</button>
             <a class="button" href=${link('keys', {prefix: begin})}>Cancel</a>

@@ -1,14 +1,14 @@
-// Messages per second, computed from the counters of consecutive answers.
+// Messages per second, computed from the counters of consecutive responses.
 import {useEffect, useState} from '../vendor/preact.js';
 import {useChange} from '../live.js';
 
 const COUNTERS = ['sent', 'done', 'failed'];
 
 /**
- * Keeps the last answers, oldest first, as {at, counters: by the name of the queue}. Each member counts from its own start,
- * so the answers of an earlier leader are dropped.
+ * Keeps the last responses, oldest first, as {at, counters: by the name of the queue}. Each member counts from its own start,
+ * so the responses of an earlier leader are dropped.
  *
- * @param {object} data an answer with `at`, and `queues` or `queue`
+ * @param {object} data a response with `at`, and `queues` or `queue`
  * @param {object} cluster what `useCluster` returns
  */
 export function useReadings(data, cluster, readingsMax) {
@@ -17,7 +17,7 @@ export function useReadings(data, cluster, readingsMax) {
         if (data) {
             const at = Date.parse(data.at);
             const counters = new Map((data.queues ?? [data.queue]).map(queue => [queue.name, queue.counters]));
-            // Pages share answers, so the same one can come twice.
+            // Pages share responses, so the same one can arrive twice.
             setReadings(old => (old.at(-1)?.at === at ? old : [...old, {at, counters}].slice(-readingsMax)));
         }
     }, [data]);

@@ -1,4 +1,4 @@
-// One queue: who has what, what waits and why, and what can be done.
+// The page of one queue: its state, consumers, blocked groups, messages and actions.
 import {html, useState} from '../vendor/preact.js';
 import {change} from '../api.js';
 import {LIVE_MS, useAnswer} from '../live.js';
@@ -16,14 +16,14 @@ import {rates, useReadings} from './queue-rates.js';
 import {concerns, deadLetterQueues} from './queue-state.js';
 import {Bindings} from './topics.js';
 
-/** Queues for dead letters have no bound of their own. */
+/** Dead-letter queues have no size limit of their own. */
 const UNBOUNDED = 2 ** 50;
 
 /** Enough for five minutes. */
 const READINGS_MAX = 150;
 
 const WHEN_FULL = {
-    refuse: 'new messages are refused',
+    refuse: 'new messages are rejected',
     'oldest-dead': 'the oldest become dead letters',
     'oldest-deleted': 'the oldest are deleted',
 };
@@ -50,15 +50,15 @@ export function Queue({parameters, cluster}) {
                 ['Delayed', count(queue.delayed)],
                 ['Held by consumers', count(queue.held)],
                 ['Size', queue.bytesMax < UNBOUNDED ? `${size(queue.bytes)} of ${size(queue.bytesMax)}` : size(queue.bytes)],
-                ['When it is full', WHEN_FULL[queue.whenFull] ?? queue.whenFull],
-                ['Dead letters after', some(queue.failuresMax, 'failure')],
-                ['They go to', queue.deadLetterQueue && html`<a href=${link('queue', {name: queue.deadLetterQueue})}><${Visible}
+                ['When full', WHEN_FULL[queue.whenFull] ?? queue.whenFull],
+                ['Dead-letter after', some(queue.failuresMax, 'failure')],
+                ['Dead-letter queue', queue.deadLetterQueue && html`<a href=${link('queue', {name: queue.deadLetterQueue})}><${Visible}
                     text=${queue.deadLetterQueue} /></a>`],
             ]} />
             <${Section} title="Rates"><${Rates} ...${{readings, name}} /><//>
             ${bindings.length > 0 && html`<${Section} title="Bindings"><${Bindings} of=${bindings} /><//>`}
             ${(consumers.length > 0 || !isForDeadLetters) && html`<${Section} title="Consumers"><${Consumers} of=${consumers} queue=${queue} /><//>`}
-            ${groups.length > 0 && html`<${Section} title="Groups held up"><${Groups} of=${groups} queue=${name} /><//>`}
+            ${groups.length > 0 && html`<${Section} title="Blocked groups"><${Groups} of=${groups} queue=${name} /><//>`}
             <${Messages} queue=${name} total=${queue.ready + queue.delayed + queue.held} done=${done} onDone=${again} />
         `}<//>
     <//>`;
@@ -73,7 +73,7 @@ function Rates({readings, name}) {
     const samples = readings.slice(1).map((reading, i) => ({at: reading.at, ...rates(readings[i], reading, name)}));
     return html`<div class="charts">
         <${Chart} title="Sent per second" samples=${samples} of="sent" show=${perSecond} />
-        <${Chart} title="Done per second" samples=${samples} of="done" show=${perSecond} />
+        <${Chart} title="Acknowledged per second" samples=${samples} of="done" show=${perSecond} />
         <${Chart} title="Failed per second" samples=${samples} of="failed" show=${perSecond} />
     </div>`;
 }
@@ -83,14 +83,14 @@ function Actions({queue, onDone}) {
     const turn = () =>
         run(async () => {
             await change(`api/queue/${queue.paused ? 'resume' : 'pause'}`, {queue: queue.name});
-            say(queue.paused ? 'Messages are handed out again.' : 'Paused: messages are taken in and none is handed out.');
+            say(queue.paused ? 'Delivery resumed.' : 'Delivery paused. The queue still accepts messages.');
             onDone();
         });
     const purge = async () => {
         const isSure = await confirmed({
             title: 'Purge this queue?',
-            text: html`<p>All waiting messages of <strong><${Visible} text=${queue.name} /></strong> are deleted permanently,
-                at present ${count(queue.ready + queue.delayed)}. Messages that consumers hold are kept.</p>`,
+            text: html`<p>All waiting messages in <strong><${Visible} text=${queue.name} /></strong> will be deleted permanently
+                (currently ${count(queue.ready + queue.delayed)}). Messages that consumers hold are kept.</p>`,
             action: 'Purge queue',
         });
         if (isSure) {
@@ -109,20 +109,20 @@ function Actions({queue, onDone}) {
 
 const Consumers = ({of, queue}) =>
     of.length === 0
-        ? html`<${Empty}>${queue.ready > 0 ? 'Nobody takes messages, and some are waiting.' : 'Nobody takes messages.'}<//>`
+        ? html`<${Empty}>${queue.ready > 0 ? 'Messages are waiting, but there are no consumers.' : 'There are no consumers.'}<//>`
         : html`<${Table} caption="Consumers" rows=${of} keyOf=${({id}) => id} columns=${[
             {head: 'Consumer', wide: 1, cell: ({name, id}) => html`<${Visible} text=${name || id} />`},
-            {head: 'Has', number: true, cell: ({messages, prefetch}) => html`${count(messages)} <span class="hint">of at most ${count(prefetch)}</span>`},
+            {head: 'Held', number: true, cell: ({messages, prefetch}) => html`${count(messages)} <span class="hint">of at most ${count(prefetch)}</span>`},
             {head: 'Workers', number: true, cell: ({workers}) => (workers == null ? '–' : count(workers))},
-            {head: 'Oldest of them', cell: ({oldestId, oldestMs, messages}) => messages > 0
+            {head: 'Oldest message', cell: ({oldestId, oldestMs, messages}) => messages > 0
                 ? html`<a href=${link('message', {queue: queue.name, id: oldestId})}>${oldestId}</a> for ${duration(oldestMs)}`
                 : '–'},
         ]} />`;
 
-const Groups = ({of, queue}) => html`<${Table} caption="Groups held up" rows=${of} keyOf=${({group}) => group} columns=${[
+const Groups = ({of, queue}) => html`<${Table} caption="Blocked groups" rows=${of} keyOf=${({group}) => group} columns=${[
     {head: 'Group', wide: 1, cell: ({group}) => html`<${Visible} text=${group} />`},
     {head: 'Waiting', number: true, cell: ({waiting}) => count(waiting)},
-    {head: 'Because of', cell: ({failedId}) => (failedId === null
+    {head: 'Blocked by', cell: ({failedId}) => (failedId === null
         ? 'a dead letter: redrive or delete it'
-        : html`message <a href=${link('message', {queue, id: failedId})}>${failedId}</a>, which has failed and is tried again`)},
+        : html`message <a href=${link('message', {queue, id: failedId})}>${failedId}</a>, which failed and is being retried`)},
 ]} />`;

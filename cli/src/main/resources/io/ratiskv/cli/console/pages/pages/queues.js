@@ -1,4 +1,4 @@
-// All queues; above them those that want attention.
+// The Queues page: all queues, preceded by those that need attention.
 import {html, useState} from '../vendor/preact.js';
 import {LIVE_MS, useAnswer} from '../live.js';
 import {count, duration, perSecond, size, some} from '../parts/format.js';
@@ -28,7 +28,7 @@ const COLUMNS = [
     {head: 'Delayed', number: true, by: ({delayed}) => delayed, cell: ({delayed}) => count(delayed)},
     {head: 'Held', number: true, by: ({held}) => held, cell: ({held}) => count(held)},
     rateColumn('Sent/s', 'sent'),
-    rateColumn('Done/s', 'done'),
+    rateColumn('Acked/s', 'done'),
     rateColumn('Failed/s', 'failed'),
     {head: 'Consumers', number: true, by: ({consumers}) => consumers, cell: ({consumers}) => count(consumers)},
     {head: 'Size', number: true, by: ({bytes}) => bytes, cell: ({bytes}) => size(bytes)},
@@ -42,22 +42,22 @@ export function Queues({cluster}) {
     const dead = deadLetterQueues(queues);
     const found = queues.filter(({name}) => name.toLowerCase().includes(filter.toLowerCase()));
     const shown = found.slice(0, SHOWN_MAX).map(queue => ({...queue, rate: rates(readings[0], readings.at(-1), queue.name)}));
-    const worrying = queues.map(queue => ({name: queue.name, about: concerns(queue, dead.has(queue.name))})).filter(({about}) => about.length > 0);
+    const warnings = queues.map(queue => ({name: queue.name, about: concerns(queue, dead.has(queue.name))})).filter(({about}) => about.length > 0);
     return html`<${Page} title="Queues"><${Answer} answer=${answer}>
         ${queues.length === 0
-            ? html`<${Empty}>There is no queue. Applications define them, or <code>kvctl queue define NAME</code>.<//>`
+            ? html`<${Empty}>There are no queues. Define one in an application or with <code>kvctl queue define NAME</code>.<//>`
             : html`
-                <${Worrying} of=${worrying} />
-                <div class="field"><label for="filter">Queues with this in their name</label>
+                <${Warnings} of=${warnings} />
+                <div class="field"><label for="filter">Filter by name</label>
                     <input id="filter" type="search" value=${filter} onInput=${event => setFilter(event.target.value)} /></div>
                 <${Table} caption="Queues" columns=${COLUMNS} rows=${shown} keyOf=${({name}) => name} />
                 <p class="hint">${some(found.length, 'queue')}${found.length > SHOWN_MAX && `, of which ${count(SHOWN_MAX)} are shown`}</p>`}
     <//><//>`;
 }
 
-const WORRIES_MAX = 10;
+const WARNINGS_MAX = 10;
 
-const Worrying = ({of}) => of.length > 0 && html`<div class="notice warn">
-    <ul class="plain">${of.slice(0, WORRIES_MAX).map(({name, about}) => html`<li><${Name} of=${name} />: ${about.join(', ')}</li>`)}</ul>
-    ${of.length > WORRIES_MAX && html`<p>and ${some(of.length - WORRIES_MAX, 'more queue')}</p>`}
+const Warnings = ({of}) => of.length > 0 && html`<div class="notice warn">
+    <ul class="plain">${of.slice(0, WARNINGS_MAX).map(({name, about}) => html`<li><${Name} of=${name} />: ${about.join(', ')}</li>`)}</ul>
+    ${of.length > WARNINGS_MAX && html`<p>and ${some(of.length - WARNINGS_MAX, 'more queue')}</p>`}
 </div>`;

@@ -1,4 +1,4 @@
-// One saga: its steps in order, and how it can go on.
+// The page of one saga: its steps and the actions that an operator can take.
 import {html, useState} from '../vendor/preact.js';
 import {change} from '../api.js';
 import {LIVE_MS, useAnswer} from '../live.js';
@@ -13,12 +13,12 @@ import {mayChange} from '../session.js';
 
 const PHASES = {
     running: 'Running',
-    undoing: 'Undoing what has happened',
+    undoing: 'Compensating',
     stuck: 'Stuck',
     done: 'Done',
-    undone: 'Undone',
+    undone: 'Compensated',
 };
-const STATES = {open: 'not finished', done: 'done', skipped: 'skipped', undone: 'undone', left: 'left as it was'};
+const STATES = {open: 'not finished', done: 'done', skipped: 'skipped', undone: 'compensated', left: 'not compensated'};
 
 export function Saga({parameters}) {
     const id = parameters.get('id') ?? '';
@@ -33,29 +33,29 @@ export function Saga({parameters}) {
                 ['Phase', PHASES[saga.phase]],
                 ['Kind', html`<${Visible} text=${saga.kind} /> ${saga.version}`],
                 ['Started', html`<${Time} at=${saga.started} />`],
-                ['Changed', html`<${Time} at=${saga.changed} />`],
-                ['Goes on', saga.due && html`<${Time} at=${saga.due} />`],
+                ['Updated', html`<${Time} at=${saga.changed} />`],
+                ['Next run', saga.due && html`<${Time} at=${saga.due} />`],
                 ['Failed attempts', saga.failures > 0 && count(saga.failures)],
                 ['Reason', saga.phase !== 'stuck' && saga.reason && html`<${Visible} text=${saga.reason} />`],
             ]} />
             <${Section} title="Steps"><${Steps} of=${saga.steps} /><//>
-            ${mayChange() && html`<${Ways} saga=${saga} namespace=${namespace} onDone=${answer.again} />`}
+            ${mayChange() && html`<${Actions} saga=${saga} namespace=${namespace} onDone=${answer.again} />`}
         `}<//>
     <//>`;
 }
 
-/** Steps of one stage run at the same time, and stand side by side. */
+/** Steps of one stage run at the same time, and are shown side by side. */
 function Steps({of}) {
     const stages = [...new Set(of.map(({stage}) => stage))].map(stage => of.filter(step => step.stage === stage));
     return html`<ol class="steps">${stages.map(steps => html`<li class=${steps.some(({current}) => current) ? 'current' : ''}>
         ${steps.map(({name, state, current, answer}) => html`<div class=${state}>
-            <strong><${Visible} text=${name} /></strong> ${STATES[state] ?? state}${current && html` <span class="tag strong">here</span>`}
-            ${answer?.text !== '' && answer && html`<p class="hint">answered <${Bytes} of=${answer} /></p>`}
+            <strong><${Visible} text=${name} /></strong> ${STATES[state] ?? state}${current && html` <span class="tag strong">current</span>`}
+            ${answer?.text !== '' && answer && html`<p class="hint">result: <${Bytes} of=${answer} /></p>`}
         </div>`)}
     </li>`)}</ol>`;
 }
 
-function Ways({saga, namespace, onDone}) {
+function Actions({saga, namespace, onDone}) {
     const {run, problem, isBusy} = useAction();
     const {id, phase, undoable} = saga;
     const isStuck = phase === 'stuck';
@@ -73,29 +73,29 @@ function Ways({saga, namespace, onDone}) {
     const ways = [
         isStuck && {
             name: 'Retry',
-            when: 'The cause is mended: it tries again what it could not do.',
-            act: () => send('retry', 'The saga tries again.'),
+            when: 'Retries the failed step or compensation. Use this after you have fixed the cause.',
+            act: () => send('retry', 'The saga is being retried.'),
         },
         isStuck && {
             name: 'Skip step',
-            when: 'Somebody has done the step by hand, or it does not matter: the saga goes on as if it were done.',
+            when: 'Continues as if the step had succeeded. Use this if it was done manually or is not needed.',
             act: () => ask({
                 title: 'Skip this step?',
-                text: html`<p>The saga goes on as if the step were done. Nothing does it later.</p>`,
+                text: html`<p>The saga will continue as if the step had succeeded. The step will not run later.</p>`,
                 action: 'Skip step',
-            }, 'skip', 'The step is skipped.'),
+            }, 'skip', 'Step skipped.'),
         },
         undoable && {
             name: 'Compensate',
-            when: 'It shall not happen: what has happened is undone, last steps first.',
+            when: 'Cancels the saga and compensates its steps in reverse order.',
             act: () => ask({
-                title: 'Undo this saga?',
-                text: html`<p>The undo of each step that has perhaps begun is called, last steps first. This cannot be stopped.</p>`,
+                title: 'Compensate this saga?',
+                text: html`<p>Every step that may have started will be compensated, in reverse order. This cannot be stopped.</p>`,
                 action: 'Compensate',
-            }, 'compensate', 'What has happened is being undone.'),
+            }, 'compensate', 'Compensation started.'),
         },
     ].filter(Boolean);
-    return html`${ways.length > 0 && html`<${Section} title="How it goes on">
+    return html`${ways.length > 0 && html`<${Section} title="Actions">
             <dl class="ways">${ways.map(({name, when, act}) => html`<div>
                 <dt><button type="button" disabled=${isBusy} onClick=${act}>${name}</button></dt><dd>${when}</dd></div>`)}</dl>
             <${Problem} of=${problem} />
@@ -112,15 +112,15 @@ function Signal({id, namespace, saga, onDone}) {
         event.preventDefault();
         run(async () => {
             const {changed} = await change('api/saga/signal', {id, namespace, signal: name, body: {text: body}});
-            say(changed > 0 ? 'The saga has the signal.' : 'The saga has got this signal before; the first one counts.');
+            say(changed > 0 ? 'Signal sent.' : 'The saga has already received this signal; only the first one counts.');
             onDone();
         });
     };
-    return html`<${Section} title="Give it a signal"><form class="line" onSubmit=${submit}>
+    return html`<${Section} title="Send a signal"><form class="line" onSubmit=${submit}>
         <div class="field"><label for="signal">Signal</label>
             <input id="signal" required list="waiting" autocomplete="off" value=${name} onInput=${event => setName(event.target.value)} />
             <datalist id="waiting">${waiting.map(step => html`<option value=${step} />`)}</datalist></div>
-        <div class="field"><label for="body">Text for later steps</label>
+        <div class="field"><label for="body">Payload for later steps</label>
             <input id="body" autocomplete="off" value=${body} onInput=${event => setBody(event.target.value)} /></div>
         <button disabled=${isBusy}>Send signal</button>
     </form><${Problem} of=${problem} /><//>`;

@@ -32,7 +32,7 @@ function Form({kind, name, back}) {
         setUnrouted(false);
         const isSure = await confirmed({
             title: 'Send this message?',
-            text: html`<p>It goes to the ${target}. Consumers process it like any other message.</p>`,
+            text: html`<p>The message will be sent to the ${target}. Consumers process it like any other message.</p>`,
             action: 'Send message',
         });
         if (isSure) {

@@ -30,9 +30,9 @@ export function Topics() {
     const found = bindings.filter(({topic, queue}) => [topic, queue].some(name => name.toLowerCase().includes(filter.toLowerCase())));
     return html`<${Page} title="Topics"><${Answer} answer=${answer}>
         ${bindings.length === 0
-            ? html`<${Empty}>There is no topic. A topic exists while a queue is bound to it: <code>kvctl topic bind TOPIC QUEUE</code>.<//>`
+            ? html`<${Empty}>There are no topics. A topic exists while a queue is bound to it: <code>kvctl topic bind TOPIC QUEUE</code>.<//>`
             : html`
-                <div class="field"><label for="filter">Topics or queues with this in their name</label>
+                <div class="field"><label for="filter">Filter by topic or queue name</label>
                     <input id="filter" type="search" value=${filter} onInput=${event => setFilter(event.target.value)} /></div>
                 <${Bindings} of=${found.slice(0, SHOWN_MAX)} withQueues />
                 <p class="hint">${some(found.length, 'binding')}${found.length > SHOWN_MAX && `, of which ${count(SHOWN_MAX)} are shown`}.

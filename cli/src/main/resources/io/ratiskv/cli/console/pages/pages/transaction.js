@@ -1,4 +1,4 @@
-// One two-phase commit: what was decided, and which databases have not done it.
+// The page of one two-phase commit: its decision, and the databases that have not applied it.
 import {html} from '../vendor/preact.js';
 import {change} from '../api.js';
 import {LIVE_MS, useAnswer} from '../live.js';
@@ -29,8 +29,8 @@ export function Transaction({parameters}) {
                 ['Reason', found.reason && html`<${Visible} text=${found.reason} />`],
                 ['Branches', found.branches.length > 0 && found.branches.map(branch => html`<div class="mono"><${Visible} text=${branch} /></div>`)],
             ]} />
-            <${Section} title="Not over in">${found.unfinished.length === 0
-                ? html`<${Empty}>It is over in all its databases.<//>`
+            <${Section} title="Unfinished databases">${found.unfinished.length === 0
+                ? html`<${Empty}>The transaction has finished in all its databases.<//>`
                 : html`<ul class="plain findings">${found.unfinished.map(({database, state, advice}) =>
                     html`<li class=${`notice ${state === 'damaged' ? 'bad' : 'warn'}`}>
                         <p><strong><${Visible} text=${database} /></strong> ${state.replace('-', ' ')}</p>
@@ -43,16 +43,16 @@ export function Transaction({parameters}) {
 
 const undecided = ({rootAlive}) =>
     rootAlive
-        ? 'Undecided: it is running, or was forgotten after its time'
-        : 'Never decided, or forgotten after its time: databases roll back what is still prepared';
+        ? 'Undecided: it is still running, or its decision has expired'
+        : 'Never decided, or the decision has expired: branches that are still prepared will be rolled back';
 
 function Settle({id, namespace, onDone}) {
     const {run, problem, isBusy} = useAction();
     const settle = async () => {
         const isSure = await confirmed({
-            title: 'Is the data repaired?',
-            text: html`<p>A branch was ended by hand against the decision. Settling only takes this damage off the list: it repairs
-                nothing in the database.</p>`,
+            title: 'Has the data been repaired?',
+            text: html`<p>A branch was committed or rolled back manually, contrary to the decision. Settling only removes
+                the transaction from the list; it does not repair the database.</p>`,
             action: 'Settle',
         });
         if (isSure) {

@@ -1,4 +1,4 @@
-// Work that spans several services: what is stuck comes first.
+// The Transactions page: sagas and two-phase commits, with those that need attention first.
 import {html, useState} from '../vendor/preact.js';
 import {LIVE_MS, useAnswer} from '../live.js';
 import {Time} from '../parts/clock.js';
@@ -36,10 +36,10 @@ const sagaColumns = namespace => [
     {head: 'Kind', cell: ({kind, version}) => html`<${Visible} text=${kind} /> ${version}`},
     {head: 'Phase', cell: ({phase, failures}) => phase === 'stuck'
         ? html`<span class="tag bad">stuck</span>`
-        : html`${phase}${failures > 0 && html` <span class="hint">trying again</span>`}`},
-    {head: 'At', wide: 1, cell: ({steps}) => html`<${Visible}
+        : html`${phase}${failures > 0 && html` <span class="hint">retrying</span>`}`},
+    {head: 'Current step', wide: 1, cell: ({steps}) => html`<${Visible}
         text=${steps.filter(({current}) => current).map(({name}) => name).join(', ') || '–'} />`},
-    {head: 'Changed', cell: ({changed}) => html`<${Time} at=${changed} />`},
+    {head: 'Updated', cell: ({changed}) => html`<${Time} at=${changed} />`},
     {head: 'Failures', number: true, cell: ({failures}) => count(failures)},
     {head: 'Reason', wide: 3, cell: ({reason}) => (reason ? html`<${Visible} text=${reason} />` : '–')},
 ];
@@ -49,11 +49,11 @@ function Sagas({namespace}) {
     const answer = useAnswer(`api/sagas?limit=${SAGAS_MAX}${isAll ? '&all=true' : ''}&namespace=${encodeURIComponent(namespace)}`, LIVE_MS);
     const {sagas = [], stuck = 0, withoutRunner = []} = answer.data ?? {};
     return html`<${Section} title="Sagas" actions=${html`<label class="switch"><input type="checkbox" checked=${isAll}
-            onChange=${event => setAll(event.target.checked)} /> Also those that ended today</label>`}>
+            onChange=${event => setAll(event.target.checked)} /> Include sagas that finished in the last day</label>`}>
         <${Answer} answer=${answer}>
-            ${stuck > 0 && html`<p class="notice bad">${some(stuck, 'saga')} stuck: each waits for somebody to decide how it goes on.</p>`}
-            ${withoutRunner.length > 0 && html`<p class="notice warn">No process runs <${Visible} text=${withoutRunner.join(', ')} />: these sagas wait
-                until one is started that has this version.</p>`}
+            ${stuck > 0 && html`<p class="notice bad">${some(stuck, 'saga')} stuck and waiting for an operator.</p>`}
+            ${withoutRunner.length > 0 && html`<p class="notice warn">No process runs <${Visible} text=${withoutRunner.join(', ')} />. These sagas wait
+                until a process with that version starts.</p>`}
             ${sagas.length === 0
                 ? html`<${Empty}>No saga is running.<//>`
                 : html`<${Table} caption="Sagas, stuck ones first" columns=${sagaColumns(namespace)} rows=${sagas} keyOf=${({id}) => id}
@@ -67,7 +67,7 @@ const transactionColumns = namespace => [
     {head: 'Database', wide: 1, cell: ({database}) => html`<${Visible} text=${database} />`},
     {head: 'State', cell: ({state}) => html`<span class=${state === 'damaged' ? 'tag bad' : ''}>${state.replace('-', ' ')}</span>`},
     {head: 'Decided', cell: ({since}) => html`<${Time} at=${since} />`},
-    {head: 'What to do', wide: 3, cell: ({advice}) => html`<${Advice} text=${advice} />`},
+    {head: 'Action', wide: 3, cell: ({advice}) => html`<${Advice} text=${advice} />`},
 ];
 
 function TwoPhase({namespace}) {
@@ -75,8 +75,8 @@ function TwoPhase({namespace}) {
     const found = answer.data?.transactions ?? [];
     return html`<${Section} title="Two-phase commits"><${Answer} answer=${answer}>
         ${found.length === 0
-            ? html`<${Empty}>Every decided transaction is over in all its databases.<//>`
-            : html`<${Table} caption="Decided and not over, damaged ones first" columns=${transactionColumns(namespace)} rows=${found}
+            ? html`<${Empty}>Every decided transaction has finished in all its databases.<//>`
+            : html`<${Table} caption="Unfinished transactions, damaged ones first" columns=${transactionColumns(namespace)} rows=${found}
                 keyOf=${({id, database}) => `${id} ${database}`} look=${({state}) => (state === 'damaged' ? 'bad' : '')} />`}
     <//><//>`;
 }

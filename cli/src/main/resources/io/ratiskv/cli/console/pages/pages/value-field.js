@@ -1,10 +1,10 @@
-// Takes bytes from a reader: as text, or as digits where a text field would change them.
+// An input field for bytes: as text, or as hexadecimal digits if a text field would alter them.
 import {html} from '../vendor/preact.js';
 import {asJson, asText, fromHex, toHex} from '../parts/bytes.js';
 import {Choice} from '../parts/choice.js';
 import {pieces} from '../parts/visible.js';
 
-/** What is typed, and how it is read. Text fields have line feeds alone, so a text's CR LF is put back. */
+/** The input and its interpretation. Text fields normalize line breaks to LF, so CR LF is restored. */
 class Draft {
     constructor(kind, typed, isCrLf = false, wasJson = false) {
         this.kind = kind;
@@ -17,7 +17,7 @@ class Draft {
         return new Draft(this.kind, typed, this.isCrLf, this.wasJson);
     }
 
-    /** Null if they are no digits. */
+    /** Returns null if the hexadecimal input is invalid. */
     toBytes() {
         return this.kind === 'hex'
             ? fromHex(this.typed)
@@ -42,7 +42,7 @@ export function Field({label, value, onChange}) {
         <div class="head"><label for="value">${label}</label><div class="actions">
             ${json !== null && json !== value.typed && html`<button type="button" class="quiet"
                 onClick=${() => onChange(value.with(json))}>Indent JSON</button>`}
-            <${Choice} label="Type the value as" name="kind" options=${{text: 'Text', hex: 'Hex'}} value=${value.kind} onChange=${turn} />
+            <${Choice} label="Input format" name="kind" options=${{text: 'Text', hex: 'Hex'}} value=${value.kind} onChange=${turn} />
         </div></div>
         <textarea id="value" spellcheck=${false} aria-describedby="value-hint" value=${value.typed}
             onInput=${event => onChange(value.with(event.target.value))}></textarea>
@@ -52,14 +52,14 @@ export function Field({label, value, onChange}) {
 
 function hint(value, bytes, json) {
     if (bytes === null) {
-        return html`<strong class="bad">Each byte is two hexadecimal digits.</strong>`;
+        return html`<strong class="bad">Enter two hexadecimal digits per byte.</strong>`;
     }
     if (value.kind === 'hex') {
-        return 'Hexadecimal digits, because a text field would change some of these bytes, or because you chose so.';
+        return 'Hexadecimal input. Values that a text field would alter can be edited only in this format.';
     }
     if (value.wasJson && json === null) {
-        return html`<strong class="bad">It was JSON, and is not valid JSON now.</strong>`;
+        return html`<strong class="bad">The value is no longer valid JSON.</strong>`;
     }
     const marks = new Set(pieces(value.typed, true).filter(piece => typeof piece !== 'string').map(({label}) => label));
-    return marks.size > 0 ? `Has characters that are not seen here: ${[...marks].join(', ')}` : '';
+    return marks.size > 0 ? `Contains invisible characters: ${[...marks].join(', ')}` : '';
 }

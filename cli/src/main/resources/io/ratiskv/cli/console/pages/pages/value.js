@@ -7,7 +7,7 @@ import {Section} from '../parts/page.js';
 import {store} from '../parts/store.js';
 import {LongText} from '../parts/text.js';
 
-/** Chosen for one value, it holds for the next ones too. */
+/** The selected format also applies to values that are opened later. */
 const chosenView = store('');
 
 export function Value({title = 'Value', of: bytes}) {
@@ -17,7 +17,7 @@ export function Value({title = 'Value', of: bytes}) {
     const possible = {...(json !== null && {json: 'JSON'}), ...(text !== null && {text: 'Text'}), hex: 'Hex'};
     const view = possible[chosen] ? chosen : Object.keys(possible)[0];
     const shown = useMemo(() => ({json, text, hex: view === 'hex' ? hexLines(bytes).join('\n') : ''})[view], [bytes, view]);
-    return html`<${Section} title=${title} actions=${html`<${Choice} label="Show it as" name="view" options=${possible}
+    return html`<${Section} title=${title} actions=${html`<${Choice} label="Display format" name="view" options=${possible}
             value=${view} onChange=${chosenView.set} />`}>
         ${bytes.length === 0 ? html`<${Empty}>Empty.<//>` : html`<${LongText} key=${view} text=${shown} />`}
     <//>`;

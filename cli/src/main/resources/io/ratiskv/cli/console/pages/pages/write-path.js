@@ -1,17 +1,17 @@
-// Where writes take their time: each step begins where the one before it ends.
+// Write latency by stage. Each stage starts where the previous one ends.
 import {html} from '../vendor/preact.js';
 import {duration, some} from '../parts/format.js';
 import {Empty} from '../parts/notices.js';
 
-const NAMES = {gather: 'Gather', commit: 'Commit', apply: 'Apply', answer: 'Whole write'};
+const NAMES = {gather: 'Batch', commit: 'Commit', apply: 'Apply', answer: 'Total'};
 
 export function WritePath({of}) {
     if (!of || of.steps.every(({p50Ms}) => p50Ms == null)) {
-        return html`<${Empty}>No figures: nothing was written in the last seconds, or no role of yours has the grant <code>observe</code>.<//>`;
+        return html`<${Empty}>No data: there were no recent writes, or none of your roles has the <code>observe</code> grant.<//>`;
     }
     const whole = Math.max(...of.steps.map(({p50Ms}) => p50Ms ?? 0), sum(of.steps.slice(0, -1)));
-    return html`<p class="hint">${some(of.writes, 'write')} of the last ${duration(of.windowMs)} at ${of.member}. Half of them took
-            at most p50, 99 of 100 at most p99.</p>
+    return html`<p class="hint">${some(of.writes, 'write')} on ${of.member} in the last ${duration(of.windowMs)}.
+        p50 is the median, and p99 the 99th percentile.</p>
         <ol class="plain path">
             <li class="heads" aria-hidden="true"><span></span><span></span><span class="number">p50</span><span class="number">p99</span></li>
             ${of.steps.map(({step, what, p50Ms, p99Ms}, i) => html`<li key=${step} class=${step === 'answer' ? 'whole' : ''}>

@@ -1,9 +1,9 @@
-// Buttons that change something.
+// State and confirmation dialog for actions that modify data.
 import {html, useEffect, useRef, useState} from '../vendor/preact.js';
 import {Failure} from '../api.js';
 import {store} from './store.js';
 
-/** Answers {run, problem, isBusy}: `run` does one thing at a time, and keeps what went wrong. */
+/** Returns {run, problem, isBusy}. `run` executes one action at a time and records its failure in `problem`. */
 export function useAction() {
     const [state, setState] = useState({problem: null, isBusy: false});
     const isBusy = useRef(false);
@@ -32,9 +32,9 @@ export function useAction() {
 const question = store(null);
 
 /**
- * Asks before something that cannot be taken back. Answers whether to do it.
+ * Asks the user to confirm an irreversible action. Resolves to true if they confirm.
  *
- * @param {object} about {title, text: what happens, action: the button's word}
+ * @param {object} about {title, text: the consequences, action: the label of the button}
  */
 export const confirmed = about =>
     new Promise(answer => {

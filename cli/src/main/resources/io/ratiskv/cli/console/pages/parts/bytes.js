@@ -1,4 +1,4 @@
-// Keys and values are bytes. Here they become text where they are text, and hexadecimal digits where they are not.
+// Converts keys and values between bytes, text and hexadecimal digits.
 
 const STRICT = new TextDecoder('utf-8', {fatal: true, ignoreBOM: true});
 
@@ -11,7 +11,7 @@ export function asText(bytes) {
     }
 }
 
-/** Bytes of an answer of the member: {text} or {base64}. */
+/** Decodes bytes from an API response: {text} or {base64}. */
 export const toBytes = ({text, base64}) => (text === undefined ? fromBase64(base64) : new TextEncoder().encode(text));
 
 export function toAnswer(bytes) {
@@ -54,7 +54,7 @@ export function hexLines(bytes) {
     return lines;
 }
 
-/** Indented JSON, or null if the text is none, or is a mere number or word. */
+/** Indented JSON, or null if the text is not a JSON object or array. */
 export function asJson(text) {
     if (text === null || !/^\s*[[{]/.test(text)) {
         return null;
@@ -67,7 +67,7 @@ export function asJson(text) {
     return indent(text);
 }
 
-/** Only spaces change: JSON.parse would lose digits of long numbers, and all but the last of equal names. */
+/** Changes only whitespace. JSON.parse would lose digits of long numbers, and duplicate names. */
 function indent(text) {
     let out = '';
     let depth = 0;

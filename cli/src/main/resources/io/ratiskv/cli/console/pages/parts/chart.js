@@ -1,4 +1,4 @@
-// Small pictures of numbers. The numbers themselves always stand beside them.
+// Sparklines and meters. The value is always shown as text too.
 import {html} from '../vendor/preact.js';
 
 const WIDTH = 300;
@@ -6,7 +6,7 @@ const HEIGHT = 64;
 const SPAN_MIN_MS = 60_000;
 
 /**
- * One figure over the time of all samples.
+ * Plots one value over the time span of all samples.
  *
  * @param {object[]} samples {at, [of]: number or null}
  */
@@ -20,11 +20,11 @@ export function Chart({title, samples, of, show}) {
             <path class="area" d=${areas(samples, of, highest)} />
             <path class="line" d=${lines(samples, of, highest)} vector-effect="non-scaling-stroke" />
         </svg>
-        <p class="hint">${known.length > 1 ? `At most ${show(highest)}` : 'Drawn while this console is open'}</p>
+        <p class="hint">${known.length > 1 ? `Peak: ${show(highest)}` : 'Recorded while this console is open'}</p>
     </figure>`;
 }
 
-/** Stretches of neighbouring points; one ends where nothing is known. */
+/** Splits the samples into runs of consecutive points. An unknown value ends a run. */
 function stretches(samples, of, highest) {
     const end = samples.at(-1)?.at ?? 0;
     const span = Math.max(SPAN_MIN_MS, end - (samples[0]?.at ?? 0));
@@ -47,7 +47,7 @@ const areas = (...about) =>
         .map(points => `M${points[0].split(' ')[0]} ${HEIGHT}L${points.join('L')}L${points.at(-1).split(' ')[0]} ${HEIGHT}Z`)
         .join('');
 
-/** A share as a bar. */
+/** Shows a fraction as a bar. */
 export function Meter({value, max, isBad = false}) {
     const share = max > 0 ? Math.min(100, (100 * value) / max) : 0;
     return html`<svg class=${`meter ${isBad ? 'warn' : ''}`} aria-hidden="true"><rect width="100%" height="100%" class="ground" />

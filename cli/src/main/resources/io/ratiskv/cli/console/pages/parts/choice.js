@@ -1,4 +1,4 @@
-// One of a few views.
+// A radio group that selects one of a few views.
 import {html} from '../vendor/preact.js';
 
 /** @param {object} options value → label */

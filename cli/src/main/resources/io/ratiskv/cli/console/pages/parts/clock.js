@@ -1,4 +1,4 @@
-// Times are shown relative to now, or exactly, as the reader likes.
+// Displays times as relative or exact, as the user chooses.
 import {html} from '../vendor/preact.js';
 import {exact, relative} from './format.js';
 import {store} from './store.js';
@@ -8,7 +8,7 @@ const isExact = store(false);
 const minutes = store(0);
 setInterval(() => minutes.set(minutes.get() + 1), MINUTE_MS / 4);
 
-/** How far the cluster's clock is ahead of this one: "3 min ago" is meant by that clock. */
+/** How far the cluster's clock is ahead of the browser's. Relative times use the cluster's clock. */
 let aheadMs = 0;
 
 export const now = () => Date.now() + aheadMs;
@@ -25,7 +25,7 @@ export function Time({at}) {
     return html`<time datetime=${at} title=${exact(time)}>${shownExactly ? exact(time) : relative(time, now())}</time>`;
 }
 
-/** The switch between both, for all times of the page. */
+/** Switches all times on the page between relative and exact. */
 export function ClockSwitch() {
     const shownExactly = isExact.use();
     return html`<label class="switch">

@@ -1,6 +1,6 @@
 // What changed between two texts, by Myers' algorithm ("An O(ND) Difference Algorithm", 1986).
 
-/** Texts that differ in more places are shown one after the other. */
+/** Texts that need more edits are not compared. */
 const EDITS_MAX = 1000;
 
 /**

@@ -1,4 +1,4 @@
-// Numbers, sizes and times for people.
+// Formats numbers, sizes and times for display.
 
 const COUNT = new Intl.NumberFormat('en');
 
@@ -64,7 +64,7 @@ export function relative(time, now) {
 
 const two = value => String(value).padStart(2, '0');
 
-/** In the browser's time zone, and with its difference from UTC: logs of members have that. */
+/** Formats a time in the browser's time zone, with the UTC offset for comparison with member logs. */
 export function exact(time) {
     const at = new Date(time);
     const offset = -at.getTimezoneOffset();

@@ -1,4 +1,4 @@
-// What went wrong or has happened, in sentences.
+// Status messages and error notices.
 import {html} from '../vendor/preact.js';
 import {duration} from './format.js';
 import {store} from './store.js';
@@ -7,7 +7,7 @@ const SAID_MS = 8000;
 const said = store('');
 let timer = 0;
 
-/** Tells what was done; also to who listens to the page instead of looking at it. */
+/** Shows a status message, which screen readers announce too. */
 export function say(sentence) {
     clearTimeout(timer);
     said.set(sentence);
@@ -21,11 +21,11 @@ export function Said() {
 
 const OUTCOMES = {
     'not-applied': 'Nothing was changed.',
-    applied: 'The change was made all the same.',
-    unknown: 'Whether the change was made is not known. Look at the data before you repeat it.',
+    applied: 'The change was applied nevertheless.',
+    unknown: 'The change may or may not have been applied. Check the data before you retry.',
 };
 
-/** A change that failed: why, and what became of it. */
+/** Shows why a write failed, and its outcome. */
 export function Problem({of}) {
     return of && html`<div class="notice bad" role="alert"><p>
         ${sentence(of.message)} ${OUTCOMES[of.outcome] ?? ''}
@@ -33,46 +33,46 @@ export function Problem({of}) {
 }
 
 const HEADS = {
-    unavailable: 'The cluster does not answer',
-    unreachable: 'No contact with the member behind this page',
-    denied: 'You may not see this',
+    unavailable: 'The cluster is not responding',
+    unreachable: 'Cannot reach the member that serves this page',
+    denied: 'Permission denied',
     busy: 'Too many requests',
-    'not-found': 'It is not there',
-    compacted: 'This revision is not kept any more',
+    'not-found': 'Not found',
+    compacted: 'This revision has been compacted',
 };
 const ADVICE = {
-    unavailable: 'Reads and writes need a majority of the members. This page asks again by itself.',
-    unreachable: 'It may have stopped, or the network is interrupted. This page asks again by itself; the consoles of the other members may work.',
-    denied: 'Whoever has the grant admin can give it to you: kvctl role grant.',
-    busy: 'This page asks again by itself.',
+    unavailable: 'Reads and writes need a majority of the members. This page retries automatically.',
+    unreachable: 'The member may have stopped, or the network may be down. This page retries automatically. You can also try another member.',
+    denied: 'An administrator can grant you access with kvctl role grant.',
+    busy: 'This page retries automatically.',
 };
 
-/** Nothing is wrong with the cluster then. */
+/** Failures that do not indicate a problem with the cluster. */
 const CALM = new Set(['not-found', 'denied', 'compacted']);
 
-/** In place of what a question would have shown; above it, if there is an older answer. */
+/** Renders the content of a response. An error replaces it, or appears above it if older data exists. */
 export function Answer({answer: {data, failure, at}, children}) {
     if (data !== null) {
-        // Of an ended session the login speaks.
+        // The login dialog reports an expired session.
         const isShown = failure !== null && failure.code !== 'login';
         return html`${isShown && html`<p class="notice warn">
-            ${sentence(HEADS[failure.code] ?? failure.message)} What you see is ${duration(Math.max(1000, Date.now() - at)).replace(/\.\d/, '')} old.
+            ${sentence(HEADS[failure.code] ?? failure.message)} The data shown is ${duration(Math.max(1000, Date.now() - at)).replace(/\.\d/, '')} old.
         </p>`}${children}`;
     }
     return failure === null
         ? html`<p class="loading">Loading …</p>`
         : html`<div class=${`notice ${CALM.has(failure.code) ? '' : 'bad'}`}>
-            <h2>${HEADS[failure.code] ?? 'This did not work'}</h2>
+            <h2>${HEADS[failure.code] ?? 'Request failed'}</h2>
             <p>${sentence(failure.message)}</p>
             ${ADVICE[failure.code] && html`<p>${ADVICE[failure.code]}</p>`}
         </div>`;
 }
 
-/** Begins with a capital letter and ends with a full stop, as far as the first word allows. */
+/** Adds a final period, and capitalizes the first word if it is an ordinary word. */
 const sentence = text => {
     const whole = /^[a-z]+[ ,]/.test(text) ? text[0].toUpperCase() + text.slice(1) : text;
     return /[.!?…]$/.test(whole) ? whole : `${whole}.`;
 };
 
-/** Says that there is nothing, and how something comes to be there. */
+/** A placeholder for an empty list. */
 export const Empty = ({children}) => html`<div class="empty">${children}</div>`;

@@ -6,9 +6,9 @@ import {plainly} from './visible.js';
 let isFirst = true;
 
 /**
- * Heading and actions. A reader who came by a link within the console begins at the heading.
+ * Renders the heading and actions of a page. After navigation within the console, the heading gets the focus.
  *
- * @param {string} name for the title of the window, where the heading is more than a text
+ * @param {string} name the window title, if the heading is not plain text
  */
 export function Page({title, name = title, above, actions, children}) {
     const heading = useRef(null);

@@ -1,4 +1,4 @@
-// A value that several parts of the page follow.
+// An observable value that several components share.
 import {useEffect, useState} from '../vendor/preact.js';
 
 export function store(value) {
@@ -9,7 +9,7 @@ export function store(value) {
             value = next;
             followers.forEach(follower => follower(next));
         },
-        /** The value in a component, which is drawn again when it changes. */
+        /** A hook that returns the value and re-renders the component when it changes. */
         use() {
             const [seen, see] = useState(() => value);
             useEffect(() => {

@@ -2,10 +2,10 @@
 import {html, useState} from '../vendor/preact.js';
 
 /**
- * @param {object[]} columns {head, cell(row)}, and if it has them: number (aligned right), by(row) (what to sort by), wide (its parts of the
- *     room that is left; long words break there alone)
- * @param {function} keyOf tells rows apart
- * @param {function} look class of a row that wants attention
+ * @param {object[]} columns {head, cell(row)}, and optionally number (right-aligned), by(row) (the sort key) and wide (its share
+ *     of the remaining width; long words break only in such columns)
+ * @param {function} keyOf returns a unique key for a row
+ * @param {function} look returns the CSS class of a row that needs attention
  */
 export function Table({caption, columns, rows, keyOf, look = () => ''}) {
     const [order, setOrder] = useState(null);
@@ -27,7 +27,7 @@ const kind = column => [column.number && 'number', column.wide && 'wide'].filter
 function Head({column, order, setOrder}) {
     const isOrder = order?.column.head === column.head;
     const sort = isOrder ? (order.isDown ? 'descending' : 'ascending') : null;
-    // What is large is looked for first.
+    // Numeric columns sort in descending order first.
     const turn = () => setOrder({column, isDown: isOrder ? !order.isDown : column.number === true});
     return html`<th role="columnheader" scope="col" class=${kind(column)} aria-sort=${sort}>
         ${column.by

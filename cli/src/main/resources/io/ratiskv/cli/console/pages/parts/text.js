@@ -1,15 +1,15 @@
-// Bytes of users in the page. They only ever become text nodes.
+// Displays user-supplied bytes. They are only ever rendered as text nodes.
 import {html, useMemo, useState} from '../vendor/preact.js';
 import {asText, fromBase64, toBytes, toHex} from './bytes.js';
 import {count, size} from './format.js';
 import {pieces} from './visible.js';
 
-/** More characters are shown when they are asked for: marks are elements, and a browser bears only so many. */
+/** Longer texts are shown only on request, because each marker is a DOM element. */
 const SHOWN_MAX = 20_000;
 
-/** Text with marks for what is not seen. `lines` keeps line feeds and tabs. */
+/** Renders text with markers for invisible characters. `lines` preserves line feeds and tabs. */
 export function Visible({text, lines = false}) {
-    // The same element again costs nothing when a page is drawn anew.
+    // Reusing the element makes re-rendering free.
     return useMemo(() => html`<bdi dir="ltr">${pieces(text, lines).map(piece =>
         typeof piece === 'string' ? piece : html`<${Mark} ...${piece} />`)}</bdi>`, [text, lines]);
 }
@@ -17,7 +17,7 @@ export function Visible({text, lines = false}) {
 const Mark = ({label, code, times}) =>
     html`<span class="mark" title="character ${code}">${label}${times > 1 && ` ×${times}`}</span>`;
 
-/** Bytes in one line: as text, or as digits if they are none. */
+/** Renders bytes on one line: as text, or as hexadecimal digits if they are not UTF-8. */
 export function Bytes({of}) {
     const isText = of.text !== undefined;
     const isCut = of.bytes !== undefined;
@@ -29,7 +29,7 @@ export function Bytes({of}) {
         : html`<span class="mark" title="not UTF-8">hex</span> ${toHex(fromBase64(of.base64))}`}${isCut && '…'}</span>`;
 }
 
-/** A key may have 16 KiB. Of a longer one than this, lists show the beginning and the end, where keys usually differ. */
+/** A key may have 16 KiB. Lists show only the start and end of keys longer than this. */
 const KEY_SHOWN_MAX = 120;
 const KEY_END_SHOWN = 30;
 
@@ -55,7 +55,7 @@ export function KeyName({of}) {
         text=${shown} /></span> <span class="hint">${size(toBytes(of).length)}</span>`;
 }
 
-/** A long text, of which the rest waits for a click. */
+/** Renders the start of a long text, with a button that shows the rest. */
 export function LongText({text}) {
     const [isWhole, setWhole] = useState(false);
     const shown = isWhole ? text : text.slice(0, SHOWN_MAX);

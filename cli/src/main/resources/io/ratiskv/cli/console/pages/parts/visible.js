@@ -1,4 +1,4 @@
-// Users' text as it is: what a browser would hide or obey (control characters, direction marks, odd spaces) gets a mark.
+// Replaces invisible characters (control characters, direction marks, unusual spaces) with visible markers.
 
 const CONTROLS =
     'NUL SOH STX ETX EOT ENQ ACK BEL BS TAB LF VT FF CR SO SI DLE DC1 DC2 DC3 DC4 NAK SYN ETB CAN EM SUB ESC FS GS RS US'.split(' ');
@@ -29,12 +29,12 @@ const NAMES = {
     0xfeff: 'BOM',
 };
 
-// Format characters, controls, separators but the plain space, and what has no character at all.
+// Format and control characters, separators other than the space, and unassigned code points.
 const HIDDEN = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Co}\p{Cn}\p{Cs}]|(?! )\p{Zs}|[\u115f\u1160\u3164\uffa0]/gu;
-// A joiner between two pictures makes one picture of them, and hides nothing.
+// A joiner between two emoji combines them and hides nothing.
 const JOINS_PICTURES = /(?<=\p{Extended_Pictographic}[\ufe0f\u{1f3fb}-\u{1f3ff}]?)\u200d(?=\p{Extended_Pictographic})/uy;
 
-/** Name and code of a character that is not seen, such as {label: 'RLO', code: 'U+202E', times: 1}. */
+/** Name and code of an invisible character, such as {label: 'RLO', code: 'U+202E', times: 1}. */
 function markOf(character) {
     const point = character.codePointAt(0);
     const code = `U+${point.toString(16).toUpperCase().padStart(4, '0')}`;
@@ -42,7 +42,7 @@ function markOf(character) {
 }
 
 /**
- * Splits a text into strings to show as they are and marks {label, code, times}; the same character again and again is one mark.
+ * Splits a text into strings to show as they are and marks {label, code, times}; a repeated character is one mark.
  *
  * @param {boolean} lines line feeds and tabs stay, for texts of several lines
  */
@@ -72,7 +72,7 @@ export function pieces(text, lines = false) {
     return found;
 }
 
-/** The same as one plain text, for places that have no elements. */
+/** Returns the same as plain text, for places that cannot contain elements. */
 export function plainly(text) {
     return pieces(text)
         .map(piece => (typeof piece === 'string' ? piece : `[${piece.label}]`.repeat(piece.times)))
