@@ -1,5 +1,5 @@
-# Alerts for ratis-kv, as a PrometheusRule of the Prometheus operator; the groups below 'spec' are also what a plain Prometheus
-# reads as a rule file. Metrics are described in docs/metrics.md, what to do in docs/alerts.md.
+# Alerting rules for ratis-kv, as a PrometheusRule for the Prometheus operator. The part below 'spec' is also a plain
+# Prometheus rule file. docs/metrics.md describes the metrics, and docs/alerts.md what to do when an alert fires.
 #
 # Members are distinguished by 'instance', clusters by the label 'job' that the scrape configuration sets.
 apiVersion: monitoring.coreos.com/v1
@@ -12,12 +12,12 @@ spec:
   groups:
     - name: ratis-kv-availability
       rules:
-        # 1 for each job that is a cluster, for as long as it has targets: members that are dead report nothing.
+        # 1 for each job that is a cluster, as long as it has targets. Needed because dead members report no metrics.
         - record: job:ratiskv_member_info:known
           expr: |
             group by (job) (ratiskv_member_info)
             or group by (job) (last_over_time(job:ratiskv_member_info:known[1d])) and on (job) up
-        # Silent while members that answer follow a leader that only Prometheus does not reach.
+        # Does not fire while the responding members follow a leader that only Prometheus cannot reach.
         - alert: RatisKvNoLeader
           expr: |
             job:ratiskv_member_info:known
@@ -31,7 +31,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "Nobody leads {{ $labels.job }}: no writes, no linearizable reads."
+            summary: "{{ $labels.job }} has no leader: writes and linearizable reads are unavailable."
             runbook_url: docs/alerts.md#ratiskvnoleader
         - alert: RatisKvNoQuorumMargin
           expr: |
@@ -42,7 +42,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "{{ $labels.job }} has {{ $value }} members left that the leader reaches: the loss of one more stops it."
+            summary: "The leader of {{ $labels.job }} reaches only {{ $value }} members: one more failure will stop the cluster."
             runbook_url: docs/alerts.md#ratiskvnoquorummargin
         - alert: RatisKvMemberDown
           expr: up == 0 and on (job) job:ratiskv_member_info:known
@@ -50,7 +50,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.instance }} of {{ $labels.job }} does not answer."
+            summary: "{{ $labels.instance }} of {{ $labels.job }} is not responding."
             runbook_url: docs/alerts.md#ratiskvmemberdown
         - alert: RatisKvMemberNotReady
           expr: ratiskv_member_ready_state == 0 and ratiskv_member_draining_state == 0
@@ -58,7 +58,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.instance }} has not been ready for ten minutes; its /readyz says why."
+            summary: "{{ $labels.instance }} has not been ready for ten minutes; see its /readyz for the reason."
             runbook_url: docs/alerts.md#ratiskvmembernotready
         - alert: RatisKvLeaderChangesOften
           expr: max by (job) (increase(ratiskv_raft_leader_changes_total[15m])) >= 4
@@ -66,7 +66,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.job }} has changed its leader {{ $value | humanize }} times in 15 minutes."
+            summary: "The leader of {{ $labels.job }} has changed {{ $value | humanize }} times in 15 minutes."
             runbook_url: docs/alerts.md#ratiskvleaderchangesoften
     - name: ratis-kv-progress
       rules:
@@ -92,7 +92,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.instance }} cannot take snapshots: its log grows."
+            summary: "{{ $labels.instance }} cannot take snapshots, so its log keeps growing."
             runbook_url: docs/alerts.md#ratiskvsnapshotsfail
         - alert: RatisKvLeasesLate
           expr: ratiskv_lease_lateness_seconds > 10 and increase(ratiskv_lease_expired_leases_total[5m]) > 0
@@ -100,7 +100,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "Leases of {{ $labels.job }} end {{ $value | humanizeDuration }} late."
+            summary: "Leases in {{ $labels.job }} expire {{ $value | humanizeDuration }} late."
             runbook_url: docs/alerts.md#ratiskvleaseslate
     - name: ratis-kv-load
       rules:
@@ -110,9 +110,9 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.instance }} refuses {{ $value | humanize }} requests a second."
+            summary: "{{ $labels.instance }} is overloaded and rejects {{ $value | humanize }} requests per second."
             runbook_url: docs/alerts.md#ratiskvoverload
-        # The quantile is of fsyncs that ended, and stays what it was while there are none.
+        # The quantile covers completed fsyncs, and keeps its last value while there are none.
         - alert: RatisKvFsyncSlow
           expr: |
             max by (job, instance) (ratis_log_sync_seconds{quantile="0.99"}) > 0.1
@@ -121,7 +121,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} for an fsync (99th percentile)."
+            summary: "The p99 fsync latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}."
             runbook_url: docs/alerts.md#ratiskvfsyncslow
         - alert: RatisKvLogWriteHangs
           expr: ratiskv_raft_unfinished_log_write_seconds > 5
@@ -129,7 +129,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "The disk of {{ $labels.instance }} has not finished a write of the log for {{ $value | humanizeDuration }}."
+            summary: "A log write on {{ $labels.instance }} has been pending for {{ $value | humanizeDuration }}."
             runbook_url: docs/alerts.md#ratiskvlogwritehangs
         - alert: RatisKvWritesSlow
           expr: histogram_quantile(0.99, sum by (job, le) (rate(ratiskv_transport_request_seconds_bucket{kind="write"}[5m]))) > 0.5
@@ -137,7 +137,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "Writes to {{ $labels.job }} take {{ $value | humanizeDuration }} (99th percentile)."
+            summary: "The p99 write latency of {{ $labels.job }} is {{ $value | humanizeDuration }}."
             runbook_url: docs/alerts.md#ratiskvwritesslow
     - name: ratis-kv-queues
       rules:
@@ -149,7 +149,7 @@ spec:
           annotations:
             summary: "Queue {{ $labels.queue }} of {{ $labels.job }} has {{ $value }} dead letters: messages that failed too often."
             runbook_url: docs/alerts.md#ratiskvdeadletters
-        # Dead letters wait for people.
+        # Dead-letter queues are excluded, because they normally have no consumers.
         - alert: RatisKvQueueUnattended
           expr: |
             max by (job, queue) (ratiskv_queue_oldest_ready_seconds) > 300
@@ -159,7 +159,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "Nobody consumes queue {{ $labels.queue }} of {{ $labels.job }}; its oldest message has waited for {{ $value | humanizeDuration }}."
+            summary: "Queue {{ $labels.queue }} of {{ $labels.job }} has no consumers; its oldest message has waited for {{ $value | humanizeDuration }}."
             runbook_url: docs/alerts.md#ratiskvqueueunattended
         - alert: RatisKvQueueStalled
           expr: |
@@ -170,7 +170,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "Queue {{ $labels.queue }} of {{ $labels.job }} has consumers and waiting messages, but no message was done for 15 minutes."
+            summary: "Queue {{ $labels.queue }} of {{ $labels.job }} has consumers and waiting messages, but no message has been acknowledged for 15 minutes."
             runbook_url: docs/alerts.md#ratiskvqueuestalled
         - alert: RatisKvDeadLettersNearlyFull
           expr: max by (job, queue) (ratiskv_queue_dead_letters_used_ratio) > 0.8
@@ -178,7 +178,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "The dead letters of queue {{ $labels.queue }} of {{ $labels.job }} are at {{ $value | humanizePercentage }} of their bound; at the bound, sends are refused."
+            summary: "The dead letters of queue {{ $labels.queue }} of {{ $labels.job }} are at {{ $value | humanizePercentage }} of their limit; at the limit, sends are rejected."
             runbook_url: docs/alerts.md#ratiskvdeadlettersnearlyfull
         - alert: RatisKvQueueNearlyFull
           expr: max by (job, queue) (ratiskv_queue_used_ratio) > 0.8
@@ -186,7 +186,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "Queue {{ $labels.queue }} of {{ $labels.job }} is full to {{ $value | humanizePercentage }}."
+            summary: "Queue {{ $labels.queue }} of {{ $labels.job }} is {{ $value | humanizePercentage }} full."
             runbook_url: docs/alerts.md#ratiskvqueuenearlyfull
         - alert: RatisKvQueuesNearlyFull
           expr: max by (job) (ratiskv_queue_all_messages / ratiskv_queue_allowed_messages) > 0.8
@@ -194,7 +194,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "The queues of {{ $labels.job }} together are full to {{ $value | humanizePercentage }}: then nobody can send."
+            summary: "The queues of {{ $labels.job }} are at {{ $value | humanizePercentage }} of queue.max-messages; at the limit, sends are rejected."
             runbook_url: docs/alerts.md#ratiskvqueuesnearlyfull
     - name: ratis-kv-transactions
       rules:
@@ -204,7 +204,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "{{ $value }} databases that use {{ $labels.job }} have a part of a transaction that somebody has ended by hand, against the decision."
+            summary: "{{ $value }} transaction branches in databases that use {{ $labels.job }} were committed or rolled back manually, contrary to the decision."
             runbook_url: docs/alerts.md#ratiskvtransactiondamaged
         - alert: RatisKvTransactionUnfinished
           expr: max by (job) (ratiskv_transaction_oldest_unfinished_seconds) > 60
@@ -212,7 +212,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "A database that uses {{ $labels.job }} has not done for {{ $value | humanizeDuration }} what was decided; it holds locks."
+            summary: "A database that uses {{ $labels.job }} has not applied a transaction's decision for {{ $value | humanizeDuration }} and still holds its locks."
             runbook_url: docs/alerts.md#ratiskvtransactionunfinished
         - alert: RatisKvSagaStuck
           expr: max by (job) (ratiskv_transaction_stuck_saga_keys) > 0
@@ -220,7 +220,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $value }} sagas of {{ $labels.job }} wait for people."
+            summary: "{{ $value }} sagas in {{ $labels.job }} are stuck and need an operator."
             runbook_url: docs/alerts.md#ratiskvsagastuck
     - name: ratis-kv-disk
       rules:
@@ -230,7 +230,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of disk left."
+            summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of disk space left."
             runbook_url: docs/alerts.md#ratiskvdisknearlyfull
         - alert: RatisKvDiskFull
           expr: ratiskv_storage_free_disk_bytes < ratiskv_storage_required_disk_bytes
@@ -238,7 +238,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "{{ $labels.instance }} refuses writes that grow the data: {{ $value | humanize1024 }}B of disk left."
+            summary: "{{ $labels.instance }} rejects writes that add data: {{ $value | humanize1024 }}B of disk space left."
             runbook_url: docs/alerts.md#ratiskvdiskfull
         - alert: RatisKvDiskCritical
           expr: ratiskv_storage_critical_state == 1
@@ -246,7 +246,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "The disk of {{ $labels.instance }} is down to its reserve: the whole cluster takes no writes that grow the data."
+            summary: "Only the reserve is left on the disk of {{ $labels.instance }}: the whole cluster rejects writes that add data."
             runbook_url: docs/alerts.md#ratiskvdiskcritical
         - alert: RatisKvQuotaNearlyReached
           expr: ratiskv_storage_used_bytes >= 0.85 * ratiskv_storage_quota_bytes and ratiskv_storage_quota_bytes > 0
@@ -254,7 +254,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "The database of {{ $labels.instance }} takes {{ $value | humanize1024 }}B, near storage.quota-bytes."
+            summary: "The store of {{ $labels.instance }} uses {{ $value | humanize1024 }}B and is approaching storage.quota-bytes."
             runbook_url: docs/alerts.md#ratiskvquotanearlyreached
         - alert: RatisKvQuotaReached
           expr: ratiskv_storage_used_bytes >= ratiskv_storage_quota_bytes and ratiskv_storage_quota_bytes > 0
@@ -262,7 +262,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "The database of {{ $labels.instance }} has reached storage.quota-bytes: if it leads, writes that grow the data are refused."
+            summary: "The store of {{ $labels.instance }} has reached storage.quota-bytes: while it is the leader, writes that add data are rejected."
             runbook_url: docs/alerts.md#ratiskvquotareached
         - alert: RatisKvStoreStalls
           expr: ratiskv_storage_stalled_state == 1
@@ -270,19 +270,19 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "RocksDB holds up writes on {{ $labels.instance }}: compaction does not keep up."
+            summary: "RocksDB is stalling writes on {{ $labels.instance }} because compaction cannot keep up."
             runbook_url: docs/alerts.md#ratiskvstorestalls
     - name: ratis-kv-backup
       rules:
-        # Only where backups were ever made: a member reports 0 until a complete one was fetched from it. A member that is down for a
-        # while is not forgotten at once. For backups that are made less often than daily, raise the bound.
+        # Fires only if backups were ever made: a member reports 0 until a complete one is downloaded from it. The range
+        # covers members that are down for a while. If you back up less often than daily, raise the threshold.
         - alert: RatisKvBackupTooOld
           expr: time() - (max by (job) (max_over_time(ratiskv_backup_last_streamed_seconds[7d])) > 0) > 26 * 3600
           for: 15m
           labels:
             severity: warning
           annotations:
-            summary: "The newest backup of {{ $labels.job }} was fetched {{ $value | humanizeDuration }} ago."
+            summary: "The last backup of {{ $labels.job }} was downloaded {{ $value | humanizeDuration }} ago."
             runbook_url: docs/alerts.md#ratiskvbackuptooold
     - name: ratis-kv-cluster
       rules:
@@ -292,7 +292,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.file }} of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}."
+            summary: "{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
             runbook_url: docs/alerts.md#ratiskvcertificateends
         - alert: RatisKvCertificateEndsSoon
           expr: ratiskv_certificate_remaining_seconds < 2 * 86400
@@ -300,7 +300,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "{{ $labels.file }} of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}: then nobody trusts it any more."
+            summary: "{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}; after that, connections that depend on it will fail."
             runbook_url: docs/alerts.md#ratiskvcertificateendssoon
         - alert: RatisKvRevocationListStale
           expr: ratiskv_certificate_revocation_list_remaining_seconds < 0
@@ -316,7 +316,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $value | humanize }} events are missing in the audit log of {{ $labels.instance }}."
+            summary: "{{ $value | humanize }} events are missing from the audit log of {{ $labels.instance }}."
             runbook_url: docs/alerts.md#ratiskvauditincomplete
         - alert: RatisKvQuotaNearlyFull
           expr: max by (job, holder, resource) (ratiskv_quota_used_ratio) > 0.8
@@ -332,7 +332,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "On {{ $labels.job }}, the {{ $labels.resource }} quota of {{ $labels.holder }} refuses {{ $value | humanize }} requests per second."
+            summary: "On {{ $labels.job }}, the {{ $labels.resource }} quota of {{ $labels.holder }} rejects {{ $value | humanize }} requests per second."
             runbook_url: docs/alerts.md#ratiskvquotaexceeded
         - alert: RatisKvClockSkew
           expr: max by (job) (ratiskv_member_wall_clock_seconds - timestamp(ratiskv_member_wall_clock_seconds)) - min by (job) (ratiskv_member_wall_clock_seconds - timestamp(ratiskv_member_wall_clock_seconds)) > 5
@@ -340,7 +340,7 @@ spec:
           labels:
             severity: info
           annotations:
-            summary: "Clocks of {{ $labels.job }} differ by {{ $value | humanizeDuration }}."
+            summary: "The clocks of the members of {{ $labels.job }} differ by {{ $value | humanizeDuration }}."
             runbook_url: docs/alerts.md#ratiskvclockskew
         - alert: RatisKvVersionsMixed
           expr: count by (job) (count by (job, version) (ratiskv_member_info)) > 1
@@ -348,5 +348,5 @@ spec:
           labels:
             severity: info
           annotations:
-            summary: "{{ $labels.job }} runs {{ $value }} versions."
+            summary: "The members of {{ $labels.job }} run {{ $value }} different versions."
             runbook_url: docs/alerts.md#ratiskvversionsmixed
