@@ -204,7 +204,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "{{ $value }} transaction branches in databases that use {{ $labels.job }} were committed or rolled back manually, contrary to the decision."
+            summary: "In {{ $value }} databases that use {{ $labels.job }}, a transaction was committed or rolled back manually, contrary to the decision."
             runbook_url: docs/alerts.md#ratiskvtransactiondamaged
         - alert: RatisKvTransactionUnfinished
           expr: max by (job) (ratiskv_transaction_oldest_unfinished_seconds) > 60

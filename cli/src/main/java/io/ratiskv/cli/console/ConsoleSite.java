@@ -7,8 +7,8 @@ import io.ratiskv.cli.console.api.Json;
 import io.ratiskv.cli.console.api.KeyWatch;
 import io.ratiskv.cli.console.api.Query;
 import io.ratiskv.cli.console.api.Refused;
-import io.ratiskv.cli.console.http.WebAnswer;
 import io.ratiskv.cli.console.http.WebRequest;
+import io.ratiskv.cli.console.http.WebResponse;
 import io.ratiskv.cli.console.http.WebSite;
 import io.ratiskv.cli.text.JsonValue;
 import java.io.IOException;
@@ -78,8 +78,8 @@ final class ConsoleSite implements WebSite, AutoCloseable {
     record Kind(String cluster, String server, boolean mayChange, boolean isSecured) {}
 
     private final Kind kind;
-    private final Entrance entrance;
-    private final Guard guard;
+    private final Authenticator authenticator;
+    private final OriginGuard guard;
     private final StaticFiles files;
     private final Api api = Api.of();
     private final Sessions sessions;
@@ -88,18 +88,18 @@ final class ConsoleSite implements WebSite, AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(named("console-timer"));
     private final AtomicInteger watches = new AtomicInteger();
 
-    ConsoleSite(Kind kind, Entrance entrance, Guard guard, StaticFiles files) {
+    ConsoleSite(Kind kind, Authenticator authenticator, OriginGuard guard, StaticFiles files) {
         this.kind = kind;
-        this.entrance = entrance;
+        this.authenticator = authenticator;
         this.guard = guard;
         this.files = files;
-        this.sessions = new Sessions(System::nanoTime, entrance::leave);
+        this.sessions = new Sessions(System::nanoTime, authenticator::release);
         timer.scheduleWithFixedDelay(sessions::tick, TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
-    public CompletionStage<WebAnswer> answer(WebRequest request) {
-        CompletionStage<WebAnswer> answer;
+    public CompletionStage<WebResponse> answer(WebRequest request) {
+        CompletionStage<WebResponse> answer;
         try {
             guard.check(request);
             answer = find(request);
@@ -112,7 +112,7 @@ final class ConsoleSite implements WebSite, AutoCloseable {
         return answer.thenApply(found -> found.with(HEADERS));
     }
 
-    private CompletionStage<WebAnswer> find(WebRequest request) {
+    private CompletionStage<WebResponse> find(WebRequest request) {
         if (request.path().equals(PATH)) {
             return CompletableFuture.completedFuture(
                     StaticFiles.text(307, "").with("Location", PATH.substring(1) + "/"));
@@ -136,7 +136,7 @@ final class ConsoleSite implements WebSite, AutoCloseable {
         };
     }
 
-    private WebAnswer file(String name, WebRequest request) {
+    private WebResponse file(String name, WebRequest request) {
         try {
             return files.answer(name, request);
         } catch (IOException unreadable) {
@@ -144,12 +144,12 @@ final class ConsoleSite implements WebSite, AutoCloseable {
         }
     }
 
-    private CompletionStage<WebAnswer> question(String name, WebRequest request) {
+    private CompletionStage<WebResponse> question(String name, WebRequest request) {
         if (name.equals("session")) {
             Optional<Sessions.Session> session = sessions.of(request);
-            Optional<Visitor> visitor = session.map(Sessions.Session::visitor).or(entrance::anybody);
+            Optional<Visitor> visitor = session.map(Sessions.Session::visitor).or(authenticator::anybody);
             return CompletableFuture.completedFuture(
-                    WebAnswer.json(200, session(visitor, session, request).compact()));
+                    WebResponse.json(200, session(visitor, session, request).compact()));
         }
         Visitor visitor = visitor(request);
         if (name.equals("watch") && request.method().equals("GET")) {
@@ -159,23 +159,23 @@ final class ConsoleSite implements WebSite, AutoCloseable {
         return visitor.answers()
                 .answer(
                         name + request.query(),
-                        name.equals("cluster") ? CLUSTER_GOOD_MAX : SharedAnswers.GOOD_MAX,
+                        name.equals("cluster") ? CLUSTER_GOOD_MAX : ResponseCache.GOOD_MAX,
                         () -> work(
                                 request,
                                 workers,
-                                () -> WebAnswer.json(
+                                () -> WebResponse.json(
                                         200,
                                         api.answer(name, visitor.view(), query).compact())));
     }
 
-    private CompletionStage<WebAnswer> change(String name, WebRequest request) {
+    private CompletionStage<WebResponse> change(String name, WebRequest request) {
         if (name.equals("login")) {
             return work(request, logins, () -> login(request));
         }
         if (name.equals("logout")) {
             return work(request, workers, () -> {
                 sessions.end(request);
-                return WebAnswer.json(200, "{}");
+                return WebResponse.json(200, "{}");
             });
         }
         Visitor visitor = visitor(request);
@@ -191,7 +191,7 @@ final class ConsoleSite implements WebSite, AutoCloseable {
         return work(request, workers, () -> {
             try {
                 JsonValue done = api.change(name, visitor.view().db(), Form.parse(request.body()));
-                return WebAnswer.json(200, done.compact());
+                return WebResponse.json(200, done.compact());
             } finally {
                 visitor.answers().forget();
             }
@@ -201,14 +201,14 @@ final class ConsoleSite implements WebSite, AutoCloseable {
     private Visitor visitor(WebRequest request) {
         return sessions.of(request)
                 .map(Sessions.Session::visitor)
-                .or(entrance::anybody)
+                .or(authenticator::anybody)
                 .orElseThrow(() -> new Refused(401, "login", "log in first"));
     }
 
-    private WebAnswer login(WebRequest request) {
-        Visitor visitor = entrance.enter(Form.parse(request.body()), request);
+    private WebResponse login(WebRequest request) {
+        Visitor visitor = authenticator.authenticate(Form.parse(request.body()), request);
         Sessions.Session session = sessions.begin(visitor);
-        return WebAnswer.json(
+        return WebResponse.json(
                         200,
                         session(Optional.of(visitor), Optional.of(session), request)
                                 .compact())
@@ -216,7 +216,7 @@ final class ConsoleSite implements WebSite, AutoCloseable {
     }
 
     private JsonValue session(Optional<Visitor> visitor, Optional<Sessions.Session> session, WebRequest request) {
-        Json json = new Json().flag("loggedIn", visitor.isPresent()).text("login", entrance.login());
+        Json json = new Json().flag("loggedIn", visitor.isPresent()).text("login", authenticator.login());
         if (visitor.isPresent()) {
             json.text("user", visitor.get().user())
                     .flag("changes", kind.mayChange())
@@ -230,20 +230,20 @@ final class ConsoleSite implements WebSite, AutoCloseable {
         return json.done();
     }
 
-    private WebAnswer watch(Visitor visitor, WebRequest request) {
+    private WebResponse watch(Visitor visitor, WebRequest request) {
         KeyWatch watch = KeyWatch.of(visitor.view(), new Query(request.query()), request.header("Last-Event-ID"));
         if (watches.incrementAndGet() > WATCHES_MAX) {
             watches.decrementAndGet();
             throw new Refused(429, "busy", WATCHES_MAX + " watches are open in this console");
         }
-        return WebAnswer.stream(new CountedStream(watch, watches::decrementAndGet));
+        return WebResponse.stream(new CountedStream(watch, watches::decrementAndGet));
     }
 
     private interface Work {
-        WebAnswer done() throws InterruptedException;
+        WebResponse done() throws InterruptedException;
     }
 
-    private CompletableFuture<WebAnswer> work(WebRequest request, ThreadPoolExecutor threads, Work work) {
+    private CompletableFuture<WebResponse> work(WebRequest request, ThreadPoolExecutor threads, Work work) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
@@ -258,12 +258,12 @@ final class ConsoleSite implements WebSite, AutoCloseable {
                 threads);
     }
 
-    private static WebAnswer failed(WebRequest request, RuntimeException cause) {
+    private static WebResponse failed(WebRequest request, RuntimeException cause) {
         Failure failure = Failure.of(cause);
         if (failure.isFault()) {
             LOG.error("Request {} failed", request.path(), cause);
         }
-        WebAnswer answer = WebAnswer.json(failure.status(), failure.json());
+        WebResponse answer = WebResponse.json(failure.status(), failure.json());
         return failure.status() == 429 ? answer.with("Retry-After", "1") : answer;
     }
 
@@ -288,6 +288,6 @@ final class ConsoleSite implements WebSite, AutoCloseable {
         timer.shutdownNow();
         logins.shutdownNow();
         workers.shutdownNow();
-        entrance.close();
+        authenticator.close();
     }
 }

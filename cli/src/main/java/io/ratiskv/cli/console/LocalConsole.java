@@ -42,8 +42,8 @@ public final class LocalConsole implements AutoCloseable {
         token = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
         site = new ConsoleSite(
                 new ConsoleSite.Kind("", "kvctl", settings.mayChange(), settings.isSecured()),
-                new OneUser("", db, endpoints, Optional.of(token)),
-                new Guard(Set::of),
+                new SingleUserAuthenticator("", db, endpoints, Optional.of(token)),
+                new OriginGuard(Set::of),
                 settings.pages().map(StaticFiles::in).orElseGet(StaticFiles::built));
         connections = new WebConnections(site);
         try {

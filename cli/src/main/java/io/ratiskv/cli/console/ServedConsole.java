@@ -43,7 +43,7 @@ public final class ServedConsole implements MemberConsole {
     }
 
     /** Creates clients for users whom the member or the cluster has authenticated. */
-    private record SecureClients(Member member, Path certificates) implements ClusterUsers.Clients {
+    private record SecureClients(Member member, Path certificates) implements ClusterAuthenticator.Clients {
         private static final String AUTHORITIES = "ca.crt";
 
         @Override
@@ -91,7 +91,9 @@ public final class ServedConsole implements MemberConsole {
         private synchronized Optional<WebConnections> plain() {
             if (plain == null && !isClosed && isPlaintextAllowed.get()) {
                 plain = new Served(
-                        member, new OneUser("", client(member).build(), member.endpoints(), Optional.empty()), false);
+                        member,
+                        new SingleUserAuthenticator("", client(member).build(), member.endpoints(), Optional.empty()),
+                        false);
             }
             return Optional.ofNullable(plain).map(Served::connections);
         }
@@ -100,7 +102,7 @@ public final class ServedConsole implements MemberConsole {
             if (secure == null && !isClosed) {
                 SecureClients clients =
                         new SecureClients(member, member.certificates().orElseThrow());
-                secure = new Served(member, new ClusterUsers(clients, member.endpoints()), true);
+                secure = new Served(member, new ClusterAuthenticator(clients, member.endpoints()), true);
             }
             return Optional.ofNullable(secure).map(Served::connections);
         }
@@ -141,11 +143,11 @@ public final class ServedConsole implements MemberConsole {
         private final ConsoleSite site;
         private final WebConnections connections;
 
-        Served(Member member, Entrance entrance, boolean isSecured) {
+        Served(Member member, Authenticator authenticator, boolean isSecured) {
             site = new ConsoleSite(
                     new ConsoleSite.Kind(member.cluster(), "member " + member.name(), member.mayChange(), isSecured),
-                    entrance,
-                    new Guard(member.hosts()),
+                    authenticator,
+                    new OriginGuard(member.hosts()),
                     StaticFiles.built());
             connections = new WebConnections(site, member.trustedProxies());
         }

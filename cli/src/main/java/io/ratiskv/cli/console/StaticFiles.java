@@ -1,7 +1,7 @@
 package io.ratiskv.cli.console;
 
-import io.ratiskv.cli.console.http.WebAnswer;
 import io.ratiskv.cli.console.http.WebRequest;
+import io.ratiskv.cli.console.http.WebResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
@@ -40,7 +40,7 @@ final class StaticFiles {
     }
 
     /** @param tag the ETag, which changes with the content */
-    private record File(WebAnswer whole, String tag) {}
+    private record File(WebResponse whole, String tag) {}
 
     private final Source source;
     private final boolean mayChange;
@@ -81,7 +81,7 @@ final class StaticFiles {
     }
 
     /** @param path relative to the console's path; empty for the start page */
-    WebAnswer answer(String path, WebRequest request) throws IOException {
+    WebResponse answer(String path, WebRequest request) throws IOException {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             return text(405, "only GET\n").with("Allow", "GET, HEAD");
         }
@@ -94,8 +94,8 @@ final class StaticFiles {
         return isKnown ? file.whole().status(304) : file.whole();
     }
 
-    static WebAnswer text(int status, String text) {
-        return WebAnswer.of(status, "text/plain; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
+    static WebResponse text(int status, String text) {
+        return WebResponse.of(status, "text/plain; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
     }
 
     private Optional<File> find(String name) throws IOException {
@@ -108,7 +108,7 @@ final class StaticFiles {
             }
             String tag = tag(content.get());
             file = new File(
-                    WebAnswer.of(200, type, content.get()).with("ETag", tag).with("Cache-Control", "no-cache"), tag);
+                    WebResponse.of(200, type, content.get()).with("ETag", tag).with("Cache-Control", "no-cache"), tag);
             known.put(name, file);
         }
         return Optional.ofNullable(file);

@@ -12,9 +12,9 @@ import io.ratiskv.cli.console.api.ClusterView;
  * @param answers the responses that these browsers share
  */
 record Visitor(
-        String user, boolean isCertified, String address, long generation, ClusterView view, SharedAnswers answers) {
+        String user, boolean isCertified, String address, long generation, ClusterView view, ResponseCache answers) {
     static Visitor of(String user, boolean isCertified, String address, long generation, ClusterView view) {
-        return new Visitor(user, isCertified, address, generation, view, new SharedAnswers(System::nanoTime));
+        return new Visitor(user, isCertified, address, generation, view, new ResponseCache(System::nanoTime));
     }
 
     /** Whether the other is the same user, who has logged in the same way but with another password. */

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * <p>Thread: that of the test; answers arrive on the HTTP client's.
  */
 final class Browser implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern LISTENS = Pattern.compile("DevTools listening on (ws://\\S+)");
 
     private final Process process;
@@ -91,7 +91,7 @@ final class Browser implements AutoCloseable {
         for (String line = log.readLine(); line != null; line = log.readLine()) {
             Matcher listens = LISTENS.matcher(line);
             if (listens.find()) {
-                // Nobody reads on: a full pipe would stop the browser.
+                // The rest of the log is discarded, because a full pipe would block the browser.
                 Thread drain = new Thread(() -> log.lines().forEach(ignored -> {}), "browser-log");
                 drain.setDaemon(true);
                 drain.start();
@@ -102,7 +102,10 @@ final class Browser implements AutoCloseable {
         throw new IOException("Chromium has ended: " + seen);
     }
 
-    /** As if it was typed into the address bar: a page that is open begins anew, unless only the fragment differs. */
+    /**
+     * Navigates as if the URL were typed into the address bar. An open page is reloaded unless only the fragment
+     * differs.
+     */
     void open(String url) {
         problems.clear();
         send("Page.navigate", "{\"url\":" + JsonValue.quoted(url) + "}");
@@ -134,7 +137,7 @@ final class Browser implements AutoCloseable {
     /** Waits until the expression is true, and says what the page shows if that does not happen. */
     void await(String expression) {
         String isTrue = evaluate("new Promise(done => {"
-                + "const end = Date.now() + " + PATIENCE.toMillis() / 2 + ";"
+                + "const end = Date.now() + " + TIMEOUT.toMillis() / 2 + ";"
                 + "const look = () => { let is = false; try { is = (" + expression + "); } catch { is = false; }"
                 + "if (is || Date.now() > end) { done(is === true); } else { setTimeout(look, 20); } }; look(); })");
         if (!isTrue.equals("true")) {
@@ -169,7 +172,7 @@ final class Browser implements AutoCloseable {
         socket.sendText("{\"id\":" + id + of + ",\"method\":\"" + method + "\",\"params\":" + parameters + "}", true)
                 .join();
         JsonValue found =
-                answer.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
+                answer.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
         return field(found, "result").orElseThrow(() -> new AssertionError(method + ": " + found.compact()));
     }
 
@@ -193,7 +196,7 @@ final class Browser implements AutoCloseable {
         process.destroy();
         for (ProcessHandle each : all) {
             each.onExit()
-                    .completeOnTimeout(each, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                    .completeOnTimeout(each, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
             each.destroyForcibly();
         }

@@ -3,8 +3,8 @@ package io.ratiskv.cli.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ratiskv.cli.console.http.WebAnswer;
 import io.ratiskv.cli.console.http.WebRequest;
+import io.ratiskv.cli.console.http.WebResponse;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.memory.MemoryKv;
 import java.util.List;
@@ -20,7 +20,7 @@ final class ConsoleSiteTest {
     private static final String OFFICE = "192.0.2.1";
     private static final String HOME = "192.0.2.2";
 
-    private final ClusterUsers.Clients clients = new ClusterUsers.Clients() {
+    private final ClusterAuthenticator.Clients clients = new ClusterAuthenticator.Clients() {
         @Override
         public KvClient login(String user, Supplier<String> password, String address) {
             return new MemoryKv();
@@ -34,8 +34,8 @@ final class ConsoleSiteTest {
 
     private final ConsoleSite site = new ConsoleSite(
             new ConsoleSite.Kind("orders", "member n1", true, true),
-            new ClusterUsers(clients, List.of()),
-            new Guard(Set::of),
+            new ClusterAuthenticator(clients, List.of()),
+            new OriginGuard(Set::of),
             StaticFiles.built());
 
     @AfterEach
@@ -72,7 +72,7 @@ final class ConsoleSiteTest {
         return new String(ask("GET", "session", address, cookie, "").body(), UTF_8).contains("\"loggedIn\":true");
     }
 
-    private WebAnswer ask(String method, String name, String address, String cookie, String body) throws Exception {
+    private WebResponse ask(String method, String name, String address, String cookie, String body) throws Exception {
         Map<String, String> headers =
                 Map.of("Cookie", cookie, "Sec-Fetch-Site", "same-origin", "Content-Type", "application/json");
         return site.answer(new WebRequest(

@@ -26,7 +26,7 @@ final class PageFilesTest {
     private static final Pattern IMPORT = Pattern.compile("from '([^']+)'");
     private static final Pattern MARKUP = Pattern.compile(
             "innerHTML|outerHTML|insertAdjacentHTML|document\\.write|setHTML|DOMParser|\\beval\\b|new Function");
-    /** Not the names of XML formats, which nobody fetches. */
+    /** Excludes XML namespace names, which are never fetched. */
     private static final Pattern OTHER_HOST = Pattern.compile("(?<!xmlns=\")https?://|[\"'(`]//[a-z]");
 
     @Test

@@ -6,9 +6,9 @@ import io.ratiskv.cli.text.JsonValue;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
-import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.memory.MemoryKv;
@@ -40,16 +40,16 @@ final class PagesInBrowserIT {
     private static @Nullable Browser browser;
 
     private volatile String readablePrefix = "";
-    
+
     private final MemoryKv db = new MemoryKv() {
-    @Override
-    public RangeResult range(Range range) {
-    if (!range.keys().start().startsWith(Bytes.utf8(readablePrefix))) {
-    throw new PermissionDeniedException("no role grants read on this range", null);
-    }
-    return super.range(range);
-    }
-    
+        @Override
+        public RangeResult range(Range range) {
+            if (!range.keys().start().startsWith(Bytes.of(readablePrefix))) {
+                throw new PermissionDeniedException("no role grants read on this range", null);
+            }
+            return super.range(range);
+        }
+
         /** Starts a watch that reports no changes. */
         @Override
         public Flow.Publisher<WatchItem> publish(Watch watch) {
@@ -115,17 +115,17 @@ final class PagesInBrowserIT {
 
     @Test
     void a_user_who_may_read_only_a_prefix_is_asked_for_one() {
-    readablePrefix = "orders/";
-    
-    show("#keys", "Enter a key prefix");
-    assertThat(browser.evaluate("document.querySelector('main').innerText")).doesNotContain("Permission denied");
-    
-    typeInto("prefix", "orders/");
-    click("Show");
-    browser.await("document.querySelector('main').innerText.includes('orders/1')");
-    show("#keys?prefix=users%2F", "Permission denied");
+        readablePrefix = "orders/";
+
+        show("#keys", "Enter a key prefix");
+        assertThat(browser.evaluate("document.querySelector('main').innerText")).doesNotContain("Permission denied");
+
+        typeInto("prefix", "orders/");
+        click("Show");
+        browser.await("document.querySelector('main').innerText.includes('orders/1')");
+        show("#keys?prefix=users%2F", "Permission denied");
     }
-    
+
     @Test
     void keys_and_values_that_look_like_markup_or_turn_text_around_are_shown_as_text() {
         db.put("<img src=x onerror=alert(1)>", "<script>alert(2)</script>");

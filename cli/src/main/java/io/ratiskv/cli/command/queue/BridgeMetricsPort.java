@@ -2,9 +2,9 @@ package io.ratiskv.cli.command.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ratiskv.cli.console.http.WebAnswer;
 import io.ratiskv.cli.console.http.WebConnections;
 import io.ratiskv.cli.console.http.WebPort;
+import io.ratiskv.cli.console.http.WebResponse;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.rabbitmq.RouteMetric;
 import io.ratiskv.rabbitmq.RouteStatus;
@@ -32,8 +32,8 @@ final class BridgeMetricsPort implements AutoCloseable {
     BridgeMetricsPort(InetSocketAddress address, Supplier<List<RouteStatus>> status) {
         connections = new WebConnections(request -> CompletableFuture.completedFuture(
                 request.path().equals("/metrics")
-                        ? WebAnswer.of(200, TYPE, page(status.get()).getBytes(UTF_8))
-                        : WebAnswer.of(404, TYPE, "only /metrics is served\n".getBytes(UTF_8))));
+                        ? WebResponse.of(200, TYPE, page(status.get()).getBytes(UTF_8))
+                        : WebResponse.of(404, TYPE, "only /metrics is served\n".getBytes(UTF_8))));
         try {
             port = WebPort.open(address, connections);
         } catch (IOException e) {

@@ -41,7 +41,7 @@ final class AccessPage {
             }
             return json.put(
                             "certificates",
-                            new JsonValue.Array(certificates(view.members().look())))
+                            new JsonValue.Array(certificates(view.members().poll())))
                     .done();
         });
     }
@@ -94,11 +94,11 @@ final class AccessPage {
         return json.done();
     }
 
-    private static List<JsonValue> certificates(MemberWatch.Look look) {
+    private static List<JsonValue> certificates(MemberWatch.ClusterState state) {
         List<JsonValue> found = new ArrayList<>();
         Instant now = Instant.now();
-        for (MemberView member : look.members()) {
-            look.scrapes()
+        for (MemberView member : state.members()) {
+            state.scrapes()
                     .getOrDefault(member.endpoint(), Scrape.NONE)
                     .metrics()
                     .ifPresent(metrics -> {

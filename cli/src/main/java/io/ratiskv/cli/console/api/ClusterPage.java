@@ -35,9 +35,9 @@ final class ClusterPage {
     }
 
     private static JsonValue json(MemberWatch members) {
-        MemberWatch.Look look = members.look();
-        Optional<MemberStatus> leader = look.leader().flatMap(MemberView::status);
-        long committed = look.members().stream()
+        MemberWatch.ClusterState state = members.poll();
+        Optional<MemberStatus> leader = state.leader().flatMap(MemberView::status);
+        long committed = state.members().stream()
                 .flatMap(view -> view.status().stream())
                 .mapToLong(MemberStatus::commitIndex)
                 .max()
@@ -46,7 +46,7 @@ final class ClusterPage {
                 .moment("at", Instant.now())
                 .text(
                         "cluster",
-                        look.members().stream()
+                        state.members().stream()
                                 .flatMap(view -> view.status().stream())
                                 .map(MemberStatus::clusterId)
                                 .findFirst()
@@ -54,11 +54,11 @@ final class ClusterPage {
                 .text("leader", leader.map(MemberStatus::memberId).orElse(""))
                 .number("term", leader.map(MemberStatus::term).orElse(0L))
                 .number("revision", leader.map(MemberStatus::revision).orElse(0L))
-                .list("members", look.members(), view -> member(view, look.pulse(view), committed))
-                .list("findings", members.allFindings(look), ClusterPage::finding)
+                .list("members", state.members(), view -> member(view, state.pulse(view), committed))
+                .list("findings", members.allFindings(state), ClusterPage::finding)
                 .list(
                         "elections",
-                        look.elections(),
+                        state.elections(),
                         election -> new Json()
                                 .moment("at", election.at())
                                 .text("leader", election.leader())
@@ -66,7 +66,7 @@ final class ClusterPage {
                                 .text("before", election.before())
                                 .done());
         Optional<JsonValue> path =
-                look.leader().flatMap(view -> look.pulse(view).map(pulse -> writePath(view.id(), pulse)));
+                state.leader().flatMap(view -> state.pulse(view).map(pulse -> writePath(view.id(), pulse)));
         return json.put("writePath", Json.orNull(path)).done();
     }
 

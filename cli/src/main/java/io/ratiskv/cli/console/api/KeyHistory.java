@@ -30,7 +30,7 @@ final class KeyHistory {
     private static final int SHOWN_BYTES_MAX = 512;
     private static final int PAGE = 20;
     private static final int PAGE_MAX = 100;
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final KvClient db;
     private final Bytes key;
@@ -93,7 +93,7 @@ final class KeyHistory {
     private void replay(long last) throws InterruptedException {
         Deque<JsonValue> newest = new ArrayDeque<>();
         Deque<Long> revisions = new ArrayDeque<>();
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
         try (WatchStream history =
                 db.watch(Watch.of(KeyRange.key(key)).from(1).named("history of a key, for the console"))) {
             history.requestProgress();
@@ -102,7 +102,7 @@ final class KeyHistory {
                         .orElseThrow(() -> new Refused(
                                 503,
                                 "unavailable",
-                                "the history is too long to be read within " + PATIENCE.toSeconds() + " s"));
+                                "the history is too long to be read within " + TIMEOUT.toSeconds() + " s"));
                 if (item instanceof WatchItem.Reset reset) {
                     compacted = reset.compactRevision();
                     reset.entries().stream()

@@ -46,13 +46,13 @@ final class KeyPages {
         Range range = Range.of(keys)
                 .limit(query.number("limit", PAGE, 1, PAGE_MAX))
                 .atRevision(query.number("at", 0, 0, Long.MAX_VALUE));
-        Optional<Place> place = query.text("page").map(Place::parse);
-        if (place.isPresent()) {
-            if (!keys.contains(place.get().next())) {
+        Optional<PageToken> token = query.text("page").map(PageToken::parse);
+        if (token.isPresent()) {
+            if (!keys.contains(token.get().next())) {
                 throw Refused.invalid("page: belongs to another range");
             }
-            range = range.over(new KeyRange(place.get().next(), keys.end()))
-                    .atRevision(place.get().revision());
+            range = range.over(new KeyRange(token.get().next(), keys.end()))
+                    .atRevision(token.get().revision());
         }
         if (query.flag("folders") && !keys.isSingleKey()) {
             Bytes prefix = query.bytes("prefix").orElse(Bytes.EMPTY);
@@ -73,7 +73,7 @@ final class KeyPages {
     }
 
     private static JsonValue next(Optional<Bytes> key, long revision) {
-        return Json.orNull(key.map(next -> new JsonValue.Text(new Place(next, revision).toString())));
+        return Json.orNull(key.map(next -> new JsonValue.Text(new PageToken(next, revision).toString())));
     }
 
     /**
@@ -92,11 +92,11 @@ final class KeyPages {
     }
 
     /** The position of the next page: its first key, and the revision at which all pages are read. */
-    private record Place(Bytes next, long revision) {
-        static Place parse(String text) {
+    private record PageToken(Bytes next, long revision) {
+        static PageToken parse(String text) {
             int dot = text.indexOf('.');
             try {
-                return new Place(
+                return new PageToken(
                         Query.decoded("page", text.substring(0, Math.max(0, dot))),
                         Long.parseLong(text.substring(dot + 1)));
             } catch (NumberFormatException malformed) {

@@ -40,7 +40,7 @@ public final class MemberWatch {
      * @param scrapes the newest metrics, by endpoint
      * @param elections newest first
      */
-    record Look(
+    record ClusterState(
             List<MemberView> members,
             Map<String, ScrapeInterval> pulses,
             Map<String, Scrape> scrapes,
@@ -74,9 +74,9 @@ public final class MemberWatch {
     }
 
     /** Everything that {@code kvctl doctor} reports, worst first. Transactions and sagas can be read only with a leader. */
-    List<Finding> allFindings(Look look) {
-        List<Finding> all = new ArrayList<>(look.findings());
-        if (look.leader().isPresent()) {
+    List<Finding> allFindings(ClusterState state) {
+        List<Finding> all = new ArrayList<>(state.findings());
+        if (state.leader().isPresent()) {
             all.addAll(transactions.get());
         }
         all.sort(Comparator.comparing(Finding::severity));
@@ -84,7 +84,7 @@ public final class MemberWatch {
     }
 
     /** @throws PermissionDeniedException if the members reject this user, which would otherwise look like an outage */
-    synchronized Look look() {
+    synchronized ClusterState poll() {
         List<MemberView> views = MemberView.ask(db, endpoints, ANSWER_TIME);
         if (views.stream().allMatch(view -> view.status().isEmpty())) {
             views.stream().filter(MemberView::isDenied).findFirst().ifPresent(refusing -> {
@@ -109,7 +109,7 @@ public final class MemberWatch {
             pulse(before.get(view.endpoint()), now).ifPresent(pulse -> pulses.put(view.endpoint(), pulse));
             exams.add(MemberReport.of(view, "", scrape));
         }
-        return new Look(views, pulses, scrapes, findings(exams), elections.newestFirst());
+        return new ClusterState(views, pulses, scrapes, findings(exams), elections.newestFirst());
     }
 
     private List<Finding> findings(List<MemberReport> exams) {

@@ -49,7 +49,7 @@ final class TransactionPages {
                         switch (entry.state()) {
                             case DAMAGED ->
                                 "A branch was committed or rolled back manually, contrary to the decision. Repair the"
-+ " data in the database, then settle the transaction here.";
+                                        + " data in the database, then settle the transaction here.";
                             case COMMITTING, ROLLING_BACK ->
                                 "Start database " + entry.database() + " and one instance of a service that uses it.";
                         })
@@ -73,10 +73,11 @@ final class TransactionPages {
                         "done",
                         switch (settled) {
                             case DAMAGE_FORGOTTEN -> "The transaction is no longer listed as damaged.";
-                            case NOTHING -> "The transaction is decided and not damaged; it will be completed automatically.";
+                            case NOTHING ->
+                                "The transaction is decided and not damaged; it will be completed automatically.";
                             case NOT_KNOWN ->
                                 "The transaction was never decided, or its decision has expired: branches that are still"
-+ " prepared will be rolled back.";
+                                        + " prepared will be rolled back.";
                         })
                 .done();
     }

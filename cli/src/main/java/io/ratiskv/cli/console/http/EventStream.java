@@ -45,7 +45,7 @@ final class EventStream implements Flow.Subscriber<String> {
     @Override
     public void onNext(String event) {
         var late = channel.eventLoop()
-                .schedule(() -> channel.close(), WebConnection.PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                .schedule(() -> channel.close(), WebConnection.IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         channel.writeAndFlush(content(event)).addListener(sent -> {
             late.cancel(false);
             if (sent.isSuccess() && subscription != null) {

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(WebConnection.class);
     /** Longer than the polling interval of a page. */
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
 
     private static final int QUERY_PARAMETERS_MAX = 32;
 
@@ -77,14 +77,14 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
             whole = request(ctx, request);
         } catch (IllegalArgumentException malformed) {
             LOG.debug("Malformed HTTP request from {}: {}", ctx.channel().remoteAddress(), malformed.getMessage());
-            send(ctx, WebAnswer.of(400, "text/plain", new byte[0]), headOnly, false);
+            send(ctx, WebResponse.of(400, "text/plain", new byte[0]), headOnly, false);
             return;
         }
         site.answer(whole)
                 .whenComplete((answer, failure) -> ctx.executor().execute(() -> {
                     if (failure != null) {
                         LOG.error("Request {} failed", whole.path(), failure);
-                        send(ctx, WebAnswer.of(500, "text/plain", new byte[0]), headOnly, false);
+                        send(ctx, WebResponse.of(500, "text/plain", new byte[0]), headOnly, false);
                     } else if (answer.events().isPresent() && !headOnly) {
                         stream(ctx, answer, knowsChunks);
                     } else {
@@ -125,7 +125,7 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
                 forwarded.isPresent() ? "" : browser.user());
     }
 
-    private void stream(ChannelHandlerContext ctx, WebAnswer answer, boolean inChunks) {
+    private void stream(ChannelHandlerContext ctx, WebResponse answer, boolean inChunks) {
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));
         answer.headers().forEach(head.headers()::set);
         HttpUtil.setTransferEncodingChunked(head, inChunks);
@@ -133,7 +133,7 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         answer.events().orElseThrow().subscribe(new EventStream(ctx.channel()));
     }
 
-    private void send(ChannelHandlerContext ctx, WebAnswer answer, boolean headOnly, boolean keepAlive) {
+    private void send(ChannelHandlerContext ctx, WebResponse answer, boolean headOnly, boolean keepAlive) {
         endAfterPatience(ctx);
         HttpResponseStatus status = HttpResponseStatus.valueOf(answer.status());
         boolean hasBody = !headOnly && !status.equals(HttpResponseStatus.NOT_MODIFIED);
@@ -158,7 +158,7 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private void endAfterPatience(ChannelHandlerContext ctx) {
         cancelEnd();
-        end = ctx.executor().schedule(() -> ctx.close(), PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        end = ctx.executor().schedule(() -> ctx.close(), IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void cancelEnd() {

@@ -8,5 +8,5 @@ import java.util.concurrent.CompletionStage;
  */
 @FunctionalInterface
 public interface WebSite {
-    CompletionStage<WebAnswer> answer(WebRequest request);
+    CompletionStage<WebResponse> answer(WebRequest request);
 }

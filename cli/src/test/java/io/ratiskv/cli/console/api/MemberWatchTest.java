@@ -19,8 +19,8 @@ final class MemberWatchTest {
                 new MemberWatch(new FakeMembers("n1", FakeMembers.DENIED, "no answer"), ENDPOINTS, elections);
         MemberWatch down = new MemberWatch(new FakeMembers("n1", "no answer", "no answer"), ENDPOINTS, elections);
 
-        assertThatThrownBy(denied::look).isInstanceOf(PermissionDeniedException.class);
-        assertThat(down.look().members()).hasSize(2);
+        assertThatThrownBy(denied::state).isInstanceOf(PermissionDeniedException.class);
+        assertThat(down.poll().members()).hasSize(2);
     }
 
     @Test
@@ -31,7 +31,7 @@ final class MemberWatchTest {
         elections.leads("n2", 6);
 
         assertThat(new MemberWatch(new FakeMembers("", "no answer"), ENDPOINTS, elections)
-                        .look()
+                        .poll()
                         .elections())
                 .extracting(election -> election.before() + " " + election.leader() + " " + election.term())
                 .containsExactly("n1 n2 5");

@@ -26,12 +26,12 @@ final class WebConnectionsTest {
     private final WebConnections connections = new WebConnections(this::answer);
     private WebPort port;
 
-    private CompletableFuture<WebAnswer> answer(WebRequest request) {
+    private CompletableFuture<WebResponse> answer(WebRequest request) {
         requests.add(request);
         return CompletableFuture.supplyAsync(() -> switch (request.path()) {
-            case "/events" -> WebAnswer.stream(events);
+            case "/events" -> WebResponse.stream(events);
             case "/fault" -> throw new IllegalStateException("broken on purpose");
-            default -> WebAnswer.json(200, "\"" + request.path() + " " + new String(request.body(), UTF_8) + "\"");
+            default -> WebResponse.json(200, "\"" + request.path() + " " + new String(request.body(), UTF_8) + "\"");
         });
     }
 

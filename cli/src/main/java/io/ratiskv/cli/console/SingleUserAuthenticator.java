@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** Maps all browsers to the same user. Used for an unsecured cluster, or with a token that only that user knows. */
-final class OneUser implements Entrance {
+final class SingleUserAuthenticator implements Authenticator {
     private final KvClient db;
     private final Optional<String> token;
     private final Visitor visitor;
 
     /** @param token empty if no login is required */
-    OneUser(String user, KvClient db, List<String> endpoints, Optional<String> token) {
+    SingleUserAuthenticator(String user, KvClient db, List<String> endpoints, Optional<String> token) {
         this.db = db;
         this.token = token;
         this.visitor = Visitor.of(user, false, "", 0, ClusterView.of(db, endpoints, new Elections()));
@@ -30,12 +30,12 @@ final class OneUser implements Entrance {
     }
 
     @Override
-    public Optional<Visitor> anybody() {
+    public Optional<Visitor> anonymous() {
         return token.isPresent() ? Optional.empty() : Optional.of(visitor);
     }
 
     @Override
-    public Visitor enter(Form login, WebRequest from) {
+    public Visitor authenticate(Form login, WebRequest from) {
         // The comparison takes constant time.
         boolean isRight = token.isEmpty() || MessageDigest.isEqual(bytes(token.get()), bytes(login.text("token")));
         if (!isRight) {
@@ -49,7 +49,7 @@ final class OneUser implements Entrance {
     }
 
     @Override
-    public void leave(Visitor leaving) {}
+    public void release(Visitor leaving) {}
 
     @Override
     public void close() {

@@ -5,12 +5,12 @@ import io.ratiskv.cli.console.http.WebRequest;
 import java.util.Optional;
 
 /** Authenticates browser sessions and maps them to cluster users. Thread-safe. */
-interface Entrance extends AutoCloseable {
+interface Authenticator extends AutoCloseable {
     /** Returns the login method that pages must offer: {@code none}, {@code token} or {@code password}. */
     String login();
 
     /** Returns the user for requests without a session, or empty if a login is required. */
-    Optional<Visitor> anybody();
+    Optional<Visitor> anonymous();
 
     /**
      * Verifies a login. Blocks. Each returned visitor must later be passed to {@link #release}.
@@ -18,9 +18,9 @@ interface Entrance extends AutoCloseable {
      * @param from the login request
      * @throws io.ratiskv.cli.console.api.Refused if the credentials are wrong, or there are too many logins
      */
-    Visitor enter(Form login, WebRequest from);
+    Visitor authenticate(Form login, WebRequest from);
 
-    void leave(Visitor visitor);
+    void release(Visitor visitor);
 
     @Override
     void close();

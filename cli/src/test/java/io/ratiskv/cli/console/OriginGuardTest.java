@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-final class GuardTest {
+final class OriginGuardTest {
     private Set<String> hosts = Set.of("kv-0.example.org");
-    private final Guard guard = new Guard(() -> hosts);
+    private final OriginGuard guard = new OriginGuard(() -> hosts);
 
     @Test
     void without_tls_only_names_that_nobody_can_lead_here_are_served() {

@@ -1,6 +1,6 @@
 package io.ratiskv.cli.console;
 
-import io.ratiskv.cli.console.http.WebAnswer;
+import io.ratiskv.cli.console.http.WebResponse;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  *
  * <p>Thread: any.
  */
-final class SharedAnswers {
+final class ResponseCache {
     /** Equal to the polling interval, so that a single page always gets a fresh response. */
     private static final long GOOD_NANOS_MIN = Duration.ofSeconds(2).toNanos();
 
@@ -31,11 +31,11 @@ final class SharedAnswers {
 
     /** A cached response and its expiry time. It does not expire while it is pending. */
     private static final class Shared {
-        private final CompletableFuture<WebAnswer> answer;
+        private final CompletableFuture<WebResponse> answer;
         private final long askedNanos;
         private volatile long goodNanos = Long.MAX_VALUE;
 
-        Shared(CompletableFuture<WebAnswer> answer, long askedNanos) {
+        Shared(CompletableFuture<WebResponse> answer, long askedNanos) {
             this.answer = answer;
             this.askedNanos = askedNanos;
         }
@@ -44,12 +44,13 @@ final class SharedAnswers {
     private final LongSupplier nanoTime;
     private final Map<String, Shared> kept = new LinkedHashMap<>();
 
-    SharedAnswers(LongSupplier nanoTime) {
+    ResponseCache(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
     /** @param goodMax the maximum time to cache the response, however long it took to compute */
-    CompletableFuture<WebAnswer> answer(String question, Duration goodMax, Supplier<CompletableFuture<WebAnswer>> ask) {
+    CompletableFuture<WebResponse> answer(
+            String question, Duration goodMax, Supplier<CompletableFuture<WebResponse>> ask) {
         long now = nanoTime.getAsLong();
         Shared asked;
         synchronized (this) {

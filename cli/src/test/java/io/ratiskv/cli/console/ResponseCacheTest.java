@@ -2,7 +2,7 @@ package io.ratiskv.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ratiskv.cli.console.http.WebAnswer;
+import io.ratiskv.cli.console.http.WebResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,17 +10,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-final class SharedAnswersTest {
+final class ResponseCacheTest {
     private final AtomicLong nanos = new AtomicLong();
-    private final SharedAnswers answers = new SharedAnswers(nanos::get);
-    private final List<CompletableFuture<WebAnswer>> asked = new ArrayList<>();
+    private final ResponseCache answers = new ResponseCache(nanos::get);
+    private final List<CompletableFuture<WebResponse>> asked = new ArrayList<>();
 
     @Test
     void pages_that_ask_the_same_share_one_answer_for_a_second() {
         ask("cluster");
         ask("cluster");
         assertThat(asked).hasSize(1);
-        asked.get(0).complete(WebAnswer.json(200, "{}"));
+        asked.get(0).complete(WebResponse.json(200, "{}"));
         pass(Duration.ofMillis(1_999));
         assertThat(ask("cluster")).isCompleted();
         assertThat(asked).hasSize(1);
@@ -36,7 +36,7 @@ final class SharedAnswersTest {
     void what_takes_long_is_asked_for_a_tenth_of_the_time_at_most() {
         ask("sagas");
         pass(Duration.ofSeconds(2));
-        asked.get(0).complete(WebAnswer.json(200, "{}"));
+        asked.get(0).complete(WebResponse.json(200, "{}"));
         pass(Duration.ofMillis(19_999));
         ask("sagas");
         assertThat(asked).hasSize(1);
@@ -49,7 +49,7 @@ final class SharedAnswersTest {
     void what_only_waited_is_asked_for_again_soon() {
         ask("cluster", Duration.ofSeconds(2));
         pass(Duration.ofSeconds(3));
-        asked.get(0).complete(WebAnswer.json(200, "{}"));
+        asked.get(0).complete(WebResponse.json(200, "{}"));
         pass(Duration.ofSeconds(2));
         ask("cluster", Duration.ofSeconds(2));
         assertThat(asked).hasSize(2);
@@ -59,7 +59,7 @@ final class SharedAnswersTest {
     void a_failure_that_took_long_is_not_kept_for_long() {
         ask("queues");
         pass(Duration.ofSeconds(5));
-        asked.get(0).complete(WebAnswer.json(503, "{}"));
+        asked.get(0).complete(WebResponse.json(503, "{}"));
         pass(Duration.ofMillis(999));
         ask("queues");
         assertThat(asked).hasSize(1);
@@ -73,7 +73,7 @@ final class SharedAnswersTest {
         ask("key");
         ask("key");
         assertThat(asked).hasSize(1);
-        asked.get(0).complete(WebAnswer.json(200, "x".repeat(SharedAnswers.KEPT_BYTES_MAX + 1)));
+        asked.get(0).complete(WebResponse.json(200, "x".repeat(ResponseCache.KEPT_BYTES_MAX + 1)));
         ask("key");
         assertThat(asked).hasSize(2);
     }
@@ -86,11 +86,11 @@ final class SharedAnswersTest {
         assertThat(asked).hasSize(2);
     }
 
-    private CompletableFuture<WebAnswer> ask(String question) {
-        return ask(question, SharedAnswers.GOOD_MAX);
+    private CompletableFuture<WebResponse> ask(String question) {
+        return ask(question, ResponseCache.GOOD_MAX);
     }
 
-    private CompletableFuture<WebAnswer> ask(String question, Duration goodMax) {
+    private CompletableFuture<WebResponse> ask(String question, Duration goodMax) {
         return answers.answer(question, goodMax, () -> {
             asked.add(new CompletableFuture<>());
             return asked.get(asked.size() - 1);

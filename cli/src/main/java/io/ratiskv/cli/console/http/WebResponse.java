@@ -13,14 +13,15 @@ import java.util.concurrent.Flow;
  * @param events sent instead of a body, each as soon as the browser has read the previous one
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record WebAnswer(int status, Map<String, String> headers, byte[] body, Optional<Flow.Publisher<String>> events) {
+public record WebResponse(
+        int status, Map<String, String> headers, byte[] body, Optional<Flow.Publisher<String>> events) {
     private static final String TYPE = "Content-Type";
 
-    public static WebAnswer of(int status, String type, byte[] body) {
-        return new WebAnswer(status, Map.of(TYPE, type), body, Optional.empty());
+    public static WebResponse of(int status, String type, byte[] body) {
+        return new WebResponse(status, Map.of(TYPE, type), body, Optional.empty());
     }
 
-    public static WebAnswer json(int status, String json) {
+    public static WebResponse json(int status, String json) {
         return of(status, "application/json", json.getBytes(StandardCharsets.UTF_8))
                 .with("Cache-Control", "no-store");
     }
@@ -29,8 +30,8 @@ public record WebAnswer(int status, Map<String, String> headers, byte[] body, Op
      * Creates a stream of server-sent events. Each event must be in wire format, including its final empty line.
      * Proxies must neither buffer nor compress the stream.
      */
-    public static WebAnswer stream(Flow.Publisher<String> events) {
-        return new WebAnswer(
+    public static WebResponse stream(Flow.Publisher<String> events) {
+        return new WebResponse(
                 200,
                 Map.of(TYPE, "text/event-stream", "Cache-Control", "no-store, no-transform", "X-Accel-Buffering", "no"),
                 new byte[0],
@@ -38,19 +39,19 @@ public record WebAnswer(int status, Map<String, String> headers, byte[] body, Op
     }
 
     /** Returns a copy with another status. */
-    public WebAnswer status(int newStatus) {
-        return new WebAnswer(newStatus, headers, body, events);
+    public WebResponse status(int newStatus) {
+        return new WebResponse(newStatus, headers, body, events);
     }
 
     /** Returns a copy with an additional header. */
-    public WebAnswer with(String name, String value) {
+    public WebResponse with(String name, String value) {
         return with(Map.of(name, value));
     }
 
     /** Returns a copy with additional headers. */
-    public WebAnswer with(Map<String, String> more) {
+    public WebResponse with(Map<String, String> more) {
         Map<String, String> all = new LinkedHashMap<>(headers);
         all.putAll(more);
-        return new WebAnswer(status, all, body, events);
+        return new WebResponse(status, all, body, events);
     }
 }

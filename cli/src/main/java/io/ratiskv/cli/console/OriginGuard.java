@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * possibly with the console's cookie (cross-site request forgery), and can make its own host name resolve to this
  * address (DNS rebinding).
  */
-final class Guard {
+final class OriginGuard {
     /** An IP address cannot be rebound. */
     private static final Pattern ADDRESS = Pattern.compile("\\[[0-9a-fA-F:.]+]|[0-9]{1,3}(\\.[0-9]{1,3}){3}");
 
@@ -23,7 +23,7 @@ final class Guard {
      * @param hosts the host names that are currently accepted without TLS, in addition to IP addresses and
      *     {@code localhost}
      */
-    Guard(Supplier<Set<String>> hosts) {
+    OriginGuard(Supplier<Set<String>> hosts) {
         this.hosts = hosts;
     }
 
@@ -36,7 +36,9 @@ final class Guard {
                 && !host.equalsIgnoreCase("localhost")
                 && hosts.get().stream().noneMatch(host::equalsIgnoreCase)) {
             throw new Refused(
-                    403, "origin", "the host name '" + host + "' is not accepted: use this machine's IP address, or HTTPS");
+                    403,
+                    "origin",
+                    "the host name '" + host + "' is not accepted: use this machine's IP address, or HTTPS");
         }
     }
 

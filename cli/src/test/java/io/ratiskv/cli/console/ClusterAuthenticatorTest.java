@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Logins at a cluster that takes any password. */
-final class ClusterUsersTest {
+final class ClusterAuthenticatorTest {
     private static final String CERTIFICATE = "a certificate";
 
     /** Of each client that has not been closed. */
@@ -27,8 +27,8 @@ final class ClusterUsersTest {
 
     private int made;
     private boolean isSecured;
-    private final ClusterUsers users = new ClusterUsers(
-            new ClusterUsers.Clients() {
+    private final ClusterAuthenticator users = new ClusterAuthenticator(
+            new ClusterAuthenticator.Clients() {
                 @Override
                 public KvClient login(String user, Supplier<String> password, String address) {
                     addresses.add(address);
@@ -60,31 +60,31 @@ final class ClusterUsersTest {
 
     @Test
     void browsers_of_a_user_share_a_client_until_the_last_has_left() {
-        Visitor first = enter("old");
-        Visitor second = enter("old");
+        Visitor first = authenticate("old");
+        Visitor second = authenticate("old");
 
         assertThat(second).isEqualTo(first);
         assertThat(passwords).containsExactly("old");
-        users.leave(first);
+        users.release(first);
         assertThat(passwords).containsExactly("old");
-        users.leave(second);
+        users.release(second);
         assertThat(passwords).isEmpty();
     }
 
     @Test
     void whoever_logged_in_with_an_old_password_is_not_given_the_new_one() {
-        Visitor stranger = enter("leaked");
-        Visitor ann = enter("new");
+        Visitor stranger = authenticate("leaked");
+        Visitor ann = authenticate("new");
 
         assertThat(ann).isNotEqualTo(stranger);
         assertThat(passwords).containsExactly("new");
-        users.leave(stranger);
+        users.release(stranger);
         assertThat(passwords).containsExactly("new");
     }
 
     @Test
     void a_name_that_nobody_can_have_costs_no_client() {
-        assertThatThrownBy(() -> enter("a".repeat(64_000), "x")).isInstanceOf(Refused.class);
+        assertThatThrownBy(() -> authenticate("a".repeat(64_000), "x")).isInstanceOf(Refused.class);
         assertThat(made).isZero();
     }
 
@@ -92,7 +92,7 @@ final class ClusterUsersTest {
     void a_certificate_is_good_for_its_user_alone_and_needs_no_password() {
         assertThat(enterWithCertificate("ann", "ann").user()).isEqualTo("ann");
         assertThatThrownBy(() -> enterWithCertificate("admin", "ann"))
-                .hasMessageContaining("no certificate of 'admin'");
+                .hasMessageContaining("not presented a certificate for 'admin'");
         assertThatThrownBy(() -> enterWithCertificate("", "")).isInstanceOf(Refused.class);
         assertThat(made).isEqualTo(1);
     }
@@ -100,9 +100,9 @@ final class ClusterUsersTest {
     @Test
     void a_user_who_has_logged_in_both_ways_goes_on_with_both() {
         Visitor certified = enterWithCertificate("ann", "ann");
-        enter("secret");
+        authenticate("secret");
         assertThat(passwords).containsExactly(CERTIFICATE, "secret");
-        users.leave(certified);
+        users.release(certified);
         assertThat(passwords).containsExactly("secret");
     }
 
@@ -138,35 +138,35 @@ final class ClusterUsersTest {
 
     @Test
     void one_user_cannot_take_all_clients_and_all_users_together_are_limited() {
-        for (int i = 0; i < ClusterUsers.CLIENTS_OF_USER_MAX; i++) {
+        for (int i = 0; i < ClusterAuthenticator.CLIENTS_OF_USER_MAX; i++) {
             enterFrom("10.0.0." + i, "ann", "secret");
         }
         assertThatThrownBy(() -> enterFrom("10.0.1.1", "ann", "secret")).hasMessageContaining("32 addresses");
-        for (int i = ClusterUsers.CLIENTS_OF_USER_MAX; i < ClusterUsers.CLIENTS_MAX; i++) {
-            enter("user" + i, "secret");
+        for (int i = ClusterAuthenticator.CLIENTS_OF_USER_MAX; i < ClusterAuthenticator.CLIENTS_MAX; i++) {
+            authenticate("user" + i, "secret");
         }
-        assertThatThrownBy(() -> enter("bob", "secret")).hasMessageContaining("128 logins");
+        assertThatThrownBy(() -> authenticate("bob", "secret")).hasMessageContaining("128 logins");
         assertThat(enterFrom("10.0.0.1", "ann", "secret").user()).isEqualTo("ann");
-        assertThat(passwords).hasSize(ClusterUsers.CLIENTS_MAX);
+        assertThat(passwords).hasSize(ClusterAuthenticator.CLIENTS_MAX);
     }
 
     private Visitor enterFrom(String address, String user, String password) {
-        return enter("{\"user\":\"" + user + "\",\"password\":\"" + password + "\"}", Requests.from(address));
+        return authenticate("{\"user\":\"" + user + "\",\"password\":\"" + password + "\"}", Requests.from(address));
     }
 
-    private Visitor enter(String password) {
-        return enter("ann", password);
+    private Visitor authenticate(String password) {
+        return authenticate("ann", password);
     }
 
-    private Visitor enter(String user, String password) {
+    private Visitor authenticate(String user, String password) {
         return enterFrom("10.0.0.9", user, password);
     }
 
     private Visitor enterWithCertificate(String name, String shown) {
-        return enter("{\"certificate\":\"" + name + "\"}", Requests.certified(shown, Map.of()));
+        return authenticate("{\"certificate\":\"" + name + "\"}", Requests.certified(shown, Map.of()));
     }
 
-    private Visitor enter(String login, WebRequest from) {
-        return users.enter(Form.parse(login.getBytes(UTF_8)), from);
+    private Visitor authenticate(String login, WebRequest from) {
+        return users.authenticate(Form.parse(login.getBytes(UTF_8)), from);
     }
 }

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * same address share one client, which is closed when the last of them logs out. The client forwards that address to
  * the cluster for the audit log.
  */
-final class ClusterUsers implements Entrance {
+final class ClusterAuthenticator implements Authenticator {
     /** Each client has its own network thread. */
     static final int CLIENTS_MAX = 128;
 
@@ -61,7 +61,7 @@ final class ClusterUsers implements Entrance {
     /** Guarded by {@link #users}. */
     private long lastGeneration;
 
-    ClusterUsers(Clients clients, List<String> endpoints) {
+    ClusterAuthenticator(Clients clients, List<String> endpoints) {
         this.clients = clients;
         this.endpoints = endpoints;
     }
@@ -72,12 +72,12 @@ final class ClusterUsers implements Entrance {
     }
 
     @Override
-    public Optional<Visitor> anybody() {
+    public Optional<Visitor> anonymous() {
         return Optional.empty();
     }
 
     @Override
-    public Visitor enter(Form login, WebRequest from) {
+    public Visitor authenticate(Form login, WebRequest from) {
         Optional<String> certificate = login.optional("certificate");
         return certificate.isPresent()
                 ? withCertificate(certificate.get(), from)
@@ -125,8 +125,9 @@ final class ClusterUsers implements Entrance {
                 throw new Refused(
                         403,
                         "denied",
-                        "user '" + name + "' has no role and therefore no permissions: an administrator can assign one with 'kvctl"
-+ " user grant-role " + name + " ROLE'");
+                        "user '" + name
+                                + "' has no role and therefore no permissions: an administrator can assign one with 'kvctl"
+                                + " user grant-role " + name + " ROLE'");
             }
         } catch (RuntimeException notLetIn) {
             db.close();
@@ -187,12 +188,15 @@ final class ClusterUsers implements Entrance {
                             + " addresses: log out at one of them, or use another member's console");
         }
         if (users.size() >= CLIENTS_MAX) {
-            throw new Refused(429, "busy", "this console has reached its limit of " + CLIENTS_MAX + " logins: use another member's console");
+            throw new Refused(
+                    429,
+                    "busy",
+                    "this console has reached its limit of " + CLIENTS_MAX + " logins: use another member's console");
         }
     }
 
     @Override
-    public void leave(Visitor visitor) {
+    public void release(Visitor visitor) {
         Optional<User> gone;
         synchronized (users) {
             Optional<User> left =
