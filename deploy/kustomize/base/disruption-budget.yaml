@@ -1,5 +1,5 @@
-# One member at a time, for three and for five. A member that is not ready may still be a vote that is needed, hence
-# IfHealthyBudget.
+# Evicts one member at a time, in clusters of both three and five. IfHealthyBudget is used because a member that is not
+# ready may still be needed for the quorum.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,4 +1,4 @@
-# Everything but the number of members: apply an overlay, not this.
+# The base does not set the number of members. Apply an overlay instead.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

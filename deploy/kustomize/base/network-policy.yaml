@@ -1,6 +1,7 @@
-# Members talk to members: on the Raft port nobody else, since it deserializes Java objects and knows no passwords yet.
-# Clients come from this namespace, or from one labelled ratis-kv/client=true; metrics are read from one labelled
-# ratis-kv/monitoring=true. Kubelet's probes are let through by every network plugin. Out: names and members only.
+# Only members may connect to the Raft port, because it deserializes Java objects and, without TLS, has no
+# authentication. Clients may connect from this namespace or from one labeled ratis-kv/client=true, and metrics may be
+# read from one labeled ratis-kv/monitoring=true. Every network plugin admits the kubelet's probes. Egress is limited to
+# DNS and other members.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,4 @@
-# Members ask nothing of Kubernetes: an account without a token and without rights.
+# Members do not use the Kubernetes API, so the account has no token and no permissions.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

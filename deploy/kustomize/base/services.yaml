@@ -1,11 +1,12 @@
-# Names of the members. Also of those that are not ready: no majority could ever form if members had to be ready first.
+# Provides the DNS names of the members, including those that are not ready. Otherwise a majority could never form,
+# because a member becomes ready only when there is a leader.
 apiVersion: v1
 kind: Service
 metadata:
   name: kv-headless
   labels:
     app.kubernetes.io/name: ratis-kv
-    # Which of the two services a ServiceMonitor reads.
+    # Selects this service for the ServiceMonitor.
     ratis-kv/service: members
 spec:
   clusterIP: None
@@ -23,7 +24,7 @@ spec:
       port: 7300
       targetPort: http
 ---
-# For clients: members that are ready, any of them. A client finds the leader by itself.
+# Routes clients to any member that is ready. A client then discovers the leader.
 apiVersion: v1
 kind: Service
 metadata:

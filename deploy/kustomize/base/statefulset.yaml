@@ -8,17 +8,18 @@ metadata:
 spec:
   serviceName: kv-headless
   replicas: 3
-  # One after the other would wait for ever after all were down: a member alone is not ready. Cannot be changed later.
+  # Ordered startup would deadlock after a full outage, because a single member never becomes ready. This field is
+  # immutable.
   podManagementPolicy: Parallel
-  # deploy/roll-out restarts pods, one after the other. By itself Kubernetes would, under Parallel, restart the highest one while
-  # a lower one is away (all versions but 1.35.0 to 1.35.3), which can stop the majority.
+  # deploy/roll-out restarts pods one at a time. Under Parallel, a Kubernetes rolling update (in all versions except
+  # 1.35.0 to 1.35.3) restarts the highest pod while a lower one is down, which can take down the majority.
   updateStrategy:
     type: OnDelete
-    # Takes away what a cluster has that was made with RollingUpdate: the two exclude each other.
+    # Removes the field from a StatefulSet that was created with RollingUpdate, because OnDelete does not allow it.
     rollingUpdate: null
-  # Ready for that long before the next one is restarted.
+  # A pod must be ready for this long before the next one is restarted.
   minReadySeconds: 15
-  # A volume is a member's vote: nothing but a person deletes it.
+  # A volume holds a member's vote, so only an operator may delete it.
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -33,7 +34,7 @@ spec:
       serviceAccountName: kv
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # preStop, the 30 s within which a member stops or ends itself (docs/operations.md), and some to spare.
+      # Covers preStop, the member's shutdown timeout of 30 s (docs/operations.md), and a margin.
       terminationGracePeriodSeconds: 45
       securityContext:
         runAsNonRoot: true
@@ -53,7 +54,7 @@ spec:
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
-          # A cluster without zones, or with too few, still gets its members.
+          # Members are scheduled even if the Kubernetes cluster has too few zones, or none.
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
@@ -75,12 +76,12 @@ spec:
               value: kv-headless
             - name: CLUSTER_ID
               value: kv
-            # How many members formed the cluster when it was born. Scaling never changes it.
+            # The number of members that originally formed the cluster. Do not change it when scaling.
             - name: FIRST_MEMBERS
               value: "3"
             - name: DATA_DIRECTORY
               value: /data/member
-            # One arena a thread would cost more memory than the store.
+            # One malloc arena per thread would use more memory than the store.
             - name: MALLOC_ARENA_MAX
               value: "2"
           ports:
@@ -90,7 +91,7 @@ spec:
               containerPort: 7200
             - name: http
               containerPort: 7300
-          # Replaying a long log takes its time: ten minutes.
+          # Allows ten minutes for replaying a long log.
           startupProbe:
             httpGet:
               path: /startupz
@@ -98,7 +99,8 @@ spec:
             periodSeconds: 5
             failureThreshold: 120
             timeoutSeconds: 3
-          # Never about the other members or a leader: else one cut network would restart them all.
+          # Liveness does not depend on other members or a leader; otherwise a network partition would restart all
+          # members.
           livenessProbe:
             httpGet:
               path: /livez
@@ -114,12 +116,12 @@ spec:
             failureThreshold: 2
             timeoutSeconds: 3
           lifecycle:
-            # Time for clients to learn that this member stops. Leadership is handed over on SIGTERM, which follows.
+            # Gives clients time to learn that this member is stopping. The SIGTERM that follows transfers leadership.
             preStop:
               sleep:
                 seconds: 5
-          # Memory: half of it Java's heap, the rest as deploy/src/image/app/member.options adds it up. No CPU
-          # limit: a throttled leader is a lost leader.
+          # Half of the memory is heap; deploy/src/image/app/member.options accounts for the rest. There is no CPU
+          # limit, because a throttled leader loses its leadership.
           resources:
             requests:
               cpu: "1"
@@ -150,8 +152,8 @@ spec:
         labels:
           app.kubernetes.io/name: ratis-kv
       spec:
-        # One pod, not one host: a member that was forced away cannot still write. Where the driver has no such mode
-        # (Kubernetes before 1.29), ReadWriteOnce.
+        # Restricts the volume to one pod instead of one node, so that a force-deleted member cannot keep writing. Use
+        # ReadWriteOnce if the driver lacks this mode (Kubernetes before 1.29).
         accessModes:
           - ReadWriteOncePod
         resources:

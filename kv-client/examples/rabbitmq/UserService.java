@@ -8,10 +8,10 @@ import io.ratiskv.client.Range;
 import java.time.Duration;
 
 /**
- * Updates users, and sends each update to data_sync_queue in the same commit. The answers of the service on the other side come
- * by sync_replies, each of which is noted once.
+ * Updates users, and sends each update to data_sync_queue in the same commit. The other service replies through
+ * sync_replies, and each reply is recorded exactly once.
  *
- * <p>Arguments: members, seconds to go on, updates a second.
+ * <p>Arguments: member addresses, duration in seconds, updates per second.
  */
 public final class UserService {
     public static void main(String[] arguments) throws InterruptedException {

@@ -1,4 +1,4 @@
-"""Keeps a copy of the users in a database of its own, and answers each message: a service as many teams have it.
+"""A typical RabbitMQ consumer that keeps a copy of the users in its own database and replies to each message.
 
 Arguments: RabbitMQ's address, the file of the SQLite database.
 """
@@ -20,7 +20,7 @@ channel.confirm_delivery()
 
 
 def on_message(channel, method, properties, body):
-    with database:  # A second copy of a message has the same id, and changes nothing.
+    with database:  # Idempotent: a redelivered message has the same id and changes nothing.
         database.execute("INSERT OR IGNORE INTO users VALUES (?, ?)", (properties.message_id, body.decode()))
     answer = pika.BasicProperties(message_id="answer to " + properties.message_id, delivery_mode=2)
     channel.basic_publish("", "sync_replies", body, answer)

@@ -18,10 +18,10 @@ import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * A bank with a database of its own. {@code POST /transfer/FROM/PORT/TO/AMOUNT} moves money from one of its accounts to one of another
- * bank, which is asked by {@code POST /credit/TO/AMOUNT}: both happen, or neither.
+ * A bank with its own database. {@code POST /transfer/FROM/PORT/TO/AMOUNT} debits one of its accounts and calls
+ * {@code POST /credit/TO/AMOUNT} on another bank. Either both changes are committed or neither is.
  *
- * <p>Arguments: name, URL of the database, port, members of the store.
+ * <p>Arguments: name, database URL, port, member addresses of the store.
  */
 public final class Bank {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -36,7 +36,7 @@ public final class Bank {
     }
 
     public static void main(String[] arguments) throws IOException {
-        PGSimpleDataSource pool = new PGSimpleDataSource(); // any pool does
+        PGSimpleDataSource pool = new PGSimpleDataSource(); // any connection pool works
         pool.setUrl(arguments[1]);
         KvClient store = KvClient.builder().endpoints(arguments[3].split(",")).build();
         Transactions transactions = Transactions.of(store, "banks");

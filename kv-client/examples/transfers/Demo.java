@@ -18,9 +18,10 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Starts three banks with their databases, asks them for transfers, kills banks and databases if asked to, and counts the money.
+ * Starts three banks with their databases, requests transfers, optionally kills banks and databases, and verifies the
+ * total balance.
  *
- * <p>Arguments: members of the store, seconds, {@code kill} or {@code leave}, directory for logs.
+ * <p>Arguments: member addresses of the store, duration in seconds, {@code kill} or {@code leave}, log directory.
  */
 public final class Demo {
     private static final String[] NAMES = {"berlin", "lisbon", "oslo"};
@@ -151,11 +152,11 @@ public final class Demo {
                 if (status == 200) {
                     done.incrementAndGet();
                 } else {
-                    failed.incrementAndGet(); // A part of it is down: nothing would be left of a closed loop but such calls.
+                    failed.incrementAndGet(); // A participant is down. Without a pause, the loop would consist of nothing but failing calls.
                     pause();
                 }
             } catch (IOException e) {
-                failed.incrementAndGet(); // The bank is down. Perhaps the money was moved: both parts of it then.
+                failed.incrementAndGet(); // The bank is down. The transfer may have been committed, but never partially.
                 pause();
             } catch (InterruptedException e) {
                 return;

@@ -1,5 +1,4 @@
-# A job that fails is seen in Kubernetes; older backups are kept then. What was fetched before it failed is gone on with, for
-# ten minutes.
+# A failed backup appears as a failed Job, and older backups are kept. A retry within ten minutes resumes the download.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -8,7 +7,7 @@ metadata:
     app.kubernetes.io/name: ratis-kv-backup
 spec:
   schedule: "7 * * * *"
-  # Two would write the same draft.
+  # Concurrent jobs would write to the same partial file.
   concurrencyPolicy: Forbid
   startingDeadlineSeconds: 600
   successfulJobsHistoryLimit: 1

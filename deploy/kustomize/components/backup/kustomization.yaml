@@ -1,4 +1,5 @@
-# Backups every hour into a volume of their own, each verified, the newest 24 kept; name it under `components` of an overlay.
+# Writes a verified backup to a separate volume every hour, and keeps the newest 24. List it under `components` in an
+# overlay.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,4 +1,4 @@
-# Best of a storage class that does not fail together with the members' own.
+# Prefer a storage class that fails independently of the members' volumes.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -23,7 +23,7 @@ spec:
     algorithm: ECDSA
     size: 256
     encoding: PKCS8
-    # What was signed by the old certificate stays valid.
+    # Keeps the key on renewal, so that certificates issued earlier remain valid.
     rotationPolicy: Never
   issuerRef:
     kind: Issuer
@@ -55,7 +55,7 @@ spec:
     algorithm: ECDSA
     size: 256
     encoding: PKCS8
-    # What was signed by the old certificate stays valid.
+    # Keeps the key on renewal, so that certificates issued earlier remain valid.
     rotationPolicy: Never
   issuerRef:
     kind: Issuer

@@ -1,7 +1,8 @@
-# The Secrets of components/security, made and renewed by cert-manager. Two authorities: no user can pass for a member. Your
-# overlay sets the namespace in the members' names (docs/security.md).
+# cert-manager creates and renews the Secrets that components/security needs. Members and users have separate CAs, so a
+# user cannot impersonate a member. Your overlay must set the namespace in the members' DNS names (docs/kubernetes.md).
 #
-# Whoever may create a Certificate or read a Secret in this namespace can be any user, and any member: keep applications out of it.
+# Any account that can create a Certificate or read a Secret in this namespace can impersonate every user and member.
+# Run applications in other namespaces.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

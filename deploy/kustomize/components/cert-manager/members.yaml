@@ -1,4 +1,4 @@
-# All members have one certificate.
+# All members share one certificate.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
@@ -9,16 +9,16 @@ spec:
   secretName: kv-tls
   commonName: kv
   dnsNames:
-    # Members by their addresses: put your namespace in place of "default".
+    # The DNS names of the members. Replace "default" with your namespace.
     - "*.kv-headless.default.svc"
-    # The service of clients, from this namespace and from others.
+    # The client service, as addressed from this namespace and from others.
     - kv
     - kv.default.svc
     - localhost
   ipAddresses:
-    # kubectl exec.
+    # For kvctl in kubectl exec.
     - 127.0.0.1
-  # 90 days, renewed 30 days before their end. Members and clients take the new one without a restart.
+  # Valid for 90 days, and renewed 30 days before expiry. Members and clients reload it without a restart.
   duration: 2160h
   renewBefore: 720h
   privateKey:

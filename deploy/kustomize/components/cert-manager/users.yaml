@@ -1,4 +1,4 @@
-# Users by their common names. They may do nothing until they have roles.
+# The common name is the user name. A user has no permissions until it is given a role.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
@@ -8,7 +8,7 @@ metadata:
 spec:
   secretName: backup-tls
   commonName: backup
-  # 90 days, renewed 30 days before their end. Members and clients take the new one without a restart.
+  # Valid for 90 days, and renewed 30 days before expiry. Members and clients reload it without a restart.
   duration: 2160h
   renewBefore: 720h
   privateKey:

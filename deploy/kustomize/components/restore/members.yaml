@@ -9,7 +9,7 @@ spec:
         - name: restore
           image: ratis-kv:0.3.0-SNAPSHOT
           imagePullPolicy: IfNotPresent
-          # A member that has its data already is left as it is, so that it can be restarted.
+          # Does nothing if the member already has its data, so that the pod can be restarted.
           command:
             - java
             - "@/app/kvctl"

@@ -1,4 +1,5 @@
-# The volume that the members restore from, and a pod to copy the backup into it. Applied by itself, before the cluster.
+# The volume that the members restore from, and a pod for uploading the backup. Apply this file separately, before the
+# cluster.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

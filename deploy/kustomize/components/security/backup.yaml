@@ -28,7 +28,7 @@ spec:
                           path: tls.crt
                         - key: tls.key
                           path: tls.key
-                  # Who signs members.
+                  # The CA that issues the members' certificates.
                   - secret:
                       name: kv-tls
                       items:

@@ -1,8 +1,8 @@
-# TLS between all, and nobody without a certificate or a password (docs/security.md). Needs these Secrets, from
-# components/cert-manager or from `kvctl cert issue ... --kubernetes`:
-#   kv-tls           the members'
-#   backup-tls       of the user backup, with components/backup
-#   monitoring-tls   of the user monitoring, with components/service-monitor
+# Enables TLS on all connections, and requires a certificate or a password (docs/security.md). Needs the following
+# Secrets, from components/cert-manager or from `kvctl cert issue ... --kubernetes`:
+#   kv-tls           the members' certificate
+#   backup-tls       the certificate of the user backup, with components/backup
+#   monitoring-tls   the certificate of the user monitoring, with components/service-monitor
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

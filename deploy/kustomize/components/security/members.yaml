@@ -10,26 +10,26 @@ spec:
           env:
             - name: RATISKV_SECURITY_CERTIFICATES
               value: /etc/ratis-kv/tls
-            # For kubectl exec: as a member, kvctl may do everything.
+            # In kubectl exec, kvctl uses the member's certificate, which has all permissions.
             - name: KVCTL_CERTIFICATES
               value: /etc/ratis-kv/tls
           ports:
             - name: metrics
               containerPort: 7400
           volumeMounts:
-            # Never by subPath, which is not renewed.
+            # Do not use subPath, because such mounts are not updated on renewal.
             - name: certificates
               mountPath: /etc/ratis-kv/tls
               readOnly: true
       volumes:
-        # One volume: its files change together.
+        # A single volume, so that its files are updated atomically.
         - name: certificates
           projected:
             defaultMode: 0440
             sources:
               - secret:
                   name: kv-tls
-              # cert-manager keeps the users' authority in a Secret of its own; one from kvctl has everything in kv-tls.
+              # cert-manager stores the users' CA in a separate Secret, whereas kvctl puts all files into kv-tls.
               - secret:
                   name: kv-clients-ca
                   optional: true

@@ -1,4 +1,4 @@
-# Monitoring reads metrics over TLS. The port of the probes is left to kubelet, which every network plugin lets through.
+# Prometheus reads metrics over TLS. Only the kubelet, which every network plugin admits, can reach the probe port.
 - op: replace
   path: /spec/ingress/2/ports/0/port
   value: metrics

@@ -9,7 +9,8 @@ spec:
       interval: 15s
       scheme: https
       tlsConfig:
-        # Prometheus calls pods by address; this name is in every member's certificate.
+        # Prometheus connects to pods by IP address, so it verifies this name, which every member's certificate
+        # contains.
         serverName: kv
         ca:
           secret:

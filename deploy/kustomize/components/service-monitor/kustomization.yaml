@@ -1,4 +1,4 @@
-# For clusters with the Prometheus operator; name it under `components` of an overlay.
+# For clusters with the Prometheus operator. List it under `components` in an overlay.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,4 +1,4 @@
-# A cluster that is born with three members.
+# A cluster with three initial members.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

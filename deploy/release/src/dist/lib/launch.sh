@@ -1,5 +1,5 @@
-# Sourced by the programs in bin, which set `program`, their name for messages: finds Java, the jars and a place for what
-# is made once. The exit code for everything that is wrong here is 6.
+# Locates Java, the jars and the cache directory. Sourced by the launchers in bin, which set `program` to their name for
+# messages. All errors exit with code 6.
 
 fail() {
     echo "$program: $1" >&2
@@ -17,7 +17,7 @@ find_java() {
     fi
     java_home="$(dirname "$(dirname "$(readlink -f "$java")")")"
     local about="" number='(1\.)?([0-9]+)'
-    # This file saves a start of Java, which costs more than everything else here.
+    # Reading the version from this file avoids starting a JVM, which would take longer than the rest of this script.
     [[ ! -r "$java_home/release" ]] || about="$(<"$java_home/release")"
     if [[ ! "$about" =~ JAVA_VERSION=\"$number ]]; then
         about="$("$java" -version 2>&1 || true)"
@@ -27,8 +27,8 @@ find_java() {
     ((java_version >= 17)) || fail "$java is Java $java_version, which is too old: install Java 17 or newer, or set JAVA_HOME to one"
 }
 
-# class_path DIRECTORY NAME [JAR]: the jar, and those that the list NAME.classpath names, relative to the directory. In a
-# release the list's second line is how many bytes all of them have.
+# class_path DIRECTORY NAME [JAR]: prints JAR and the jars listed in NAME.classpath, relative to DIRECTORY. In a
+# release, the second line of that file is the total size of the jars in bytes.
 class_path() {
     local again="unpack the release again, on a disk with room for all of it" names=() name jars=("${@:3}") bytes="" sizes
     [[ "$1" != *:* ]] || fail "Java cannot run from $1: move it to a directory without a colon in its name"
@@ -47,7 +47,7 @@ class_path() {
     echo "${jars[*]}"
 }
 
-# Sets cache: a directory of this user's own, or nothing where there is none.
+# Sets cache to a directory that this user owns, or to an empty string if there is none.
 find_cache() {
     cache="${CACHE_DIRECTORY:-}"
     if [[ -z "$cache" && -n "${XDG_CACHE_HOME:-${HOME:-}}" ]]; then
@@ -56,7 +56,7 @@ find_cache() {
     [[ -z "$cache" || -d "$cache" ]] || mkdir -p "$cache" 2>/dev/null || cache=""
 }
 
-# Without a locale Java reads and hands on ASCII only: keys, file names, this directory's own name.
+# Without a UTF-8 locale, Java handles only ASCII in keys, file names and the installation path.
 if [[ "$(locale charmap 2>/dev/null || true)" == ANSI_X3.4-1968 ]]; then
     { export LC_ALL=C.UTF-8; } 2>/dev/null
 fi

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Reads variables and gathers what is wrong with them, so that an operator corrects a manifest once. */
+/**
+ * Reads environment variables and collects all their errors, so that an operator can correct the manifest in one pass.
+ */
 final class PodEnvironment {
     private final Map<String, String> variables;
     private final List<String> problems = new ArrayList<>();
@@ -14,7 +16,7 @@ final class PodEnvironment {
         this.variables = variables;
     }
 
-    /** The value of a variable that has to match; an empty text after a problem was noted. */
+    /** Returns the value of a variable that must match a pattern, or an empty string after recording an error. */
     String text(String variable, Pattern form, String formInWords) {
         String value = variables.get(variable);
         if (value == null || value.isBlank()) {
@@ -28,7 +30,7 @@ final class PodEnvironment {
         return value;
     }
 
-    /** The value of a variable that has to be a number within bounds; {@code min} after a problem was noted. */
+    /** Returns the value of a variable that must be a number within bounds, or {@code min} after recording an error. */
     int number(String variable, int min, int max) {
         String words = "a number from " + min + " to " + max;
         String value = text(variable, Pattern.compile("-?\\d{1,9}"), words);

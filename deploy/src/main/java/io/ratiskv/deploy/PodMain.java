@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The image's entry point: the pod's environment becomes the member's settings, then the member runs as everywhere. Further
- * flags are handed on. Exit codes as of {@link KvServerMain}; a wrong environment is 2, bad configuration.
+ * The image's entry point, which derives the member's settings from the pod's environment and starts the member.
+ * Additional flags are passed on. The exit codes are those of {@link KvServerMain}; an invalid environment exits with
+ * 2, like any invalid configuration.
  */
 public final class PodMain {
     private static final int BAD_CONFIGURATION = 2;

@@ -2,7 +2,7 @@ package io.ratiskv.deploy;
 
 import java.util.List;
 
-/** Everything that is wrong with a pod's environment, reported at once. The message is meant for the pod's log. */
+/** Reports all errors in a pod's environment together. The message is intended for the pod's log. */
 public final class PodProblems extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -17,7 +17,7 @@ public final class PodProblems extends RuntimeException {
         this.problems = List.copyOf(problems);
     }
 
-    /** One sentence each, beginning with the variable's name. */
+    /** Returns one sentence per error, each starting with the variable's name. */
     public List<String> problems() {
         return problems;
     }

@@ -10,34 +10,35 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Which member a pod is, and the settings that follow from it. A pure function of the environment.
+ * Derives a member's identity and settings from its pod's environment, and from nothing else.
  *
- * <p>The pods 0 to {@link #FIRST_MEMBERS} - 1 form the cluster on its first start, each given the same list. Pods that
- * come later, when somebody scales up, are given the same list so that they find the cluster, but never form one.
+ * <p>The pods 0 to {@link #FIRST_MEMBERS} - 1 form the cluster on its first start, and all receive the same list of
+ * peers. Pods that are added by scaling up receive that list too, so that they can find the cluster, but they never
+ * bootstrap one.
  */
 public final class PodSettings {
-    /** The pod's name, the StatefulSet's and an ordinal: {@code kv-2}. */
+    /** The pod's name, which consists of the StatefulSet's name and an ordinal: {@code kv-2}. */
     public static final String POD_NAME = "POD_NAME";
 
     public static final String POD_NAMESPACE = "POD_NAMESPACE";
 
-    /** Name of the service that gives the pods their names; it must publish those that are not ready. */
+    /** The name of the service that provides the pods' DNS names. It must publish pods that are not ready. */
     public static final String HEADLESS_SERVICE = "HEADLESS_SERVICE";
 
     public static final String CLUSTER_ID = "CLUSTER_ID";
 
-    /** How many members formed the cluster; not how many there are now. */
+    /** The number of members that originally formed the cluster, which may differ from the current number. */
     public static final String FIRST_MEMBERS = "FIRST_MEMBERS";
 
     public static final String DATA_DIRECTORY = "DATA_DIRECTORY";
 
-    /** Members at the birth of a cluster, at most; more cost every write and add no safety worth it. */
+    /** The maximum number of initial members. More would slow down every write without a worthwhile gain in safety. */
     static final int FIRST_MEMBERS_MAX = 9;
 
     static final int CLIENT_PORT = 7100;
     static final int RAFT_PORT = 7200;
 
-    /** Where probes and metrics are: the server's default, the port for clients and 200. */
+    /** The port for probes and metrics. It is the server's default, the client port plus 200. */
     static final int HTTP_PORT = 7300;
 
     private static final String OVERRIDE_PREFIX = "RATISKV_";
@@ -54,18 +55,23 @@ public final class PodSettings {
     }
 
     /**
-     * @param environment of the pod; a setting that it gives itself ({@code RATISKV_CLUSTER_PEERS}, ...) is left to it
-     * @throws PodProblems with every variable that is missing or malformed
+     * @param environment the pod's environment; a setting that it specifies explicitly, such as
+     *     {@code RATISKV_CLUSTER_PEERS}, is not overridden
+     * @throws PodProblems listing every variable that is missing or malformed
      */
     public static PodSettings from(Map<String, String> environment) {
         PodEnvironment pod = new PodEnvironment(environment);
-        String name = pod.text(POD_NAME, POD, "a pod's name of a StatefulSet, with an ordinal at its end: kv-0");
+        String name =
+                pod.text(POD_NAME, POD, "the name of a StatefulSet's pod, which ends with an ordinal, such as kv-0");
         String namespace = pod.text(POD_NAMESPACE, LABEL, LABEL_IN_WORDS);
         String service = pod.text(HEADLESS_SERVICE, LABEL, LABEL_IN_WORDS);
-        String clusterId =
-                pod.text(CLUSTER_ID, NAME, "1 to 64 letters, digits, dots, underscores or hyphens, no sign first");
+        String clusterId = pod.text(
+                CLUSTER_ID,
+                NAME,
+                "1 to 64 letters, digits, dots, underscores or hyphens, starting with a letter or digit");
         int first = pod.number(FIRST_MEMBERS, 1, FIRST_MEMBERS_MAX);
-        String directory = pod.text(DATA_DIRECTORY, ABSOLUTE, "an absolute path below the volume's: /data/member");
+        String directory =
+                pod.text(DATA_DIRECTORY, ABSOLUTE, "an absolute path within the volume, such as /data/member");
         pod.throwIfAnyProblem();
 
         int hyphen = name.lastIndexOf('-');
@@ -83,7 +89,7 @@ public final class PodSettings {
         return new PodSettings(values);
     }
 
-    // Names, never addresses: a pod that comes back has another address.
+    // Uses DNS names, because a restarted pod has a different IP address.
     private static String peers(String set, int first, String domain) {
         return IntStream.range(0, first)
                 .mapToObj(i -> {
@@ -97,12 +103,12 @@ public final class PodSettings {
         return OVERRIDE_PREFIX + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
     }
 
-    /** Settings of the server by their keys. */
+    /** Returns the server's settings by key. */
     public Map<String, String> values() {
         return new TreeMap<>(values);
     }
 
-    /** The same as flags of {@code KvServerMain}. */
+    /** Returns the settings as flags for {@code KvServerMain}. */
     public List<String> flags() {
         return values.entrySet().stream()
                 .map(e -> "--" + e.getKey() + "=" + e.getValue())

@@ -1,8 +1,9 @@
 /**
- * How a member runs as a pod of a StatefulSet. Read {@link PodSettings} first; the manifests are in {@code kustomize}.
+ * Runs a member as a pod of a StatefulSet. Start with {@link PodSettings}; the manifests are in {@code kustomize}.
  *
- * <p>Invariant: what a pod is called decides which member it is, and nothing else; two starts of a pod give the same settings.
- * <p>Never here: asking Kubernetes anything, and adding or removing members: who scales does that with {@code kvctl member}.
+ * <p>Invariant: the pod's name alone determines which member it is, so every start of a pod yields the same settings.
+ *
+ * <p>Not here: calls to the Kubernetes API, and membership changes, which an operator makes with {@code kvctl member}.
  */
 @NullMarked
 package io.ratiskv.deploy;

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Buffers outside of the heap: what fills them is bounded, and the sum of the bounds is there. */
+/** Checks that the direct memory limit covers the sum of the limits of everything that uses direct buffers. */
 class DirectMemoryTest {
     private static final long ENTRY_BYTES = 4 << 20;
     private static final long SNAPSHOT_PIECE_BYTES = 2 << 20;

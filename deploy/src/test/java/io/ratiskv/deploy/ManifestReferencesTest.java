@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a cluster refuses, or accepts and never gets to run, though every field is of the right type: names, and what they name. */
+/**
+ * Checks names and references in the manifests. Kubernetes would reject such errors, or never run the pod, even though
+ * every field has the right type.
+ */
 class ManifestReferencesTest {
     /** RFC 1123, as Kubernetes has it for objects that others find by DNS. */
     private static final String LABEL = "[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?";

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a store that depends on majorities needs of Kubernetes, and what a schema cannot know. */
+/** Checks the requirements of a quorum-based store on its manifests, which a schema cannot express. */
 class ManifestRulesTest {
     private static final Path OPTIONS = Path.of("src/image/app/member.options");
 

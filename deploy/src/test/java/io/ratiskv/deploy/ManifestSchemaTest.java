@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is in {@code kustomize} is what Kubernetes' schemas allow; faults put in on purpose are found. */
+/**
+ * Validates the manifests in {@code kustomize} against the Kubernetes schemas, and checks that injected errors are
+ * detected.
+ */
 class ManifestSchemaTest {
     @ParameterizedTest
     @ValueSource(strings = {"overlays/three", "overlays/five", "components/service-monitor", "components/backup"})

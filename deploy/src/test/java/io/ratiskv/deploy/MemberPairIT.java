@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two members as pods start them: by names, with the image's options, so under its serialization filter. */
+/** Starts two members the way pods do: by DNS name, and with the image's options and serialization filter. */
 class MemberPairIT {
     private static final int MEMBERS = 2;
     private static final String HOST = "127.0.77.";

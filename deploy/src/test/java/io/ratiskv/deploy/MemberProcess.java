@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A process of the tests' own Java with the options that a member has in the image; a smaller heap only. */
+/** Runs a process on the test's JVM with the options that a member has in the image, except for a smaller heap. */
 final class MemberProcess {
     static final Path OPTIONS = Path.of("src/image/app/member.options");
 
     private MemberProcess() {}
 
-    /** What a program prints, of both kinds, until it ends. */
+    /** Runs a program and returns its standard output and standard error. */
     static String run(Class<?> main) throws IOException, InterruptedException {
         Process process = builder(main, List.of(), Map.of()).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -4,7 +4,7 @@ import io.ratiskv.client.KvClient;
 import java.time.Duration;
 import java.util.List;
 
-/** A client's program: puts one key and ends. Given are the endpoints, the key and the value. */
+/** A client program that puts one key and exits. Its arguments are the endpoints, the key and the value. */
 final class OnePut {
     private OnePut() {}
 

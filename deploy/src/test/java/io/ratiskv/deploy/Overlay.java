@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Renders a kustomization of ours without kustomize: resources, components, strategic patches. Whatever else stands in one is
- * refused, so that what is tested is what is applied.
+ * Renders this project's kustomizations without kustomize. It supports resources, components and strategic merge
+ * patches, and rejects everything else, so that the tested manifests equal the applied ones.
  */
 final class Overlay {
     static final Path KUSTOMIZE = Path.of("kustomize");

@@ -36,8 +36,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Kubernetes' own schemas without a Kubernetes, by two models generated from them. One finds wrong types, the other unknown and
- * missing fields; alone each lets faults pass.
+ * Validates objects offline with two models that are generated from the Kubernetes schemas. One detects wrong types,
+ * and the other unknown and missing fields; neither is sufficient alone.
  */
 final class Schema {
     /** Fabric8's type, and whether the official model accepts; that of others' kinds is not known to it. */
@@ -82,7 +82,7 @@ final class Schema {
 
     private Schema() {}
 
-    /** What Kubernetes would refuse of an object; empty if nothing. */
+    /** Returns the errors for which Kubernetes would reject an object. */
     static List<String> faults(ObjectNode object) {
         String name =
                 object.path("apiVersion").asText() + " " + object.path("kind").asText();

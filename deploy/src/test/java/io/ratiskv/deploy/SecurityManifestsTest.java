@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** A secured cluster with everything that may belong to it, and what the components must agree on. */
+/** Checks that the components of a secured cluster are consistent with each other. */
 class SecurityManifestsTest {
     private static final String[] ALL = {
         "overlays/three",

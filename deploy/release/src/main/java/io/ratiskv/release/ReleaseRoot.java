@@ -22,12 +22,12 @@ import picocli.CommandLine;
 import picocli.codegen.docgen.manpage.ManPageGenerator;
 
 /**
- * Lays out the directory that the archives hold and that the Debian package installs: the jars that {@code cli} was built with, the
- * files of {@code src/dist}, and what is generated from declarations: example configuration, completion, manual pages.
- * Equal inputs give equal bytes.
+ * Assembles the directory that the archives contain and the Debian package installs. It consists of the jars that
+ * {@code cli} was built with, the files in {@code src/dist}, and the generated example configuration, shell completion
+ * and manual pages. The output is reproducible.
  *
- * <p>{@code ReleaseRoot CHECKOUT ROOT TIME ARCHITECTURES}: what was built, the directory to fill, the time that the pages carry, and
- * the processor architectures to support, separated by commas.
+ * <p>Usage: {@code ReleaseRoot CHECKOUT ROOT TIME ARCHITECTURES}. The arguments are the built checkout, the output
+ * directory, the timestamp of the manual pages, and the comma-separated processor architectures to support.
  */
 public final class ReleaseRoot {
     private static final List<String> CLASS_PATHS = List.of("kvctl", "member");
@@ -63,7 +63,9 @@ public final class ReleaseRoot {
         copy(checkout.resolve("deploy/src/image/app/member.options"), "lib/member.options");
     }
 
-    /** Only jars that the build's lists name: its directory may hold some of earlier builds. */
+    /**
+     * Copies only the jars in the build's class path files, because the directory may contain jars of earlier builds.
+     */
     private void jars(NativeLibraries nativeLibraries) throws IOException {
         Path built = checkout.resolve("cli/target");
         Path own;
@@ -72,7 +74,7 @@ public final class ReleaseRoot {
                             file -> file.getFileName().toString().matches("cli-.*\\.jar"))
                     .toList();
             if (found.size() != 1) {
-                throw new IOException("one jar is expected, not " + found + ": run ./mvnw clean");
+                throw new IOException("expected one jar but found " + found + ": run ./mvnw clean");
             }
             own = found.get(0);
         }
@@ -92,7 +94,7 @@ public final class ReleaseRoot {
                 bytes += Files.size(shipped);
             }
             if (name.equals("member")) {
-                // It has the console.
+                // The cli jar contains the console.
                 names.add(own.getFileName().toString());
             }
             Files.writeString(root.resolve("lib").resolve(file), String.join(":", names) + "\n" + bytes + "\n");
@@ -108,8 +110,8 @@ public final class ReleaseRoot {
     private void completion(CommandLine kvctl) throws IOException {
         String script = AutoComplete.bash("kvctl", kvctl);
         write("share/bash-completion/completions/kvctl", script);
-        // The script is for bash, and zsh runs it; the first completion defines everything and is then answered
-        // itself. The script's alias for compopt comes too late in a file that zsh reads as a whole.
+        // zsh runs the bash script. The first completion defines all functions and must then be handled explicitly. The
+        // script's alias for compopt takes effect too late, because zsh parses the whole file first.
         write(
                 "share/zsh/vendor-completions/_kvctl",
                 "#compdef kvctl\ncompopt() { :; }\n" + script + "\n_bash_complete -o default -F _complete_kvctl\n");

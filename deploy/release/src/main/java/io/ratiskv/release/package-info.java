@@ -1,6 +1,6 @@
 /**
- * Makes what a release consists of: {@link io.ratiskv.release.ReleaseRoot} lays out one directory, and Maven's plugins pack it.
- * Runs during the build only.
+ * Builds the release: {@link io.ratiskv.release.ReleaseRoot} assembles one directory, and Maven plugins package it.
+ * Used only during the build.
  */
 @NullMarked
 package io.ratiskv.release;

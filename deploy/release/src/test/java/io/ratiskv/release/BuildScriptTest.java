@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code bin/build} in a checkout whose Maven is a script. */
+/** Tests {@code bin/build} with a script in place of Maven. */
 class BuildScriptTest {
     private static final Path CHECKOUT = Path.of("..", "..");
 

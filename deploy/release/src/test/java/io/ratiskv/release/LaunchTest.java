@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Messages of the programs when they cannot start Java; the Java here is a script that prints its arguments. */
+/** Tests the launchers and their error messages, with a script that prints its arguments in place of Java. */
 class LaunchTest {
     private static final Path DIST = Path.of("src/dist");
 

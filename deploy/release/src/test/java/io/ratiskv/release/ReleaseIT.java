@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The archive as it is downloaded: unpacked where its user may not write, and run without Maven or a checkout. */
+/** Tests the release archive, unpacked into a read-only directory and run without Maven or a checkout. */
 class ReleaseIT {
     private static final Path ARCHIVE = Path.of(System.getProperty("release"));
     private static final String VERSION = System.getProperty("release.version");
@@ -125,7 +125,7 @@ class ReleaseIT {
         return System.getProperty("user.name").equals("root");
     }
 
-    /** What it prints; it must end well. */
+    /** Returns the output of a command, which must succeed. */
     private static String run(List<String> line) throws IOException, InterruptedException {
         Path output = Files.createTempFile("release", ".out");
         ProcessBuilder builder = new ProcessBuilder("env");
@@ -141,7 +141,7 @@ class ReleaseIT {
                         // It runs for seconds.
                         "KVCTL_SERVER_JAVA_OPTS",
                         "-XX:TieredStopAtLevel=1"));
-        // To a file: members that it starts would keep a pipe open.
+        // Redirects to a file, because the members that the command starts would keep a pipe open.
         int code = builder.redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start()

@@ -1,2 +1,2 @@
-/** Tests of what is packed, run as its users run it. */
+/** Tests of the packaged release, run the way users run it. */
 package io.ratiskv.release;

@@ -30,14 +30,16 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Lays out the image's root directory, from nothing: a Java of just the modules that are needed, the C libraries that it and
- * RocksDB need, our jars without what is for other machines. No base image, no engine, no network.
+ * Assembles the root directory of the container image from scratch: a Java runtime with only the required modules, the
+ * C libraries that it and RocksDB need, and the jars without native code for other platforms. It needs no base image,
+ * container engine or network.
  *
- * <p>{@code java ImageRoot.java ROOT JAR CLASS_PATH KVCTL EXTRA...}: directory to fill, our own jar, the class path, kvctl's options,
- * and further files for {@code /app}. Equal inputs give equal bytes, but for the files of loaded classes.
+ * <p>Usage: {@code java ImageRoot.java ROOT JAR CLASS_PATH KVCTL EXTRA...}. The arguments are the output directory,
+ * this module's jar, the class path, kvctl's options file, and additional files for {@code /app}. The output is
+ * reproducible, except for the class archives.
  *
- * <p>With {@code --app-only} before them, only {@code /app} is laid out, on any machine, and the modules of the image's Java are
- * printed: enough to run the image's programs in a test.
+ * <p>With {@code --app-only} as the first argument, it assembles only {@code /app}, on any platform, and prints the
+ * modules of the image's Java runtime. This is enough to run the image's programs in a test.
  */
 final class ImageRoot {
     /**
@@ -47,15 +49,18 @@ final class ImageRoot {
             "java.base,java.logging,java.management,java.naming,java.sql,java.xml,jdk.crypto.ec,jdk.jfr,"
                     + "jdk.management,jdk.unsupported,jdk.zipfs";
 
-    /** From 32 GB on, half of a large machine's memory, Java has longer pointers, for which it brings no classes. */
+    /**
+     * With a heap of 32 GB or more, which is half the memory of a large machine, the JVM uses uncompressed pointers,
+     * for which it ships no class archive.
+     */
     private static final String SMALL_HEAP = "-Xmx1g";
 
-    /** A member leads and stops within some seconds, on a very busy machine within a minute or two. */
+    /** A member is elected and stops within seconds, or within two minutes on a very busy machine. */
     private static final long MEMBER_SECONDS_MAX = 300;
 
     private static final String APP_ONLY = "--app-only";
 
-    /** Loaded by name when a host name is looked up, so that no library lists them. */
+    /** Loaded dynamically for host name lookups, so no library lists them as dependencies. */
     private static final List<String> NAME_SERVICE = List.of("libnss_dns.so.2", "libnss_files.so.2", "libresolv.so.2");
 
     private static final Pattern NEEDED = Pattern.compile("\\S+ => (/\\S+)|^\\s*(/\\S+ld-\\S+)", Pattern.MULTILINE);
@@ -65,10 +70,10 @@ final class ImageRoot {
     /** Not for members. Netty would load all of Bouncy Castle's curves at a member's first handshake. */
     private static final Pattern KVCTL_ONLY = Pattern.compile(".*/(bc[a-z]+-jdk18on|postgresql)-.*");
 
-    // The earliest that a zip can hold, in every time zone.
+    // The earliest timestamp that a zip file can represent in every time zone.
     private static final FileTime ZIP_TIME = FileTime.fromMillis(315_705_600_000L);
 
-    /** What files have in the image. */
+    /** The modification time of files in the image. */
     private static final FileTime IMAGE_TIME = FileTime.fromMillis(1_000);
 
     private final Path root;
@@ -90,7 +95,8 @@ final class ImageRoot {
         if (!System.getProperty("os.name").equals("Linux")
                 || !System.getProperty("os.arch").equals("amd64")) {
             throw new IllegalStateException(
-                    "the image is for Linux on amd64 and takes its C libraries from such a machine");
+                    "the image must be built on Linux on amd64, because it copies the C libraries of the"
+                            + " build machine");
         }
         image.clear();
         image.java();
@@ -138,7 +144,7 @@ final class ImageRoot {
                 "--output",
                 root.resolve("opt/java").toString());
         if (code != 0) {
-            throw new IllegalStateException("jlink ended with " + code);
+            throw new IllegalStateException("jlink exited with code " + code);
         }
     }
 
@@ -152,7 +158,7 @@ final class ImageRoot {
 
     private void application(Path own, String[] classPathOfMaven, Path source) throws IOException {
         List<Path> jars = new ArrayList<>(List.of(own));
-        // Maven names the own classes too, as a directory.
+        // Maven's class path also contains this module's classes, as a directory.
         Stream.of(classPathOfMaven).map(Path::of).filter(Files::isRegularFile).forEach(jars::add);
         List<String> classPath = new ArrayList<>();
         for (Path jar : jars) {
@@ -166,7 +172,7 @@ final class ImageRoot {
                 .filter(jar -> !KVCTL_ONLY.matcher(jar).matches())
                 .toList();
         Files.writeString(root.resolve("app/class-path"), option(ofMembers));
-        // Such a file cannot name another one.
+        // An argument file cannot include another one.
         Path kvctl = root.resolve("app/kvctl");
         Files.writeString(kvctl, Files.readString(source).replace("@/app/class-path\n", option(classPath)));
     }
@@ -176,7 +182,8 @@ final class ImageRoot {
     }
 
     /**
-     * Native libraries for this machine are put next to the jars, from where they are loaded unpacked; the others go.
+     * Extracts the native libraries for this platform next to the jars, where they are loaded from, and drops the
+     * others.
      */
     private void slim(Path jar, Path to) throws IOException {
         Path natives = Files.createDirectories(root.resolve("app/native"));
@@ -203,7 +210,7 @@ final class ImageRoot {
         }
     }
 
-    /** Whatever the image's programs and libraries list as needed, from this machine. */
+    /** Copies the shared libraries that the image's programs and libraries depend on from this machine. */
     private void libraries() throws IOException, InterruptedException {
         Set<Path> needed = new TreeSet<>();
         List<Path> programs;
@@ -251,26 +258,27 @@ final class ImageRoot {
         Files.writeString(etc.resolve("nsswitch.conf"), "hosts: files dns\n");
         Files.writeString(etc.resolve("passwd"), "root:x:0:0:root:/:/none\nkv:x:10001:10001:ratis-kv:/tmp:/none\n");
         Files.writeString(etc.resolve("group"), "root:x:0:\nkv:x:10001:\n");
-        // Empty directories do not reach an image; a mount needs a place, though.
+        // Empty directories are omitted from an image, but the mount points must exist.
         for (String place : List.of("tmp", "data")) {
             Files.writeString(Files.createDirectories(root.resolve(place)).resolve(".place"), "");
         }
     }
 
     /**
-     * The classes that a member loads, as Java keeps them for later starts, which then cost half the CPU: made by one that leads another
-     * here over TLS, hands over to it, and stops. Java uses them only with jars of the same place, size and time. From {@code /tmp}, where the image's programs
-     * begin, {@code ../app} is the same place here and there. Without them the image is whole, and only starts more slowly.
+     * Creates the class archive of a member, which halves the CPU time of later starts. It is recorded by a member that
+     * leads a second one over TLS, transfers leadership to it, and stops. The JVM uses an archive only with jars of the
+     * same path, size and modification time. The image's programs start in {@code /tmp}, from where {@code ../app} is
+     * the same path during the build and in the image. Without the archive, the image works but starts more slowly.
      */
     private void classes() throws IOException, InterruptedException {
         String java = root.resolve("opt/java/bin/java").toAbsolutePath().toString();
-        // jlink leaves out Java's own, on which the others build.
+        // jlink omits the JDK's base archive, which the member's archive extends.
         Process dump =
                 new ProcessBuilder(java, SMALL_HEAP, "-Xshare:dump").inheritIO().start();
         if (dump.waitFor() != 0) {
             Files.deleteIfExists(root.resolve("opt/java/lib/server/classes.jsa"));
-            System.err.println(
-                    "WARNING: the image's members will start slowly: java -Xshare:dump ended with " + dump.exitValue());
+            System.err.println("WARNING: the image's members will start slowly: java -Xshare:dump exited with code "
+                    + dump.exitValue());
         }
         try (var files = Files.walk(root)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -295,15 +303,16 @@ final class ImageRoot {
             for (String line = log.readLine(); line != null; line = log.readLine()) {
                 lines.add(line);
                 if (line.contains(" leads term ")) {
-                    // Not the process itself: that would close its output.
+                    // Process.destroy would also close the output stream.
                     member.toHandle().destroy();
                 }
             }
             if (member.waitFor() != 0 || !Files.exists(root.resolve("app/member.jsa"))) {
-                // Java would end with a signal if it is cut off.
+                // A truncated archive would crash the JVM.
                 Files.deleteIfExists(root.resolve("app/member.jsa"));
                 System.err.println(
-                        "WARNING: the image's members will start slowly: no classes were kept by one that printed:\n"
+                        "WARNING: the image's members will start slowly: no class archive was created. The member"
+                                + " printed:\n"
                                 + String.join("\n", lines) + "\nIts follower printed:\n"
                                 + Files.readString(data.resolve("follower.log")));
             }
@@ -314,7 +323,7 @@ final class ImageRoot {
         }
     }
 
-    /** Runs {@code kvctl cert}, for certificates that never reach the image. */
+    /** Runs {@code kvctl cert} to create temporary certificates, which are not included in the image. */
     private void cert(Path data, String... words) throws IOException, InterruptedException {
         List<String> line = java("app/kvctl", List.of(), "io.ratiskv.cli.Kvctl");
         line.add("cert");

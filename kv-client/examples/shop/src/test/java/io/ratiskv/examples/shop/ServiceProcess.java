@@ -16,7 +16,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** One instance of a service, replaced as in a rolling restart: it is asked to end, and started again at its port. */
+/**
+ * One instance of a service, which can be stopped gracefully and restarted on the same port, as in a rolling restart.
+ */
 final class ServiceProcess {
     private final Class<?> service;
     private final Path log;
@@ -50,7 +52,7 @@ final class ServiceProcess {
                 .start();
     }
 
-    /** Until it answers requests or, without a port, takes messages. */
+    /** Waits until the service responds to requests or, if it has no port, consumes messages. */
     void awaitReady(KvClient db) {
         await().atMost(Duration.ofMinutes(1)).until(() -> {
             if (!process.isAlive()) {
@@ -72,7 +74,7 @@ final class ServiceProcess {
         return db.queues().find("shipments").map(QueueInfo::consumers).orElse(0);
     }
 
-    /** Lets it finish what it has begun, and waits until it is gone. */
+    /** Stops the service gracefully and waits for it to exit. */
     void stop() throws InterruptedException {
         process.destroy();
         if (!process.waitFor(1, TimeUnit.MINUTES)) {

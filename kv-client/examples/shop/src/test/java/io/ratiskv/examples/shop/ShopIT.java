@@ -45,7 +45,7 @@ class ShopIT {
         try (ConfigurableApplicationContext shop = start(OrdersApplication.class)) {
             Orders orders = shop.getBean(Orders.class);
             orders.place("1", "apples");
-            orders.place("1", "apples"); // as after a lost answer
+            orders.place("1", "apples"); // as after a lost response
             awaitShipped(orders, "1");
 
             String leader = db.leader();
@@ -117,8 +117,9 @@ class ShopIT {
     }
 
     /**
-     * Orders all the time. As a load balancer does, it asks the other instance if one does not answer or refuses. A
-     * Tomcat that stops between the first line of a request and its headers refuses with 400, for want of a host.
+     * Places orders continuously. Like a load balancer, it tries the other instance if one does not respond or rejects
+     * the request. A Tomcat that stops between a request line and its headers responds with 400, because the Host
+     * header is missing.
      */
     private static final class Customer implements Runnable {
         private final HttpClient http = HttpClient.newHttpClient();

@@ -24,7 +24,7 @@ public class Orders {
     }
 
     /**
-     * Idempotent across all instances: an id stands for one order.
+     * Places an order. Idempotent across all instances: each id identifies one order.
      *
      * @throws SoldOutException if the item is out of stock
      */

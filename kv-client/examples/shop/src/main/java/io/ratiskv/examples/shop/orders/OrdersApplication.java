@@ -3,7 +3,7 @@ package io.ratiskv.examples.shop.orders;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 
-/** Takes orders. */
+/** The service that accepts orders. */
 @SpringBootApplication
 public class OrdersApplication {
     public static void main(String[] args) {

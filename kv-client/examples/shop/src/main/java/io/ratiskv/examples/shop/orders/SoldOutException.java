@@ -3,7 +3,7 @@ package io.ratiskv.examples.shop.orders;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.ResponseStatus;
 
-/** There is nothing left to order. */
+/** Thrown when the ordered item is out of stock. */
 @ResponseStatus(HttpStatus.CONFLICT)
 public class SoldOutException extends RuntimeException {
     SoldOutException(String item) {

@@ -8,7 +8,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 
-/** Ships what the orders service has taken. It answers no requests, so it needs no port. */
+/** The service that ships accepted orders. It serves no requests, so it needs no port. */
 @SpringBootApplication
 public class ShippingApplication {
     private final KvTemplate kv;
@@ -17,7 +17,9 @@ public class ShippingApplication {
         this.kv = kv;
     }
 
-    /** The order's new state and the message being done are one commit, so nothing is shipped twice or forgotten. */
+    /**
+     * Commits the order's new state together with the message's acknowledgement, so each order is shipped exactly once.
+     */
     @KvListener(queue = "shipments", workers = 4)
     void ship(Order order, Transaction tx) {
         kv.in(tx).put("orders/" + order.id(), order.shipped());
