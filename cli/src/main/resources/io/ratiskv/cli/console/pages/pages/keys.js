@@ -26,6 +26,8 @@ export function Keys({parameters}) {
     const answer = useAnswer(`api/keys?${question}${page ? `&page=${encodeURIComponent(page)}` : ''}`);
     const hasFolders = answer.data?.entries.some(({folder}) => folder) === true;
     const [isWatching, setWatching] = useState(false);
+    // A range read needs a grant for every key in the range, so listing all keys fails for most users.
+    const needsPrefix = prefix.text === '' && answer.failure?.code === 'denied';
     return html`<${Page} title="Keys" name=${`Keys ${shortened(prefix.text ?? '')}`}
         actions=${mayChange() && html`<a class="button" href=${link('key', {new: 'yes', key: prefix})}>New key</a>`}>
         <${Prefix} of=${prefix} />
@@ -40,7 +42,10 @@ export function Keys({parameters}) {
             </div>
         </div>
         ${isWatching && html`<${Changes} question=${bytesParameter('prefix', prefix)} onChange=${page ? () => {} : answer.again} />`}
-        <${Answer} answer=${answer}>${answer.data && html`<${List} of=${answer.data} ...${{prefix, page, flat}} />`}<//>
+        ${needsPrefix
+          ? html`<${Empty}>Enter a key prefix above. Your roles do not allow reading all keys, so use a prefix for which you have a
+            <code>read</code> grant.<//>`
+          : html`<${Answer} answer=${answer}>${answer.data && html`<${List} of=${answer.data} ...${{prefix, page, flat}} />`}<//>`}
     <//>`;
 }
 
