@@ -64,7 +64,7 @@ final class LocalClusterIT {
                 err);
         assertThat(demo.waitFor(8, java.util.concurrent.TimeUnit.MINUTES)).isTrue();
         assertThat(demo.exitValue()).as(() -> read(out) + read(err)).isZero();
-        assertThat(read(out)).contains("247 countries, 418 zones", "demo: nothing was lost");
+        assertThat(read(out)).contains("247 countries, 418 zones", "No data was lost.");
         assertThat(read(err)).contains("3 members are equal");
     }
 

@@ -147,7 +147,7 @@ final class ConsoleSite implements WebSite, AutoCloseable {
     private CompletionStage<WebResponse> question(String name, WebRequest request) {
         if (name.equals("session")) {
             Optional<Sessions.Session> session = sessions.of(request);
-            Optional<Visitor> visitor = session.map(Sessions.Session::visitor).or(authenticator::anybody);
+            Optional<Visitor> visitor = session.map(Sessions.Session::visitor).or(authenticator::anonymous);
             return CompletableFuture.completedFuture(
                     WebResponse.json(200, session(visitor, session, request).compact()));
         }
@@ -201,7 +201,7 @@ final class ConsoleSite implements WebSite, AutoCloseable {
     private Visitor visitor(WebRequest request) {
         return sessions.of(request)
                 .map(Sessions.Session::visitor)
-                .or(authenticator::anybody)
+                .or(authenticator::anonymous)
                 .orElseThrow(() -> new Refused(401, "login", "log in first"));
     }
 
