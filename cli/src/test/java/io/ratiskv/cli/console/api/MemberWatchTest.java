@@ -19,7 +19,7 @@ final class MemberWatchTest {
                 new MemberWatch(new FakeMembers("n1", FakeMembers.DENIED, "no answer"), ENDPOINTS, elections);
         MemberWatch down = new MemberWatch(new FakeMembers("n1", "no answer", "no answer"), ENDPOINTS, elections);
 
-        assertThatThrownBy(denied::state).isInstanceOf(PermissionDeniedException.class);
+        assertThatThrownBy(denied::poll).isInstanceOf(PermissionDeniedException.class);
         assertThat(down.poll().members()).hasSize(2);
     }
 
