@@ -31,6 +31,11 @@ public record QueueChange(Kind kind, QueueSpec queue, String topic, String patte
         UNBIND
     }
 
+    /** Creates a change without a pattern. Release 0.2 has this constructor. */
+    public QueueChange(Kind kind, QueueSpec queue, String topic, long firstId, long lastId) {
+        this(kind, queue, topic, "", firstId, lastId);
+    }
+
     public static QueueChange define(QueueSpec queue) {
         return new QueueChange(Kind.DEFINE, queue, "", "", 0, 0);
     }
