@@ -41,9 +41,9 @@ import picocli.CommandLine.Option;
         name = "bridge",
         header = "Measures the throughput of the RabbitMQ bridge.",
         description = {
-            "Sends messages of 256 bytes to a RabbitMQ quorum queue on three nodes, first with RabbitMQ's client and then from a"
-                    + " ratis-kv queue through the bridge. Then moves them back through the bridge. 100 messages are in flight at a"
-                    + " time.",
+            "Sends messages of 256 bytes to a RabbitMQ quorum queue on three nodes, first with RabbitMQ's client and"
+                    + " then from a ratis-kv queue through the bridge. Then moves them back through the bridge. 100"
+                    + " messages are in flight at a time.",
             ""
         })
 final class BridgeCommand extends Benchmark {

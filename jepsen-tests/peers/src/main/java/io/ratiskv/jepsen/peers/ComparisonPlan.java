@@ -57,9 +57,10 @@ record ComparisonPlan(
         List<String> lines = new ArrayList<>();
         lines.add(String.format(
                 Locale.ROOT,
-                "Method: each round starts a new cluster of 3 members for each store, on loopback, with fsync on. Workloads"
-                        + " choose uniformly from %,d keys of %d bytes with values of %,d bytes. Each runs for %s s unmeasured and"
-                        + " %s s measured. CPU time is the user and system time of all members.",
+                "Method: each round starts a new cluster of 3 members for each store, on loopback, with fsync on."
+                        + " Workloads choose uniformly from %,d keys of %d bytes with values of %,d bytes. Each runs"
+                        + " for %s s unmeasured and %s s measured. CPU time is the user and system time of all"
+                        + " members.",
                 keys,
                 ClusterSize.KEY_SIZE,
                 valueSize,

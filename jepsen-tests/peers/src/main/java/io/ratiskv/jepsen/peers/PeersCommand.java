@@ -27,12 +27,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** The entry point of {@code bin/peers}. Without a subcommand, it compares ratis-kv with etcd, ZooKeeper or RabbitMQ. */
+/**
+ * The entry point of {@code bin/peers}. Without a subcommand, it compares ratis-kv with etcd, ZooKeeper or RabbitMQ.
+ */
 @Command(
         name = "bin/peers",
         description = {
-            "Without a command, compares ratis-kv with other stores. It starts three members of each store in turn on the"
-                    + " loopback interface and runs the same workloads against them for several rounds.",
+            "Without a command, compares ratis-kv with other stores. It starts three members of each store in turn on"
+                    + " the loopback interface and runs the same workloads against them for several rounds.",
             ""
         },
         subcommands = {
@@ -48,9 +50,10 @@ import picocli.CommandLine.ParseResult;
         },
         footer = {
             "",
-            "Workloads: put@N, get@N, local-get@N, mixed@N, cas@N, txn@N and queue@N keep N operations in flight; watch@NxW"
-                    + " keeps N puts in flight for W watchers; load writes many keys and restarts the cluster; failover kills"
-                    + " the leader. A name without @N selects all of its entries in this list, and 'all' the whole list:",
+            "Workloads: put@N, get@N, local-get@N, mixed@N, cas@N, txn@N and queue@N keep N operations in flight;"
+                    + " watch@NxW keeps N puts in flight for W watchers; load writes many keys and restarts the"
+                    + " cluster; failover kills the leader. A name without @N selects all of its entries in this list,"
+                    + " and 'all' the whole list:",
             "  " + Scenario.ALL_NAMES,
             "",
             "Examples:",
@@ -67,7 +70,8 @@ public final class PeersCommand extends Benchmark {
             paramLabel = "NAME",
             description =
                     "Stores to measure: ours (ratis-kv), etcd, zookeeper, rabbitmq (messages only) or limit (puts only;"
-                            + " ratis-kv without a state machine, which shows the cost of the network, batching and Raft).")
+                            + " ratis-kv without a state machine, which shows the cost of the network, batching and"
+                            + " Raft).")
     private List<String> stores;
 
     @Option(names = "--workloads", paramLabel = "LIST", description = "Comma-separated workloads; see below.")

@@ -32,8 +32,8 @@ record Scenario(String name, Optional<Workload> workload, int watchers) {
             Arrays.stream(ALL_NAMES.split(" ")).map(Scenario::parse).toList();
 
     /**
-     * Parses a comma-separated list. An entry is a scenario, a kind such as {@code put} that selects all default scenarios
-     * of that kind, or {@code all}.
+     * Parses a comma-separated list. An entry is a scenario, a kind such as {@code put} that selects all default
+     * scenarios of that kind, or {@code all}.
      *
      * @throws IllegalArgumentException if an entry is invalid
      */
@@ -66,9 +66,9 @@ record Scenario(String name, Optional<Workload> workload, int watchers) {
         }
         Workload workload = Workload.parse(name);
         if (workload.kind() == Kind.WATCH) {
-            throw new IllegalArgumentException(
-                    "workload '" + name
-                            + "' lacks the number of watchers; for example, watch@16x100 keeps 16 puts in flight for 100 watchers");
+            throw new IllegalArgumentException("workload '" + name
+                    + "' lacks the number of watchers; for example, watch@16x100 keeps 16 puts in flight for"
+                    + " 100 watchers");
         }
         return new Scenario(name, Optional.of(workload), 0);
     }

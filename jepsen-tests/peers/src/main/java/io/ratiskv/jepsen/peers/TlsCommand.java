@@ -22,13 +22,13 @@ import picocli.CommandLine.Option;
         name = "tls",
         header = "Measures the throughput cost of TLS, or compares the TLS providers.",
         description = {
-            "Starts two clusters, warms both up with each workload, and then alternates between them. A change of less than"
-                    + " twice its standard error is not significant. The clients always use the JDK's TLS.",
+            "Starts two clusters, warms both up with each workload, and then alternates between them. A change of less"
+                    + " than twice its standard error is not significant. The clients always use the JDK's TLS.",
             ""
         })
 final class TlsCommand extends ClusterBenchmark {
     /** A member logs this if it cannot load BoringSSL. */
-    private static final String FALLBACK = "falls back to the JDK's TLS";
+    private static final String FALLBACK = "port falls back to the JDK's TLS";
 
     private enum Mode {
         PLAIN,

@@ -6,7 +6,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Ensures that one benchmark runs on the machine at a time. It is a file lock, so it is released if the process dies. */
+/**
+ * Ensures that one benchmark runs on the machine at a time. It is a file lock, so it is released if the process dies.
+ */
 final class BenchmarkLock implements AutoCloseable {
     private final FileChannel channel;
 

@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
-/** The base class of the benchmarks that measure ratis-kv alone. Holds the options that size and time their clusters. */
+/**
+ * The base class of the benchmarks that measure ratis-kv alone. Holds the options that size and time their clusters.
+ */
 public abstract class ClusterBenchmark extends Benchmark {
     @Option(
             names = "--quick",

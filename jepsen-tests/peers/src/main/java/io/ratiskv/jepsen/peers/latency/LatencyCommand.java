@@ -26,8 +26,8 @@ import picocli.CommandLine.Parameters;
         name = "latency",
         header = "Measures tail latency during background work and with slow members.",
         description = {
-            "Offers puts in an open loop at half of the cluster's peak throughput, first undisturbed and then during each"
-                    + " disturbance.",
+            "Offers puts in an open loop at half of the cluster's peak throughput, first undisturbed and then during"
+                    + " each disturbance.",
             ""
         },
         footer = {

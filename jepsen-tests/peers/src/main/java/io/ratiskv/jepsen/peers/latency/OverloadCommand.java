@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
         name = "overload",
         header = "Measures a cluster under up to three times its peak load.",
         description = {
-            "Finds the peak throughput of puts with a closed loop, then offers 0.5, 1, 2 and 3 times that rate in an open loop.",
+            "Finds the peak throughput of puts with a closed loop, then offers 0.5, 1, 2 and 3 times that rate in an"
+                    + " open loop.",
             ""
         })
 public final class OverloadCommand extends ClusterBenchmark {
@@ -34,8 +35,8 @@ public final class OverloadCommand extends ClusterBenchmark {
     private static final int IN_FLIGHT_MAX = 1_024;
 
     /**
-     * How often per second the load generator sends the requests that are due. Every burst wakes all clients, which takes
-     * CPU time from the members on the same machine.
+     * How often per second the load generator sends the requests that are due. Every burst wakes all clients, which
+     * takes CPU time from the members on the same machine.
      */
     private static final int BURSTS_PER_SECOND = 200;
 
@@ -48,9 +49,8 @@ public final class OverloadCommand extends ClusterBenchmark {
     @Option(
             names = "--batch",
             paramLabel = "N",
-            description =
-                    "Maximum number of writes per log entry, or 0 for the server's default. A low value makes the cluster"
-                            + " saturate before the load generator does.")
+            description = "Maximum number of writes per log entry, or 0 for the server's default. A low value makes the"
+                    + " cluster saturate before the load generator does.")
     private int batch;
 
     @Option(

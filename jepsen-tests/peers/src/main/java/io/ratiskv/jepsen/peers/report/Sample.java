@@ -53,6 +53,9 @@ public record Sample(Map<String, String> labels, Map<Metric, Double> values, Opt
         if (counts.missing().orElse(0) > 0) {
             return Optional.of(counts.missing().getAsLong() + " events did not arrive");
         }
+        if (counts.operations() == 0) {
+            return Optional.of("no operation completed during the measurement; increase --seconds");
+        }
         return counts.notFound() > 0 ? Optional.of(counts.notFound() + " keys were not found") : Optional.empty();
     }
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 public record Table(
         String title, List<List<String>> cells, int labelColumns, List<String> notes, List<Sample> samples) {
-    /** Stands in a cell that has no value. */
+    /** The placeholder for a cell without a value. */
     public static final String MISSING = "–";
 
     /** A sample is unreliable if other programs used more than this percentage of the machine's CPU time. */

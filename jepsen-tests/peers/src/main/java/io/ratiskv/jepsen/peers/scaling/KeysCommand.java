@@ -66,9 +66,8 @@ public final class KeysCommand extends ClusterBenchmark {
                 "Throughput by number of keys. Members: " + base.members() + ", with a heap of " + heap()
                         + " and the default caches.",
                 samples,
-                List.of(
-                        "While all stores together fit into the machine's memory, cache misses are served from the page cache"
-                                + " and not from the disk.")));
+                List.of("While all stores together fit into the machine's memory, cache misses are served from the"
+                        + " page cache and not from the disk.")));
     }
 
     private static double meanMebibytes(BenchCluster bench, ToLongFunction<Member> bytes) {

@@ -73,9 +73,8 @@ public final class MemoryCommand extends ClusterBenchmark {
             return List.of(Table.of(
                     "Memory of the leader per resource, after a full garbage collection.",
                     samples,
-                    List.of(
-                            "Keys have 16 bytes and values 256. They take at most storage.newest-bytes of the heap. The page"
-                                    + " cache is not counted.")));
+                    List.of("Keys have 16 bytes and values 256. They take at most storage.newest-bytes of the heap."
+                            + " The page cache is not counted.")));
         }
     }
 

@@ -20,8 +20,8 @@ import picocli.CommandLine.Command;
         name = "plan",
         header = "Compares measurements with the predictions of kvctl plan.",
         description = {
-            "Measures puts and gets of 1 to 4,000 callers on clusters of 1, 3 and 5 members, and on 3 members with slow disks or a"
-                    + " slow network. Explains each prediction that is off by more than 10 %%.",
+            "Measures puts and gets of 1 to 4,000 callers on clusters of 1, 3 and 5 members, and on 3 members with"
+                    + " slow disks or a slow network. Explains each prediction that is off by more than 10 %%.",
             ""
         })
 public final class PlanCommand extends ClusterBenchmark {
@@ -42,8 +42,9 @@ public final class PlanCommand extends ClusterBenchmark {
         comparisons.forEach(comparison -> comparison.explanation().ifPresent(notes::add));
         String title = String.format(
                 Locale.ROOT,
-                "Measured and predicted, with all members and the load generator on this machine. An fsync takes %.2f ms (p99"
-                        + " %.2f ms). Slow disks add 10 ms to it, and the slow network has a round trip of 10 ms.",
+                "Measured and predicted, with all members and the load generator on this machine. An fsync takes %.2f"
+                        + " ms (p99 %.2f ms). Slow disks add 10 ms to it, and the slow network has a round trip of 10"
+                        + " ms.",
                 fsync.medianMillis(),
                 fsync.p99());
         return List.of(

@@ -87,7 +87,8 @@ record PlanComparison(String workload, List<Sample> rounds, Function<Costs, Plan
                     + " µs of CPU time per operation; the model assumes " + Metric.format(1_000 * expected.cpuMillis())
                     + " µs.";
         }
-        return "CPU time does not explain this: requests waited for threads, disks or the network. The median latency was "
+        return "CPU time does not explain this: requests waited for threads, disks or the network. The median latency"
+                + " was "
                 + Metric.format(median.value(Metric.P50)) + " ms; the model predicts "
                 + Metric.format(expected.p50Millis()) + " ms.";
     }

@@ -78,8 +78,8 @@ public final class EtcdStore implements Store {
         return List.of(
                 "defaults, so fsync on, plus: " + String.join(" ", EtcdCluster.FLAGS)
                         + " (a run may exceed the default quota of 2 GiB)",
-                "client: plain gRPC, direct executor, no retries; 3 channels to the leader, one to each member for local"
-                        + " reads and watches; a stream per watcher; linearizable reads are Range, local ones"
+                "client: plain gRPC, direct executor, no retries; 3 channels to the leader, one to each member for"
+                        + " local reads and watches; a stream per watcher; linearizable reads are Range, local ones"
                         + " serializable Range; compare-and-set is Txn on the mod revision");
     }
 

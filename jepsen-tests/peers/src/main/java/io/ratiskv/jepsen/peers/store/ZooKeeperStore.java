@@ -31,10 +31,12 @@ public final class ZooKeeperStore implements Store {
         return List.of(
                 "forceSync on (default), servers' JVM: " + String.join(" ", ZooKeeperCluster.jvmFlags(heap)),
                 "zoo.cfg: " + String.join(" ", ZooKeeperCluster.SETTINGS),
-                "client: asynchronous API; 3 sessions with the leader, one with each server for local reads; a session per"
-                        + " watcher; keys are nodes below 256 parents; linearizable reads are sync and getData sent back"
-                        + " to back, local ones getData; compare-and-set is setData with a version, transactions are multi",
-                "watches: persistent and recursive on the parent of all; their events carry no value, unlike the others'");
+                "client: asynchronous API; 3 sessions with the leader, one with each server for local reads; a session"
+                        + " per watcher; keys are nodes below 256 parents; linearizable reads are sync and getData"
+                        + " sent back to back, local ones getData; compare-and-set is setData with a version,"
+                        + " transactions are multi",
+                "watches: persistent and recursive on the parent of all; their events carry no value, unlike the"
+                        + " others'");
     }
 
     @Override

@@ -27,14 +27,17 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Compares two-phase commit over two PostgreSQL databases with ratis-kv and with Narayana, including crash recovery. */
+/**
+ * Compares two-phase commit over two PostgreSQL databases with ratis-kv and with Narayana, including crash recovery.
+ */
 @Command(
         name = "transfers",
         header = "Compares two-phase commit with Narayana's.",
         description = {
-            "Transfers money between two PostgreSQL databases, coordinated by ratis-kv on three members and by Narayana with its"
-                    + " log in local files. Then kills the coordinating process under load, deletes its disk and starts another"
-                    + " instance. Reports the time until no branch is left prepared, and the amount of money missing.",
+            "Transfers money between two PostgreSQL databases, coordinated by ratis-kv on three members and by"
+                    + " Narayana with its log in local files. Then kills the coordinating process under load, deletes"
+                    + " its disk and starts another instance. Reports the time until no branch is left prepared, and"
+                    + " the amount of money missing.",
             ""
         })
 public final class TransfersCommand extends Benchmark {
