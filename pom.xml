@@ -273,6 +273,8 @@
                         <quiet>true</quiet>
                         <notimestamp>true</notimestamp>
                         <detectOfflineLinks>false</detectOfflineLinks>
+                        <!-- Some dependencies have no valid module name. -->
+                        <legacyMode>true</legacyMode>
                     </configuration>
                     <executions>
                         <execution>
