@@ -21,7 +21,7 @@
         <dependency>
             <groupId>io.ratiskv</groupId>
             <artifactId>kv-client</artifactId>
-            <!-- Its jar holds what it needs; Maven still lists it while both are built together. Tests that run before there is a jar have the server's. -->
+            <!-- Shaded into its jar, but Maven still lists it when both are built together. Tests that run before packaging use the server's copy. -->
             <exclusions>
                 <exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion>
                 <exclusion><groupId>com.google.protobuf</groupId><artifactId>*</artifactId></exclusion>
@@ -38,7 +38,7 @@
         <dependency>
             <groupId>io.ratiskv</groupId>
             <artifactId>kv-transactions</artifactId>
-            <!-- Its jar holds what it needs, too. -->
+            <!-- Its dependencies are also shaded into its jar. -->
             <exclusions><exclusion><groupId>com.google.protobuf</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
         <!-- Certificate files, as members and clients read them; no messages. -->
@@ -57,7 +57,7 @@
         <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
         <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
-        <!-- Signs certificates: Java has no public way to. -->
+        <!-- Signs certificates, for which Java has no public API. -->
         <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
         <!-- For 'kvctl tx recover'. Its only dependency is annotations. -->
         <dependency>
@@ -96,10 +96,10 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
-                    <!-- They wait for processes much of the time. -->
+                    <!-- These tests mostly wait for processes, so they run in parallel. -->
                     <forkCount>2</forkCount>
                     <systemPropertyVariables>
-                        <!-- Each takes ports of its own. Without the digit Maven takes it for a property that is not set. -->
+                        <!-- Each fork uses its own ports. Without the digit, Maven treats this as an unset property. -->
                         <server.fork>0${surefire.forkNumber}</server.fork>
                         <junit.jupiter.tempdir.factory.default>io.ratiskv.server.fakes.MemoryTempDirs</junit.jupiter.tempdir.factory.default>
                         <tests.on-disk>${tests.on-disk}</tests.on-disk>
@@ -159,7 +159,7 @@
             <id>test-libraries</id>
             <activation><property><name>quick</name><value>!true</value></property></activation>
             <dependencies>
-                <!-- Where data of tests is. -->
+                <!-- Provides the data directories of tests. -->
                 <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
                 <!-- The in-memory store. -->
                 <dependency>

@@ -13,14 +13,14 @@
     <description>How to run ratis-kv on Kubernetes: manifests, the pods' entry point, the image.</description>
     <dependencyManagement>
         <dependencies>
-            <!-- Else Kubernetes' types bring annotations that are older than what reads them. -->
+            <!-- Otherwise the Kubernetes types bring in annotations that are older than the library that reads them. -->
             <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
         </dependencies>
     </dependencyManagement>
     <dependencies>
         <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId></dependency>
 
-        <!-- Whoever asks the members that tests start. -->
+        <!-- The client for the members that tests start. -->
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-core</artifactId><scope>test</scope></dependency>
@@ -49,7 +49,7 @@
             <dependencies>
                 <!-- In the image for 'kubectl exec', never imported. -->
                 <dependency><groupId>io.ratiskv</groupId><artifactId>cli</artifactId><scope>runtime</scope></dependency>
-                <!-- Its own, which the tests' scope above would take away from it. -->
+                <!-- Its runtime dependency, which the test scope above would otherwise remove. -->
                 <dependency><groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId><scope>runtime</scope></dependency>
             </dependencies>
             <build>
@@ -161,7 +161,7 @@
                                             <filter><glob>/{opt,lib,lib64,etc,tmp,data}/**</glob><toLayer>java</toLayer></filter>
                                             <filter><glob>/app/{native,lib}/**</glob><toLayer>libraries</toLayer></filter>
                                             <filter><glob>/app/lib/{deploy,cli,kv-*,ratis-kv-*}-${project.version}.jar</glob><toLayer>ratis-kv</toLayer></filter>
-                                            <!-- Java never writes these twice alike. -->
+                                            <!-- Java does not write these files reproducibly. -->
                                             <filter><glob>/opt/java/lib/server/*.jsa</glob><toLayer>loaded-classes</toLayer></filter>
                                             <filter><glob>/app/*.jsa</glob><toLayer>loaded-classes</toLayer></filter>
                                         </filters>

@@ -13,7 +13,7 @@
     <description>Real members as processes, real faults, checked histories.</description>
     <dependencies>
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId></dependency>
-        <!-- The wire contract by hand: the fault proxy reads frames, and some questions go to one certain member. -->
+        <!-- Direct use of the wire protocol: the fault proxy reads frames, and some requests go to a specific member. -->
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-protocol</artifactId></dependency>
         <!-- Certificates for secured runs, as all tests have them. -->
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-protocol</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
@@ -38,7 +38,7 @@
     <build>
         <resources>
             <resource><directory>src/main/resources</directory></resource>
-            <!-- Compiled by gcc when a fault needs it, so its text travels with the classes. -->
+            <!-- Compiled by gcc when a fault needs it, so its source is packaged with the classes. -->
             <resource><directory>src/main/native</directory><targetPath>native</targetPath></resource>
         </resources>
         <plugins>
@@ -54,12 +54,12 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
-                    <!-- Members wait for each other much of the time: two stories at once fill two cores. -->
+                    <!-- Members mostly wait for each other, so it takes two concurrent tests to use two cores. -->
                     <forkCount>2</forkCount>
                     <systemPropertyVariables>
-                        <!-- Each takes ports of its own. Without the digit Maven takes it for a property that is not set. -->
+                        <!-- Each fork uses its own ports. Without the digit, Maven treats this as an unset property. -->
                         <jepsen.fork>0${surefire.forkNumber}</jepsen.fork>
-                        <!-- One for both. -->
+                        <!-- Shared by both forks. -->
                         <jepsen.class-archives>${project.build.directory}/member-classes</jepsen.class-archives>
                         <junit.jupiter.tempdir.factory.default>io.ratiskv.server.fakes.MemoryTempDirs</junit.jupiter.tempdir.factory.default>
                         <tests.on-disk>${tests.on-disk}</tests.on-disk>

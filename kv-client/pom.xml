@@ -59,7 +59,7 @@
                     </execution>
                 </executions>
             </plugin>
-            <!-- Netty, protobuf, Caffeine and the wire's generated classes travel inside under names of their own, so that an application may
+            <!-- Netty, protobuf, Caffeine and the generated protocol classes are shaded and relocated, so that an application may
                  have any version of them. The API shows none of their types. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
@@ -112,8 +112,8 @@
                     </execution>
                 </executions>
             </plugin>
-            <!-- For those who depend on it. Flattened after the jar was made: what is inside is
-                 no dependency any more. -->
+            <!-- The published POM is flattened after the jar is built, so shaded libraries are
+                 no longer dependencies. -->
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>flatten-maven-plugin</artifactId>

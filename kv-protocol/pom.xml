@@ -16,7 +16,7 @@
         <!-- For the console, which members and kvctl have with Netty. -->
         <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId><optional>true</optional></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
-        <!-- Issues certificates for tests: Java has no public way to. -->
+        <!-- Issues certificates for tests, for which Java has no public API. -->
         <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
     </dependencies>
 

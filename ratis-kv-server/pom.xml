@@ -84,10 +84,10 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
-                    <!-- They wait for elections much of the time, and every other module waits for them. -->
+                    <!-- These tests mostly wait for elections, and every other module waits for this one. -->
                     <forkCount>3</forkCount>
                     <systemPropertyVariables>
-                        <!-- Each takes ports of its own. Without the digit Maven takes it for a property that is not set. -->
+                        <!-- Each fork uses its own ports. Without the digit, Maven treats this as an unset property. -->
                         <server.fork>0${surefire.forkNumber}</server.fork>
                         <junit.jupiter.tempdir.factory.default>io.ratiskv.server.fakes.MemoryTempDirs</junit.jupiter.tempdir.factory.default>
                         <tests.on-disk>${tests.on-disk}</tests.on-disk>

@@ -78,7 +78,7 @@
                             <appendAssemblyId>false</appendAssemblyId>
                             <attach>false</attach>
                             <tarLongFileMode>posix</tarLongFileMode>
-                            <!-- Nearly all of it are jars. -->
+                            <!-- The content is almost entirely jars. -->
                             <recompressZippedFiles>false</recompressZippedFiles>
                             <overrideUid>0</overrideUid>
                             <overrideGid>0</overrideGid>
@@ -102,7 +102,7 @@
                             <deb>${release.files}/[[name]]_[[version]]_all.deb</deb>
                             <controlDir>${project.basedir}/src/deb/control</controlDir>
                             <attach>false</attach>
-                            <!-- Nearly all of it are jars. -->
+                            <!-- The content is almost entirely jars. -->
                             <compression>none</compression>
                             <dataSet>
                                 <data>

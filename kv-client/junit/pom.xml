@@ -24,14 +24,14 @@
         <dependency>
             <groupId>io.ratiskv</groupId>
             <artifactId>kv-client</artifactId>
-            <!-- Its jar holds what it needs. -->
+            <!-- Its dependencies are shaded into its jar. -->
             <exclusions>
                 <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
             </exclusions>
         </dependency>
-        <!-- Whoever uses the extension has JUnit 5 or 6. -->
+        <!-- Users of the extension provide JUnit 5 or 6. -->
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><optional>true</optional></dependency>
-        <!-- Whoever tests a Spring application has that, too. -->
+        <!-- Tests of a Spring application already provide this. -->
         <dependency>
             <groupId>org.springframework</groupId>
             <artifactId>spring-test</artifactId>
@@ -43,7 +43,7 @@
             <artifactId>spring-context</artifactId>
             <version>${spring-framework.version}</version>
             <optional>true</optional>
-            <!-- Else the members' own part of it would count as Spring's, and stay out of the jar. -->
+            <!-- Otherwise the part that members need would count as a Spring dependency and be left out of the jar. -->
             <exclusions><exclusion><groupId>io.micrometer</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
         <dependency>
@@ -53,7 +53,7 @@
             <optional>true</optional>
             <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
-        <!-- Travels inside the jar, see below, and comes on nobody's class path. -->
+        <!-- Embedded in the jar (see below), and never on the application's class path. -->
         <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId><scope>provided</scope></dependency>
     </dependencies>
 
@@ -93,7 +93,7 @@
                 <version>3.1.0</version>
                 <executions>
                     <execution>
-                        <!-- RocksDB for machines on which people develop: the others are half of it. -->
+                        <!-- Only the RocksDB libraries for development platforms; the others would double the size. -->
                         <id>rocksdb-of-members</id>
                         <phase>prepare-package</phase>
                         <goals><goal>run</goal></goals>

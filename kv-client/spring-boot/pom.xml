@@ -29,7 +29,7 @@
         <dependency>
             <groupId>io.ratiskv</groupId>
             <artifactId>kv-client</artifactId>
-            <!-- Its jar holds what it needs. -->
+            <!-- Its dependencies are shaded into its jar. -->
             <exclusions>
                 <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
             </exclusions>
@@ -81,7 +81,7 @@
             <version>${spring-boot.version}</version>
             <optional>true</optional>
         </dependency>
-        <!-- Where Boot 4 has health. -->
+        <!-- The health API of Boot 4. -->
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-health</artifactId>

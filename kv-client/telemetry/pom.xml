@@ -21,7 +21,7 @@
         <dependency>
             <groupId>io.ratiskv</groupId>
             <artifactId>kv-client</artifactId>
-            <!-- Its jar holds what it needs. -->
+            <!-- Its dependencies are shaded into its jar. -->
             <exclusions>
                 <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
             </exclusions>

@@ -22,7 +22,7 @@
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId></dependency>
         <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-        <!-- Asked if the application has it. -->
+        <!-- Used if the application has it. -->
         <dependency><groupId>org.springframework</groupId><artifactId>spring-tx</artifactId><version>${spring.version}</version><optional>true</optional></dependency>
 
         <!-- The real store, in the JVM of the tests. -->
@@ -69,17 +69,17 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
-                    <!-- They wait for databases and members much of the time, and half of the modules wait for them. -->
+                    <!-- These tests mostly wait for databases and members, and half of the modules wait for this one. -->
                     <forkCount>2</forkCount>
                     <!-- Shading moves the base directory to that of the reduced POM. -->
                     <workingDirectory>${project.build.directory}/..</workingDirectory>
                     <systemPropertyVariables>
-                        <!-- Each takes ports of its own. Without the digit Maven takes it for a property that is not set. -->
+                        <!-- Each fork uses its own ports. Without the digit, Maven treats this as an unset property. -->
                         <server.fork>0${surefire.forkNumber}</server.fork>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>
-            <!-- Protobuf travels inside under another name, so that an application may have any version of it. -->
+            <!-- Protobuf is shaded and relocated, so that an application may use any version of it. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-shade-plugin</artifactId>
@@ -113,7 +113,7 @@
                     </execution>
                 </executions>
             </plugin>
-            <!-- Flattened after the jar was made: what is inside is no dependency any more. -->
+            <!-- Flattened after the jar is built, so shaded libraries are no longer dependencies. -->
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>flatten-maven-plugin</artifactId>

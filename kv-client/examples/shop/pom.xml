@@ -15,7 +15,7 @@
 
     <properties>
         <spring-boot.version>4.2.0</spring-boot.version>
-        <!-- As that Boot manages them; the parent's would win over its BOM. -->
+        <!-- The versions that this Spring Boot manages; the parent's would override its BOM. -->
         <netty.version>4.2.20.Final</netty.version>
         <slf4j.version>2.0.20</slf4j.version>
         <logback.version>1.6.6</logback.version>

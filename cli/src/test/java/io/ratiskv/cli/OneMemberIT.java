@@ -61,7 +61,7 @@ final class OneMemberIT {
 
     @Test
     @Order(1)
-    void a_load_that_is_killed_goes_on_and_writes_every_row_once_and_the_member_can_be_measured() throws Exception {
+    void a_load_that_is_killed_resumes_and_writes_every_row_once_and_the_member_can_be_measured() throws Exception {
         int rows = 12_000;
         Path file = directory.resolve("rows.jsonl");
         try (var out = Files.newBufferedWriter(file)) {
@@ -121,7 +121,7 @@ final class OneMemberIT {
 
     @Test
     @Order(2)
-    void settings_are_one_commit_up_to_the_limit_and_beyond_it_the_user_is_told() throws Exception {
+    void settings_are_one_commit_up_to_the_limit_and_beyond_it_the_user_is_notified() throws Exception {
         Path file = directory.resolve("application.properties");
         String[] load = {"load", file.toString(), "--key-prefix", "settings/"};
         String[] prune = {"load", file.toString(), "--key-prefix", "settings/", "--prune"};

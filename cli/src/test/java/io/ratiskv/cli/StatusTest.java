@@ -110,7 +110,7 @@ final class StatusTest {
     }
 
     @Test
-    void up_is_advised_only_for_the_cluster_that_it_made_and_only_if_nobody_runs() throws IOException {
+    void up_is_advised_only_for_the_cluster_that_it_made_and_only_if_no_member_runs() throws IOException {
         Object[] gone = {FakeMembers.REFUSED, FakeMembers.REFUSED, FakeMembers.REFUSED};
         assertThat(status("", gone)).isEqualTo(3);
         assertThat(notes()).contains("no member is reachable").doesNotContain("kvctl up");

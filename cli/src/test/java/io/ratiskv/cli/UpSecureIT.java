@@ -47,8 +47,7 @@ final class UpSecureIT {
     }
 
     @Test
-    void one_command_makes_a_cluster_that_serves_kvctl_and_whoever_has_a_certificate_and_nobody_else()
-            throws Exception {
+    void one_command_creates_a_cluster_that_serves_only_kvctl_and_clients_with_a_certificate() throws Exception {
         String port = Integer.toString(kvctl.basePort());
         String note = kvctl.run(
                         "up",
@@ -288,8 +287,8 @@ final class UpSecureIT {
                 .deadline(Duration.ofSeconds(30));
     }
 
-    private static void assertRefused(KvClientBuilder stranger) {
-        try (KvClient db = stranger.build()) {
+    private static void assertRefused(KvClientBuilder unauthorized) {
+        try (KvClient db = unauthorized.build()) {
             assertThatThrownBy(() -> db.get("greeting")).isInstanceOf(PermissionDeniedException.class);
             assertThatThrownBy(() -> db.put("greeting", "bye")).isInstanceOf(PermissionDeniedException.class);
         }

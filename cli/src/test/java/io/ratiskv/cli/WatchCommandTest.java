@@ -32,7 +32,7 @@ final class WatchCommandTest {
     }
 
     @Test
-    void what_changes_is_shown_at_once_after_what_is_there() {
+    void what_changes_is_shown_immediately_after_what_is_there() {
         db.put("k1", "1");
         db.put("k2", "2");
         CompletableFuture<Integer> run = kvctl("watch", "k", "--prefix", "--snapshot", "--events", "2", "-o", "json");

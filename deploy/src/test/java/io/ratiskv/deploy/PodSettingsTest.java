@@ -24,7 +24,7 @@ class PodSettingsTest {
             "DATA_DIRECTORY", "/data/member"));
 
     @Test
-    void the_name_of_a_pod_says_which_member_it_is_and_who_the_others_are() {
+    void the_name_of_a_pod_identifies_the_member_and_its_peers() {
         assertThat(PodSettings.from(environment).values())
                 .containsEntry("member.id", "kv-1")
                 .containsEntry("member.data-directory", "/data/member")
@@ -107,7 +107,7 @@ class PodSettingsTest {
     }
 
     @Test
-    void everything_that_is_missing_is_reported_at_once() {
+    void everything_that_is_missing_is_reported_together() {
         environment.clear();
         environment.put("POD_NAME", " ");
         assertThat(problems())

@@ -130,7 +130,7 @@ class SecurityManifestsTest {
     }
 
     @Test
-    void monitoring_reaches_the_metrics_over_tls_and_nobody_the_probes() {
+    void monitoring_reaches_the_metrics_over_tls_and_the_probes_are_unreachable() {
         JsonNode ingress = find("NetworkPolicy", "kv").at("/spec/ingress");
         assertThat(ingress.findValuesAsText("port")).contains("metrics").doesNotContain("http");
         assertThat(ingress)

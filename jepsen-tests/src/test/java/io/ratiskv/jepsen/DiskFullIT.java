@@ -31,7 +31,7 @@ class DiskFullIT {
     private static final int VALUE_BYTES = 64 * 1024;
 
     @Test
-    void with_little_space_left_writes_are_refused_by_name_and_reads_and_later_writes_go_on() throws IOException {
+    void with_little_space_left_writes_are_refused_by_name_and_reads_and_later_writes_continue() throws IOException {
         try (SmallDisk disk = disk("disk-guard");
                 LocalCluster cluster = LocalCluster.start(spec("disk-guard", disk, "16MiB"));
                 Scenario scenario = new Scenario()) {

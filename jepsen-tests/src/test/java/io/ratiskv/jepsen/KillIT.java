@@ -45,7 +45,7 @@ class KillIT {
 
     @Tag("soak")
     @Test
-    void kill_nine_of_all_members_at_once_loses_nothing_that_was_acknowledged() {
+    void kill_nine_of_all_members_simultaneously_loses_nothing_that_was_acknowledged() {
         try (LocalCluster cluster = LocalCluster.start(Scenario.spec("kill-all"));
                 Scenario scenario = new Scenario()) {
             List<KvClient> clients = scenario.clients(cluster, 3);

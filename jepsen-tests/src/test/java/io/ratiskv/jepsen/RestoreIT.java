@@ -186,7 +186,7 @@ class RestoreIT {
 
     @Test
     @Tag("soak")
-    void a_save_that_lost_its_connections_goes_on_where_it_stopped() throws Exception {
+    void a_save_that_lost_its_connections_resumes_where_it_stopped() throws Exception {
         try (LocalCluster old =
                         LocalCluster.start(Scenario.spec("restore-resumed").proxied(1));
                 KvClient client = Clients.open(old.endpoints(), "saver")) {

@@ -117,7 +117,7 @@ class CloseTest {
     }
 
     @Test
-    void what_is_unlocked_while_others_are_waited_for_is_free_at_once() {
+    void what_is_unlocked_while_others_are_waited_for_is_free_immediately() {
         Lease lease = db.leases().grant(Duration.ofMinutes(1));
         member.script(request -> request.hasPut() ? Action.LOSE_REQUEST : Action.SERVE);
         CompletableFuture<PutResult> open = db.async().put("a", "1");
@@ -133,7 +133,7 @@ class CloseTest {
     }
 
     @Test
-    void calls_still_open_when_patience_ends_fail_with_what_is_known() {
+    void calls_still_open_at_the_timeout_fail_with_the_known_outcome() {
         db.put("a", "1");
         member.script(request -> Action.LOSE_ANSWER);
         CompletableFuture<PutResult> put =

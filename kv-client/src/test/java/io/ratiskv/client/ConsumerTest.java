@@ -57,7 +57,7 @@ class ConsumerTest extends QueueFixture {
     }
 
     @Test
-    void closing_the_client_takes_no_longer_than_it_may_though_nobody_answers() {
+    void closing_the_client_stays_within_its_timeout_although_no_member_responds() {
         KvClient other = builder(one).build();
         other.queues().consume(Consume.from("jobs"), (message, tx) -> {});
         other.queues().consume(Consume.from("audit"), (message, tx) -> {});
@@ -84,7 +84,7 @@ class ConsumerTest extends QueueFixture {
     }
 
     @Test
-    void deliveries_are_taken_one_by_one_and_settled_by_whoever_took_them() throws InterruptedException {
+    void deliveries_are_taken_one_by_one_and_settled_by_the_consumer_that_took_them() throws InterruptedException {
         send("a", "b", "c", "d");
         try (Deliveries jobs = queues.take(Consume.from("jobs"))) {
             Delivery first = jobs.next();
@@ -198,7 +198,7 @@ class ConsumerTest extends QueueFixture {
     }
 
     @Test
-    void a_consumer_that_is_closed_while_nobody_answers_is_removed_later() {
+    void a_consumer_that_is_closed_while_no_member_responds_is_removed_later() {
         AtomicBoolean away = new AtomicBoolean(true);
         one.script(request -> request.hasConsumer() && request.getConsumer().getPrefetch() == 0 && away.get()
                 ? Action.error(ErrorCode.NO_LEADER)

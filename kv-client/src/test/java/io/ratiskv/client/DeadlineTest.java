@@ -124,7 +124,7 @@ class DeadlineTest {
     }
 
     @Test
-    void with_somebody_else_at_the_other_end() throws IOException {
+    void with_a_server_of_another_protocol_at_the_other_end() throws IOException {
         try (ServerSocket http = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Thread server = new Thread(() -> {
                 try {
@@ -151,7 +151,7 @@ class DeadlineTest {
     }
 
     @Test
-    void an_interrupted_caller_returns_at_once_and_stays_interrupted() throws InterruptedException {
+    void an_interrupted_caller_returns_immediately_and_stays_interrupted() throws InterruptedException {
         try (FakeMember member = FakeMember.start(new FakeStore())) {
             member.pause();
             try (KvClient db = KvClient.builder()

@@ -62,7 +62,7 @@ class LeasesTest {
     }
 
     @Test
-    void who_is_interrupted_closes_it_all_the_same() {
+    void an_interrupted_caller_still_closes_it() {
         Lease lease = db.leases().grant(LONG);
         // The request has to be sent again.
         member.next(BodyCase.LEASE_REVOKE, Action.BREAK);
@@ -91,7 +91,7 @@ class LeasesTest {
     }
 
     @Test
-    void who_lost_a_lease_neither_renews_nor_revokes_that_of_who_was_granted_its_id_since() {
+    void a_former_lease_holder_neither_renews_nor_revokes_a_new_lease_with_the_same_id() {
         try (KvClient other = client(10)) {
             Lease mine = db.leases().grant(SHORT, 77);
             other.leases().revoke(77);

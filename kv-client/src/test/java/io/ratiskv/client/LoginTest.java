@@ -83,7 +83,7 @@ class LoginTest {
     }
 
     @Test
-    void a_wrong_password_ends_a_call_at_once_with_the_reason() {
+    void a_wrong_password_ends_a_call_immediately_with_the_reason() {
         try (KvClient db = client("pen").build()) {
             assertThatThrownBy(() -> db.get("greeting"))
                     .isInstanceOf(PermissionDeniedException.class)

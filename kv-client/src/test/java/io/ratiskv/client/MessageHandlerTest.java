@@ -109,7 +109,7 @@ class MessageHandlerTest extends QueueFixture {
     }
 
     @Test
-    void an_effect_happens_once_if_nobody_says_what_became_of_its_commit() {
+    void an_effect_happens_once_if_the_outcome_of_its_commit_is_unknown() {
         try (KvClient hasty = builder(one).deadline(Duration.ofMillis(300)).build()) {
             one.next(BodyCase.COMMIT, Action.LOSE_ANSWER, Action.LOSE_ANSWER);
             send("a", "b");

@@ -83,7 +83,7 @@ class MovedMemberTest {
     }
 
     @Test
-    void a_member_that_breaks_every_connection_is_not_asked_for_ever() {
+    void a_member_that_breaks_every_connection_is_not_retried_indefinitely() {
         FakeStore store = new FakeStore();
         try (FakeMember member = FakeMember.start(store);
                 KvClient db =

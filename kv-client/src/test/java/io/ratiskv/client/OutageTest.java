@@ -50,7 +50,7 @@ class OutageTest {
     }
 
     @Test
-    void a_scan_goes_on_if_it_was_over_before_the_next_page_was_wanted() {
+    void a_scan_continues_if_it_was_over_before_the_next_page_was_wanted() {
         begin();
         long seen = hasty.scan(Range.all())
                 .peek(entry -> {
@@ -64,7 +64,7 @@ class OutageTest {
     }
 
     @Test
-    void pages_go_on_where_they_have_failed() {
+    void paging_resumes_where_it_failed() {
         begin();
         Iterator<RangeResult> pages = hasty.pages(Range.all());
         int seen = pages.next().entries().size();

@@ -122,7 +122,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void a_leader_that_loses_an_answer_and_talks_to_others_is_asked_again_and_nobody_else() {
+    void only_the_leader_is_retried_if_it_loses_a_response_but_still_serves_others() {
         follower.script(request -> Action.notLeader(leader.address()));
         try (KvClient db =
                 builder(leader, follower).attemptTimeout(LONG_ATTEMPT).build()) {
@@ -219,7 +219,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void retry_after_beyond_the_deadline_is_reported_at_once() {
+    void retry_after_beyond_the_deadline_is_reported_immediately() {
         leader.script(request -> request.hasOpenSession()
                 ? Action.SERVE
                 : Action.error(Error.newBuilder().setCode(ErrorCode.OVERLOADED).setRetryAfterMs(60_000)));
@@ -235,7 +235,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void an_overloaded_member_is_asked_again_for_one_call_in_ten_and_the_others_fail_at_once() {
+    void an_overloaded_member_is_asked_again_for_one_call_in_ten_and_the_others_fail_immediately() {
         try (KvClient db = longDeadline(leader).withoutThrottling().build()) {
             db.put("a", "1");
             leader.script(request -> request.hasPut() ? Action.error(ErrorCode.OVERLOADED) : Action.SERVE);
@@ -307,7 +307,7 @@ class RetryTest extends LeaderAndFollower {
     }
 
     @Test
-    void a_bounded_read_goes_on_until_a_member_is_fresh_enough() {
+    void a_bounded_read_retries_until_a_member_is_fresh_enough() {
         follower.script(request ->
                 Action.error(Error.newBuilder().setCode(ErrorCode.STALE_READ).setActual(700)));
         try (KvClient db = builder(follower, leader).build()) {

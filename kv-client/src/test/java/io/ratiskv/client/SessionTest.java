@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Sessions: their window of open writes, their end, and other clients with the same identity. */
 class SessionTest extends SessionFixture {
     @Test
-    void a_write_that_waits_for_space_holds_nobody_up_and_is_done_when_there_is_space() {
+    void a_write_that_waits_for_space_blocks_no_other_request_and_is_done_when_there_is_space() {
         store.sessions().window(8);
         Error.Builder noSpace = Error.newBuilder()
                 .setCode(ErrorCode.OUT_OF_SPACE)
@@ -89,7 +89,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_session_that_has_expired_is_opened_anew_for_a_write_that_was_never_sent() {
+    void a_session_that_has_expired_is_reopened_for_a_write_that_was_never_sent() {
         try (KvClient db = open("i")) {
             db.put("a", "1");
             store.sessions().expireAll();
@@ -188,7 +188,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_session_that_nobody_can_come_back_for_is_kept_for_as_long_as_a_retry_may_take() {
+    void a_session_that_cannot_be_resumed_is_kept_for_as_long_as_a_retry_may_take() {
         KvClientBuilder builder = KvClient.builder().endpoints(member.address()).deadline(Duration.ofSeconds(20));
         try (KvClient anonymous = builder.build();
                 KvClient chosen = builder.sessionRetention(Duration.ofDays(2)).build();

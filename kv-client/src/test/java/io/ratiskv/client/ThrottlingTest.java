@@ -58,7 +58,7 @@ class ThrottlingTest {
     }
 
     @Test
-    void reads_go_on_while_writes_are_refused_and_held_back() {
+    void reads_continue_while_writes_are_refused_and_held_back() {
         refuse(BodyCase.PUT);
         try (KvClient db = builder().build()) {
             for (int i = 0; i < CALLS; i++) {

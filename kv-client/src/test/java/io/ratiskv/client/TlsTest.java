@@ -89,7 +89,7 @@ class TlsTest {
     }
 
     @Test
-    void a_member_that_is_not_the_one_that_was_meant_is_refused_at_once_with_the_reason() throws Exception {
+    void a_member_that_is_not_the_one_that_was_meant_is_refused_immediately_with_the_reason() throws Exception {
         assertRefused(member(OTHERS, 0), "no authority in ca.crt has signed");
         assertRefused(started(FakeMember.start(store)), "speaks without TLS: set security.certificates");
         assertRefused(member(Duration.ofDays(30), "kv-1.example"), "for another host", "127.0.0.1");
@@ -171,9 +171,9 @@ class TlsTest {
                     .isInstanceOf(ProtocolMismatchException.class)
                     .hasMessageContaining("it wants TLS: build the client with certificates");
         }
-        Path stranger = user("ann");
-        OTHERS.user("ann").writeOwn(stranger);
-        try (KvClient db = builder(member).certificates(stranger).build()) {
+        Path untrusted = user("ann");
+        OTHERS.user("ann").writeOwn(untrusted);
+        try (KvClient db = builder(member).certificates(untrusted).build()) {
             assertThatThrownBy(() -> db.get("a"))
                     .isInstanceOf(PermissionDeniedException.class)
                     .hasMessageContaining("refuses this client's certificate");
@@ -207,10 +207,10 @@ class TlsTest {
             assertThat(nextChange(watch).revision()).isEqualTo(revision);
 
             member.close();
-            FakeMember stranger = member(OTHERS, member.port());
+            FakeMember untrusted = member(OTHERS, member.port());
             await().atMost(Duration.ofSeconds(20))
                     .untilAsserted(() -> assertThatThrownBy(() -> db.get("a")).isInstanceOf(TlsException.class));
-            stranger.close();
+            untrusted.close();
             member(MEMBERS, member.port());
 
             await().atMost(Duration.ofSeconds(20)).ignoreExceptions().until(() -> db.put("a", "2") != null);

@@ -188,7 +188,7 @@ class UnknownOutcomeTest extends SessionFixture {
     }
 
     @Test
-    void a_takeover_waits_for_the_writes_under_way_and_none_of_them_is_lost() {
+    void a_takeover_waits_for_the_writes_in_flight_and_none_of_them_is_lost() {
         try (KvClient db = open("i")) {
             RequestId lost = unknownPut(db, Action.LOSE_REQUEST);
             List<CompletableFuture<PutResult>> puts = new ArrayList<>();

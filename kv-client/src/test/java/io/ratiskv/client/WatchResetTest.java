@@ -53,7 +53,7 @@ class WatchResetTest extends TwoMembers {
     }
 
     @Test
-    void a_reset_that_was_cut_begins_anew_and_is_never_followed_by_what_is_older() throws InterruptedException {
+    void an_interrupted_reset_restarts_and_is_never_followed_by_older_events() throws InterruptedException {
         try (WatchStream watch = db.watch(Watch.prefix("k"))) {
             begun(watch);
             for (int i = 0; i < 8; i++) {
@@ -95,7 +95,7 @@ class WatchResetTest extends TwoMembers {
     }
 
     @Test
-    void whoever_wants_no_reset_learns_that_it_was_compacted() throws InterruptedException {
+    void a_watch_without_resets_learns_that_it_was_compacted() throws InterruptedException {
         long first = db.put("a", "1").revision();
         db.put("a", "2");
         db.admin().compact(store.revision());

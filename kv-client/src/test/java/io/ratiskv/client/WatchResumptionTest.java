@@ -49,7 +49,7 @@ class WatchResumptionTest extends TwoMembers {
     }
 
     @Test
-    void a_snapshot_that_was_cut_goes_on_if_nothing_has_changed() throws InterruptedException {
+    void an_interrupted_snapshot_resumes_if_nothing_has_changed() throws InterruptedException {
         for (int i = 0; i < 8; i++) {
             db.put("k" + i, "v");
         }
@@ -74,7 +74,7 @@ class WatchResumptionTest extends TwoMembers {
     }
 
     @Test
-    void a_snapshot_that_was_cut_and_is_old_by_then_begins_anew_at_another_revision() throws InterruptedException {
+    void an_interrupted_snapshot_that_has_become_old_restarts_at_another_revision() throws InterruptedException {
         for (int i = 0; i < 8; i++) {
             db.put("k" + i, "v");
         }
@@ -126,7 +126,7 @@ class WatchResumptionTest extends TwoMembers {
     }
 
     @Test
-    void who_did_not_say_that_it_has_too_many_is_asked_again() throws InterruptedException {
+    void a_member_that_did_not_report_too_many_watches_is_retried() throws InterruptedException {
         one.script(request -> request.hasWatch() ? Action.error(ErrorCode.TOO_MANY_WATCHES) : Action.SERVE);
         for (Action silence : List.of(Action.BREAK, Action.LOSE_REQUEST)) {
             two.next(BodyCase.WATCH, silence);
@@ -170,8 +170,7 @@ class WatchResumptionTest extends TwoMembers {
 
     /** Its next credit would wait for that response, and the member would wait for that credit. */
     @Test
-    void a_watch_whose_request_is_never_answered_begins_anew_although_progress_marks_arrive()
-            throws InterruptedException {
+    void a_watch_whose_request_gets_no_response_restarts_although_progress_marks_arrive() throws InterruptedException {
         AtomicInteger opened = new AtomicInteger();
         for (FakeMember member : List.of(one, two)) {
             member.script(request -> {
@@ -224,7 +223,7 @@ class WatchResumptionTest extends TwoMembers {
     }
 
     @Test
-    void a_watch_that_a_member_cancels_before_it_was_there_goes_on_at_another() throws InterruptedException {
+    void a_watch_that_a_member_cancels_before_it_was_there_continues_at_another() throws InterruptedException {
         AtomicInteger cancelled = new AtomicInteger();
         for (FakeMember member : List.of(one, two)) {
             member.script(request ->

@@ -186,7 +186,7 @@ class WatchTest extends TwoMembers {
     }
 
     @Test
-    void a_closed_watch_says_so_to_whoever_waits() throws InterruptedException {
+    void a_closed_watch_notifies_waiting_callers() throws InterruptedException {
         WatchStream watch = db.watch(Watch.key("a"));
         begun(watch);
         CompletableFuture<WatchItem> waiting = CompletableFuture.supplyAsync(() -> {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** The client reports an endpoint of another cluster, and writes nothing to it. */
 class WrongClusterTest extends LeaderAndFollower {
     @Test
-    void a_member_of_another_cluster_is_reported_at_once() {
+    void a_member_of_another_cluster_is_reported_immediately() {
         leader.welcome(Welcome.newBuilder().setVersion(1).setClusterId("theirs"));
         try (KvClient db = builder(leader).clusterId("ours").build()) {
             long start = System.nanoTime();

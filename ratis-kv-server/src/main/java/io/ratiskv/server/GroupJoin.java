@@ -88,7 +88,7 @@ final class GroupJoin {
                     directory.memberId(),
                     directory.root(),
                     contradiction.get());
-            directory.beginAnew();
+            directory.startNewIncarnation();
             formation = formation();
         }
     }

@@ -60,7 +60,7 @@ class FirstStartTest {
     }
 
     @Example
-    void two_that_die_before_raft_has_written_anything_come_back_as_who_they_were() {
+    void two_members_that_crash_before_raft_has_written_anything_keep_their_identities() {
         NAMES.forEach(this::start);
         while (running.values().stream().anyMatch(process -> !process.disk.begun())) {
             running.values().stream().filter(process -> !process.disk.begun()).forEach(Started::goOn);
@@ -78,7 +78,7 @@ class FirstStartTest {
     }
 
     @Property(tries = 60)
-    void whoever_dies_when_all_are_in_one_group_once_they_live_on(@ForAll long seed) {
+    void all_members_end_up_in_one_group_whichever_of_them_crash(@ForAll long seed) {
         dieAtRandom(seed, false);
 
         NAMES.stream().filter(name -> !running.containsKey(name)).forEach(this::start);

@@ -107,7 +107,7 @@ class SecuredClusterIT {
     }
 
     @Test
-    void a_running_cluster_is_given_certificates_and_refuses_strangers_in_the_end() throws Exception {
+    void a_running_cluster_is_given_certificates_and_finally_refuses_unauthenticated_clients() throws Exception {
         for (int i = 0; i < SIZE; i++) {
             restart(i);
         }

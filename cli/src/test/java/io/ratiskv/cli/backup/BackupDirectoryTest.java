@@ -80,7 +80,7 @@ class BackupDirectoryTest {
     }
 
     @Test
-    void figures_count_good_and_failed_ones() throws IOException {
+    void statistics_count_successes_and_failures() throws IOException {
         Path file = directory.resolve("kv.prom");
         BackupMetrics figures = new BackupMetrics(file);
         figures.succeeded(Instant.ofEpochSecond(100), Duration.ofMillis(1_500), 42, 3);

@@ -87,7 +87,7 @@ final class LoaderTest {
     }
 
     @Test
-    void a_user_without_access_to_the_journal_loads_without_it_and_is_told_so() throws Exception {
+    void a_user_without_access_to_the_journal_loads_without_it_and_gets_a_notice() throws Exception {
         MemoryKv db = new MemoryKv() {
             @Override
             public synchronized TxnResult txn(Txn txn) {
@@ -124,7 +124,7 @@ final class LoaderTest {
     }
 
     @Property(tries = 60)
-    void a_load_that_is_cut_off_anywhere_goes_on_and_writes_every_row_once(
+    void a_load_that_is_cut_off_anywhere_resumes_and_writes_every_row_once(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 5) int lanes) throws Exception {
         FaultyKv db = new FaultyKv(new Random(seed));
         boolean done = false;
@@ -232,7 +232,7 @@ final class LoaderTest {
     }
 
     @Test
-    void a_bad_row_stops_the_load_and_the_repaired_file_goes_on_with_the_rest() throws Exception {
+    void a_bad_row_stops_the_load_and_the_repaired_file_resumes_with_the_rest() throws Exception {
         MemoryKv db = new MemoryKv();
         RowSource bad = SourceFormat.JSONL.open(
                 new java.io.StringReader("{\"k\":\"a\"}\n{\"k\":\"b\"}\nnonsense"),

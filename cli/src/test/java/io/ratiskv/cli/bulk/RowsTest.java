@@ -57,7 +57,7 @@ final class RowsTest {
     }
 
     @Test
-    void tables_are_read_as_spreadsheets_and_people_save_them() throws IOException {
+    void tables_are_read_as_spreadsheets_and_editors_save_them() throws IOException {
         List<String> expected = List.of("c/CH={\"code\":\"CH\",\"name\":\"Zürich\"}");
         for (String table : List.of(
                 "code,name\nCH,Zürich\n",

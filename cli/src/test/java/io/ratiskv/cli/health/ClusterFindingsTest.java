@@ -20,7 +20,7 @@ final class ClusterFindingsTest {
     }
 
     @Test
-    void who_is_only_late_is_not_counted_as_lost() {
+    void one_that_is_only_late_is_not_counted_as_lost() {
         assertThat(findings(up("n1", true), up("n2", false), late("n3")))
                 .containsExactly(
                         "only 2 of 3 members respond: if the others are down, one more failure stops the cluster");

@@ -64,7 +64,7 @@ class DoctorTest {
     }
 
     @Test
-    void nobody_leading_is_critical() {
+    void having_no_leader_is_critical() {
         assertThat(sentences(Doctor.diagnose(List.of(member("n1", false), member("n2", false), member("n3", false)))))
                 .containsExactly("CRITICAL : there is no leader: writes and linearizable reads are blocked");
     }

@@ -292,7 +292,7 @@ final class MetricsInUseIT {
 
     @Test
     @Order(7)
-    void a_member_that_stops_applying_lags_until_it_goes_on() throws Exception {
+    void a_member_that_stops_applying_lags_until_it_resumes() throws Exception {
         int member = members.follower();
         members.holdApplying(member, true);
         db.put("key/2", "newer");
@@ -393,7 +393,7 @@ final class MetricsInUseIT {
 
     @Test
     @Order(10)
-    void without_a_majority_reads_fail_and_nobody_knows_a_leader() throws Exception {
+    void without_a_majority_reads_fail_and_no_member_knows_a_leader() throws Exception {
         int leader = members.leader();
         double failed = members.value(leader, "ratiskv_read_failed_rounds_total");
         ScheduledExecutorService reader = Executors.newSingleThreadScheduledExecutor();

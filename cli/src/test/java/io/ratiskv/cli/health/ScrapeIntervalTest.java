@@ -39,7 +39,7 @@ class ScrapeIntervalTest {
     }
 
     @Test
-    void a_process_that_was_started_anew_does_not_count_backwards() {
+    void a_process_that_was_restarted_does_not_count_backwards() {
         ScrapeInterval restarted = new ScrapeInterval(MetricsText.parse(AFTER), MetricsText.parse(BEFORE), 2);
         assertThat(restarted.perSecond()).isZero();
     }

@@ -139,7 +139,7 @@ final class LocalMemberTest {
     }
 
     @Test
-    void two_at_once_do_not_start_the_same_cluster() {
+    void two_concurrent_calls_do_not_start_the_same_cluster() {
         ClusterLock held = ClusterLock.acquire(directory);
         try {
             // Within one JVM the second attempt throws; between processes it returns null.

@@ -91,7 +91,7 @@ class FormulasTest {
     }
 
     @Test
-    void callers_who_read_again_come_back_just_after_a_round_began_and_wait_for_it_too() {
+    void callers_that_read_again_just_after_a_round_started_wait_for_that_round_too() {
         // To the client and back, and a round, each of 100 ms.
         assertThat(reads(3, 100, 1)).isCloseTo(1_000 / 200.0, within(0.1));
         // One round more, for each of them.
@@ -108,7 +108,7 @@ class FormulasTest {
     }
 
     @Test
-    void a_long_network_bounds_writes_by_the_entries_under_way() {
+    void a_long_network_bounds_writes_by_the_entries_in_flight() {
         Situation situation = new Situation(
                 cluster(List.of(1.0, 1.0, 1.0), List.of(998.7, 998.7)),
                 new Load(1_000, 0, 0, 0, new Load.Data(1_000, 16, 1_008)),

@@ -10,8 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Another build of the server, to run next to this one: a directory of jars (or with a {@code lib} of jars), or a
- * source tree in which {@code bin/jepsen help} was run, which builds it and writes down its class path.
+ * Locates another build of the server, to run alongside this one. It is either a directory that contains the jars
+ * (directly or in {@code lib}), or a source tree in which {@code bin/jepsen help} has been run, which builds the tree
+ * and records its class path.
  */
 public final class Distribution {
     private static final Path WRITTEN_DOWN = Path.of("jepsen-tests", "target", "jepsen.classpath");

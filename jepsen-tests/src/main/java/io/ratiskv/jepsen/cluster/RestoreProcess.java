@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The server's program for backups, run once to its end. */
+/** Runs the server's backup program once and waits for it to exit. */
 public final class RestoreProcess {
     private static final String MAIN = "io.ratiskv.server.restore.RestoreMain";
     private static final long REVISIONS_FORWARD = 1_000_000_000;

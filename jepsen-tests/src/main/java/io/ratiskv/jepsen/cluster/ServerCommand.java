@@ -10,12 +10,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How a member's process is started: a main class of a class path, in a JVM with these flags.
+ * Describes how to start a member's process: the main class, class path, JVM flags and arguments.
  *
- * @param mainClass class with the main method, by name: the server is never imported here
+ * @param mainClass the name of the main class, because this module never imports the server
  * @param jvmFlags flags and system properties ({@code -Xmx448m}, {@code -Dname=value})
  * @param arguments the program's arguments
- * @param classPath what {@code CLASSPATH} is set to, since a long class path bursts a command line
+ * @param classPath the value of {@code CLASSPATH}; a long class path would exceed the command line limit
  */
 public record ServerCommand(String mainClass, List<String> jvmFlags, List<String> arguments, String classPath) {
     /** The product's own main class. */

@@ -87,7 +87,7 @@ class LeaseChecksTest {
     }
 
     @Test
-    void a_revoked_lease_and_a_key_deleted_by_hand_may_go_at_once() {
+    void a_revoked_lease_and_a_key_deleted_by_hand_may_go_immediately() {
         grant(0, 7, 1_000);
         put(10, "a", 7, 2);
         put(11, "b", 7, 3);

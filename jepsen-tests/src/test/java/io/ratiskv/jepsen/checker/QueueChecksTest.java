@@ -109,7 +109,7 @@ class QueueChecksTest {
     }
 
     @Test
-    void in_order_two_messages_of_a_group_out_at_once() {
+    void two_messages_of_an_ordered_group_are_in_flight_simultaneously() {
         story.send(message("1").group("a"), message("2").group("a"));
         story.receive("1", 1, 1, 0).receive("2", 2, 2, 0).done("1", 1).done("2", 2);
         assertOnly(IN_ORDER, "of group q a messages 1 and 2 were in flight at the same time", story.end());
@@ -168,7 +168,7 @@ class QueueChecksTest {
     }
 
     @Test
-    void timely_messages_that_stay_for_ever() {
+    void timely_messages_that_stay_indefinitely() {
         story.send(message("1")).length("q", 1);
         assertOnly(TIMELY, "queue q still has 1 messages", story.endAsIs());
     }

@@ -51,7 +51,7 @@ class ServerProcessTest {
     }
 
     @Test
-    void a_process_prints_what_its_threads_do_and_goes_on() {
+    void a_process_prints_a_thread_dump_and_keeps_running() {
         try (ServerProcess process = new ServerProcess("n1", directory)) {
             process.start(sleeper("-Dgreeting=hello"));
             awaitLine(process, "up");

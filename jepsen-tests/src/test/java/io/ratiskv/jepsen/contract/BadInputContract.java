@@ -243,7 +243,7 @@ interface BadInputContract extends ContractFixture {
     }
 
     @Test
-    default void more_calls_than_the_client_may_have_open_are_refused_at_once() {
+    default void more_calls_than_the_client_may_have_open_are_refused_immediately() {
         try (KvClient narrow = client().inFlightMax(4).build()) {
             narrow.put(key("warm"), "1");
             List<CompletableFuture<PutResult>> flood = IntStream.range(0, 200)

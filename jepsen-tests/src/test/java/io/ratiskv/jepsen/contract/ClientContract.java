@@ -129,7 +129,7 @@ interface ClientContract extends ContractFixture {
     }
 
     @Test
-    default void a_waiting_thread_that_is_interrupted_gets_its_flag_back_and_the_client_goes_on() {
+    default void a_waiting_thread_that_is_interrupted_gets_its_flag_back_and_the_client_continues() {
         Thread.currentThread().interrupt();
         KvException givenUp;
         boolean flag;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Tests reads at old revisions and the effects of compaction. */
 interface HistoryContract extends ContractFixture {
     @Test
-    default void a_revision_answers_the_same_for_ever() {
+    default void reads_at_a_revision_always_return_the_same_result() {
         db().put(key("a"), "1");
         long first = db().put(key("b"), "1").revision();
         db().put(key("a"), "2");

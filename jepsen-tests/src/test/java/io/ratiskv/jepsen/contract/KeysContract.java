@@ -113,7 +113,7 @@ interface KeysContract extends ContractFixture {
     }
 
     @Test
-    default void put_if_absent_writes_once_and_shows_who_was_first() {
+    default void put_if_absent_writes_once_and_returns_the_existing_entry() {
         CasResult first = db().putIfAbsent(key("a"), "mine");
         CasResult second = other().putIfAbsent(key("a"), "theirs");
         assertThat(first.succeeded()).isTrue();

@@ -49,7 +49,7 @@ interface QueuesContract extends ContractFixture {
     }
 
     @Test
-    default void a_queue_is_as_it_was_defined_and_says_who_has_what() throws InterruptedException {
+    default void a_queue_reports_its_definition_and_which_consumer_holds_which_messages() throws InterruptedException {
         QueueSpec spec = QueueSpec.of(key("q"))
                 .messagesMax(7)
                 .bytesMax(10_000)

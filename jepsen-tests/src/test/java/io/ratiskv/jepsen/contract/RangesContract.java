@@ -31,7 +31,7 @@ interface RangesContract extends ContractFixture {
     }
 
     @Test
-    default void a_limit_cuts_and_says_where_to_go_on() {
+    default void a_limit_truncates_the_result_and_says_where_to_continue() {
         fill(5, 1);
         RangeResult first = db().range(Range.prefix(prefix()).limit(3).withCount());
         assertThat(names(first)).containsExactly("0000", "0001", "0002");

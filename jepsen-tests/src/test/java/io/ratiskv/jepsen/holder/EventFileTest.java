@@ -14,7 +14,7 @@ class EventFileTest {
     Path directory;
 
     @Test
-    void what_was_written_is_read_and_a_line_under_way_is_left_out() throws IOException {
+    void what_was_written_is_read_and_an_incomplete_line_is_left_out() throws IOException {
         Path file = directory.resolve("events");
         long before = System.nanoTime();
         try (EventFile events = new EventFile(file)) {

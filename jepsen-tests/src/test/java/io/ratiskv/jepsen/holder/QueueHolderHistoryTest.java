@@ -17,7 +17,7 @@ class QueueHolderHistoryTest {
             new EventFile.Line(2, true, 1_030, List.of("done", "effect/m", "8")));
 
     @Test
-    void a_commit_that_was_under_way_when_the_process_died_is_unknown() {
+    void a_commit_that_was_in_flight_when_the_process_died_is_unknown() {
         List<Call<QueueRequest, QueueResponse>> calls = QueueHolderHistory.of(LINES, 1_000, 3);
         assertThat(calls).extracting(Call::completion).containsExactly(Completion.OK, Completion.INFO);
         assertThat(calls.get(0).output())

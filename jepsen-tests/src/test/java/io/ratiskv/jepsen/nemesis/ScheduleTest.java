@@ -58,7 +58,7 @@ class ScheduleTest {
     }
 
     @Test
-    void never_more_at_a_time_than_the_pace_says_and_who_wants_to_be_alone_is() {
+    void concurrency_stays_within_the_pace_and_exclusive_work_runs_alone() {
         runUntil(60);
         int open = 0;
         boolean lonely = false;
@@ -93,7 +93,7 @@ class ScheduleTest {
     }
 
     @Test
-    void several_faults_are_at_work_at_once() {
+    void several_faults_are_active_simultaneously() {
         runUntil(60);
         int open = 0;
         int most = 0;

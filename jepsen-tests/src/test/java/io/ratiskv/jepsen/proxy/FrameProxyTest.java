@@ -227,7 +227,7 @@ class FrameProxyTest {
     }
 
     @Test
-    void a_member_that_is_down_looks_down() throws IOException {
+    void a_member_that_is_down_is_shown_as_down() throws IOException {
         member.close();
         // The port is now free, and may even be taken by this connection itself; in that case, retry.
         await().atMost(TIMEOUT)

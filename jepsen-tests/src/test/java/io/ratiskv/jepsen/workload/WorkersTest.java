@@ -16,7 +16,7 @@ class WorkersTest {
     private final AtomicInteger steps = new AtomicInteger();
 
     @Test
-    void a_worker_goes_on_after_failures_but_ends_with_its_client() {
+    void a_worker_continues_after_failures_but_ends_with_its_client() {
         Workers workers = Workers.start(1, "test", worker -> {
             if (steps.incrementAndGet() < 5) {
                 Workers.endIfClosed(new UnavailableException("away", List.of(), null));

@@ -109,7 +109,7 @@ class TypedMessagesIT {
     }
 
     @Test
-    void undecodable_bodies_are_dead_lettered_at_once_with_the_reason_and_the_rest_of_their_batch_is_processed(
+    void undecodable_bodies_are_dead_lettered_immediately_with_the_reason_and_the_rest_of_their_batch_is_processed(
             KvClient db) {
         db.queues().define(QueueSpec.of("batches").failuresMax(1_000));
         Stream.of(APPLES_JSON, "null", "", APPLES_JSON + " x", "{\"placed_at\":\"soon\"}", "[]", APPLES_JSON)

@@ -27,7 +27,7 @@ class KvClusterIT {
     }
 
     @Test
-    void a_killed_member_answers_nobody_and_returns_with_its_data(KvClient client) {
+    void a_killed_member_does_not_respond_and_restarts_with_its_data(KvClient client) {
         client.put("kept", "1");
 
         one.kill("n1");
@@ -51,14 +51,14 @@ class KvClusterIT {
     @Nested
     class Nested_classes {
         @Test
-        void share_the_cluster_which_goes_on_after_them(KvClient client) {
+        void share_the_cluster_which_keeps_running_after_them(KvClient client) {
             client.put("nested", "1");
             nestedTestsHaveRun = true;
         }
     }
 
     @AfterAll
-    static void the_cluster_goes_on() {
+    static void the_cluster_continues() {
         assertThat(one.client().get("nested").isPresent()).isEqualTo(nestedTestsHaveRun);
     }
 
@@ -68,7 +68,7 @@ class KvClusterIT {
         final KvCluster three = KvCluster.members(3);
 
         @Test
-        void go_on_without_one_whether_it_is_killed_or_paused() {
+        void continue_without_a_member_that_is_killed_or_paused() {
             KvClient client = three.client();
             String first = three.leader();
 

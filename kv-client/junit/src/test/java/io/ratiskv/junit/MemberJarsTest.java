@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MemberJarsTest {
     @Test
-    void jars_of_versions_that_nobody_uses_any_more_are_deleted(@TempDir Path cache) throws IOException {
+    void jars_of_unused_versions_are_deleted(@TempDir Path cache) throws IOException {
         Instant now = Instant.now();
         Path old = Files.createDirectory(cache.resolve("junit-old"));
         Files.writeString(old.resolve("a.jar"), "a");

@@ -10,7 +10,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
 
-/** What Spring does with the clusters of test classes, step by step. */
+/** Verifies each step in which Spring connects a test class to its cluster. */
 class SpringTestsIT {
     static class Base {
         static final KvCluster cluster = KvCluster.members(1);

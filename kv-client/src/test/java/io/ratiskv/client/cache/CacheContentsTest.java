@@ -24,7 +24,7 @@ class CacheContentsTest {
     }
 
     @Test
-    void of_two_that_ask_at_once_the_one_that_is_answered_later_sees_no_older_state() {
+    void of_two_concurrent_readers_the_one_served_later_sees_no_older_state() {
         contents.asks(KEY);
         contents.asks(KEY);
         assertThat(contents.loaded(KEY, answer(6))).isEqualTo(answer(6));
@@ -62,7 +62,7 @@ class CacheContentsTest {
     }
 
     @Test
-    void a_question_that_nobody_waits_for_any_more_leaves_nothing_behind() {
+    void an_abandoned_request_leaves_nothing_behind() {
         contents.asks(KEY);
         contents.loaded(KEY, answer(6));
         contents.answered(KEY);

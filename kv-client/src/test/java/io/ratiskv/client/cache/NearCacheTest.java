@@ -139,7 +139,7 @@ class NearCacheTest {
     }
 
     @Test
-    void of_two_callers_that_ask_at_once_the_later_answer_shows_nothing_older() throws Exception {
+    void of_two_concurrent_callers_the_later_response_shows_nothing_older() throws Exception {
         writer.put("k1", "old");
         CountDownLatch read = new CountDownLatch(1);
         CountDownLatch overtaken = new CountDownLatch(1);
@@ -260,7 +260,7 @@ class NearCacheTest {
     }
 
     @Test
-    void whoever_has_written_can_ask_for_at_least_that() {
+    void a_writer_can_request_at_least_the_revision_of_its_write() {
         writer.put("k1", "old");
         try (NearCache cache = watching(cache())) {
             cache.get("k1");
@@ -328,7 +328,7 @@ class NearCacheTest {
     }
 
     @Test
-    void whoever_may_read_no_longer_finds_nothing_in_the_cache_either() {
+    void a_user_that_lost_read_permission_finds_nothing_in_the_cache_either() {
         writer.put("k1", "1");
         try (NearCache cache = watching(cache())) {
             cache.get("k1");

@@ -20,7 +20,7 @@ final class ClientThreadsTest {
     }
 
     @Test
-    void callbacks_find_the_classes_of_whoever_made_the_client() throws Exception {
+    void callbacks_use_the_class_loader_of_the_thread_that_created_the_client() throws Exception {
         Thread current = Thread.currentThread();
         ClassLoader before = current.getContextClassLoader();
         try (URLClassLoader application = new URLClassLoader(new URL[0], before)) {

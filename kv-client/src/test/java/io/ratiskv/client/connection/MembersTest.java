@@ -30,7 +30,7 @@ class MembersTest {
     private final Members members = new Members(List.of(ONE, TWO, THREE), dialer);
 
     @Test
-    void who_did_not_answer_is_connected_to_anew_while_others_are_asked() {
+    void an_unresponsive_member_is_reconnected_while_others_are_asked() {
         members.connection(ONE).close("no greeting within 2000 ms", null);
         lookUps.clear();
 
@@ -49,7 +49,7 @@ class MembersTest {
     }
 
     @Test
-    void who_did_not_answer_is_asked_when_nobody_else_is_left() {
+    void an_unresponsive_member_is_asked_when_no_other_is_left() {
         members.connection(ONE);
         members.connection(ONE).overdue(System.nanoTime());
 

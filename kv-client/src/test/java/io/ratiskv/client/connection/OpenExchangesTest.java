@@ -70,7 +70,7 @@ class OpenExchangesTest {
     }
 
     @Test
-    void an_id_is_not_given_again_while_an_old_exchange_goes_on() {
+    void an_id_is_not_given_again_while_an_old_exchange_continues() {
         OpenExchanges open = new OpenExchanges(1);
         Exchange stream = new Silent();
         long first = open.nextId();

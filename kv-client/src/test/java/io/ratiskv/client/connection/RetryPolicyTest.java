@@ -27,7 +27,7 @@ class RetryPolicyTest {
     }
 
     @Property
-    void patience_with_a_silent_member_grows_and_stays_finite(@ForAll @IntRange(max = 1_000) int attempt) {
+    void the_timeout_for_a_silent_member_grows_and_stays_finite(@ForAll @IntRange(max = 1_000) int attempt) {
         RetryPolicy policy = new RetryPolicy(Duration.ofHours(1), new SplittableRandom(1));
         assertThat(policy.attemptNanos(attempt)).isPositive();
         assertThat(policy.attemptNanos(attempt + 1)).isGreaterThanOrEqualTo(policy.attemptNanos(attempt));

@@ -30,7 +30,7 @@ class RetryingCallTest {
     private final List<Failure> failures = new ArrayList<>();
 
     @Test
-    void without_time_to_ask_again_it_reports_why_others_found_nobody() {
+    void without_time_to_retry_it_reports_why_other_calls_reached_no_member() {
         members.connection(ONE).close("cannot connect: Connection refused", null);
         members.connection(TWO).close("no such host: two.example", null);
 
@@ -44,7 +44,7 @@ class RetryingCallTest {
     }
 
     @Test
-    void of_those_that_nobody_has_asked_it_reports_nothing() {
+    void it_reports_nothing_about_members_that_were_never_asked() {
         call(System.nanoTime()).start();
 
         assertThat(failures).hasSize(1);
@@ -52,7 +52,7 @@ class RetryingCallTest {
     }
 
     @Test
-    void whoever_is_asked_anew_keeps_its_last_failure_until_it_answers() {
+    void a_member_that_is_asked_again_keeps_its_last_failure_until_it_responds() {
         members.connection(ONE).close("cannot connect: Connection refused", null);
         members.connection(ONE);
 

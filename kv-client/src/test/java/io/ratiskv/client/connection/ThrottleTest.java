@@ -26,7 +26,7 @@ class ThrottleTest {
     }
 
     @Test
-    void a_stalled_disk_which_answers_nobody_holds_nothing_back() {
+    void a_stalled_disk_that_completes_no_request_causes_no_throttling() {
         int through = 0;
         for (int i = 0; i < 10 * WINDOW; i++) {
             through += let(50);
@@ -66,7 +66,7 @@ class ThrottleTest {
     }
 
     @Test
-    void who_asks_little_is_never_held_back() {
+    void a_light_user_is_never_throttled() {
         // Ten in a window.
         assertThat(sentEvery(10, 30)).isEqualTo(30);
     }

@@ -19,7 +19,7 @@ final class TlsFailureTest {
 
     /** The failure is not permanent: watches resume once the files are replaced. */
     @Test
-    void a_client_is_told_that_its_own_certificate_has_ended() {
+    void a_client_reports_that_its_own_certificate_has_expired() {
         Certificate ended = USERS.issue(TestCertificates.ecKeys(), "CN=ann", false, Duration.ofDays(-1))
                 .certificate();
 

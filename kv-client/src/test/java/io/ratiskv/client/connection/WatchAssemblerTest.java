@@ -64,7 +64,7 @@ class WatchAssemblerTest {
     }
 
     @Test
-    void what_is_delivered_in_part_is_delivered_anew_and_nothing_comes_in_between() {
+    void a_partial_delivery_is_repeated_and_nothing_comes_in_between() {
         assertThat(assembler.items(events(12, true, put("k1", 11), put("k1", 12))))
                 .hasSize(1);
         assertRefused(frame(Kind.PROGRESS, 12).build());

@@ -57,7 +57,7 @@ class BarrierTest {
     }
 
     @Test
-    void nobody_gets_in_before_all_are_there_nor_out_before_all_have_left() throws Exception {
+    void no_participant_enters_before_all_have_arrived_or_exits_before_all_have_left() throws Exception {
         DoubleBarrier alices = barrier(alice);
         DoubleBarrier bobs = barrier(bob);
         CompletableFuture<Boolean> first = Elsewhere.run(() -> alices.enter(Duration.ofMinutes(1)));
@@ -92,7 +92,7 @@ class BarrierTest {
     }
 
     @Test
-    void who_crashes_inside_keeps_nobody_from_leaving() throws Exception {
+    void a_participant_that_crashes_inside_does_not_keep_others_from_leaving() throws Exception {
         DoubleBarrier alices = barrier(alice);
         CompletableFuture<Boolean> first = Elsewhere.run(() -> alices.enter(Duration.ofMinutes(1)));
         DoubleBarrier bobs = barrier(bob);
@@ -107,7 +107,7 @@ class BarrierTest {
     }
 
     @Test
-    void who_waited_through_a_pause_comes_again() throws Exception {
+    void a_participant_whose_lease_expired_during_a_pause_enters_the_barrier_again() throws Exception {
         DoubleBarrier alices = barrier(alice);
         CompletableFuture<Boolean> first = Elsewhere.run(() -> alices.enter(Duration.ofMinutes(1)));
         await().until(() -> db.openWatches().size() == 1);

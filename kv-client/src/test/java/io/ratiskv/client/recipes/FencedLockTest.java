@@ -123,7 +123,7 @@ class FencedLockTest {
     }
 
     @Test
-    void those_who_wait_get_it_in_the_order_in_which_they_came() throws Exception {
+    void waiters_acquire_it_in_arrival_order() throws Exception {
         alices.lockAndGetFence();
         List<Integer> order = new CopyOnWriteArrayList<>();
         List<CompletableFuture<Void>> waiting = new ArrayList<>();
@@ -163,7 +163,7 @@ class FencedLockTest {
     }
 
     @Test
-    void a_waiter_that_gives_up_lets_nobody_past_the_holder() throws Exception {
+    void a_waiter_that_gives_up_lets_no_other_waiter_past_the_holder() throws Exception {
         alices.lockAndGetFence();
         CompletableFuture<Thread> waiter = new CompletableFuture<>();
         CompletableFuture<Long> shortDeadline = Elsewhere.run(() -> {

@@ -78,7 +78,7 @@ class LeaderElectionTest {
     }
 
     @Test
-    void observers_are_notified_who_leads_and_of_their_end() throws Exception {
+    void observers_are_notified_of_the_leader_and_of_their_end() throws Exception {
         List<String> leaders = new CopyOnWriteArrayList<>();
         Observer<Optional<Leader>> observer = new Observer<>() {
             @Override

@@ -24,7 +24,7 @@ class RangeMirrorTest {
             });
 
     @Test
-    void a_state_that_begins_anew_leaves_nothing_of_the_one_that_was_cut() {
+    void a_restarted_state_transfer_leaves_nothing_of_the_interrupted_one() {
         mirror.told(new WatchItem.Snapshot(5, List.of(entry("gone")), false));
         mirror.told(new WatchItem.Snapshot(7, List.of(entry("there")), true));
 

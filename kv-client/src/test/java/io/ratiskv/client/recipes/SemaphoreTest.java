@@ -50,7 +50,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void who_wants_many_is_not_overtaken() throws Exception {
+    void a_request_for_many_is_not_overtaken() throws Exception {
         alices.init(2);
         Permit held = alices.acquire();
         CompletableFuture<Permit> many = Elsewhere.run(() -> bobs.acquire(2));
@@ -73,7 +73,7 @@ class SemaphoreTest {
 
     /** The waiters may be the only ones that could set the number. */
     @Test
-    void whoever_waits_for_more_than_there_are_leaves_one_warning() throws Exception {
+    void waiting_for_more_than_are_available_logs_one_warning() throws Exception {
         List<String> warnings = new CopyOnWriteArrayList<>();
         Logger log = Logger.getLogger(Semaphore.class.getPackageName());
         log.setFilter(line -> warnings.add(line.getMessage()));

@@ -49,7 +49,7 @@ class ServiceRegistryTest {
     }
 
     @Test
-    void whoever_looks_does_not_wait_for_one_that_comes_back() {
+    void checking_a_registration_does_not_block_while_it_is_being_restored() {
         Registration one = alices.register("shop", "s1", "a");
         List<Boolean> seen = new ArrayList<>();
         alice.onGrant(() -> seen.add(Elsewhere.run(one::isRegistered)
@@ -100,7 +100,7 @@ class ServiceRegistryTest {
     }
 
     @Test
-    void one_that_comes_back_leaves_whoever_has_replaced_it_listed() {
+    void an_instance_that_returns_leaves_its_replacement_listed() {
         Registration old = alices.register("shop", "s1", "old");
         alice.pause();
         db.pass(TTL);

@@ -67,7 +67,7 @@ class WaitingTest {
     }
 
     @Test
-    void who_looks_at_all_looks_again_as_well() throws Exception {
+    void a_semaphore_waiter_checks_again_after_a_lost_connection() throws Exception {
         Semaphore.of(alice, "limits/a", TTL).init(1);
         Permit held = Semaphore.of(alice, "limits/a", TTL).acquire();
         CompletableFuture<Permit> waiting =
@@ -83,7 +83,7 @@ class WaitingTest {
     }
 
     @Test
-    void who_waits_for_a_time_learns_at_its_end_that_the_store_is_away() throws Exception {
+    void a_timed_wait_reports_at_its_end_that_the_store_is_unavailable() throws Exception {
         alices.lockAndGetFence();
         CompletableFuture<OptionalLong> waiting = Elsewhere.run(() -> bobs.tryLock(Duration.ofMillis(700)));
         await().until(() -> db.openWatches().size() == 1);

@@ -139,7 +139,7 @@ final class CallbacksTest {
     }
 
     @Test
-    void a_called_service_that_fails_is_told_at_once() {
+    void the_failure_of_a_called_service_is_reported_immediately() {
         assertThatThrownBy(() -> shop.run(t -> stock.join(t.header(), joined -> {
                     register(joined);
                     throw new IllegalStateException("sold out");

@@ -154,7 +154,7 @@ final class FaultsIT {
     }
 
     @Test
-    void a_root_that_was_paused_past_its_lease_decides_nothing_and_goes_on_under_a_new_name() throws Exception {
+    void a_root_that_was_paused_past_its_lease_decides_nothing_and_continues_under_a_new_name() throws Exception {
         assertThatThrownBy(() -> transfer(process -> process.before(
                         BEFORE_DECISION,
                         () -> db.leases().list().forEach(lease -> db.leases().revoke(lease.id())))))
@@ -234,7 +234,7 @@ final class FaultsIT {
     }
 
     @Test
-    void a_branch_that_was_rolled_back_by_hand_is_damage_and_waits_for_people() throws Exception {
+    void a_branch_that_was_rolled_back_by_hand_is_damage_and_waits_for_an_operator() throws Exception {
         assertThatThrownBy(() -> transfer(process -> process.before(
                         BEFORE_DECISION,
                         () -> Databases.execute(
@@ -312,7 +312,7 @@ final class FaultsIT {
     }
 
     @Test
-    void without_the_store_branches_wait_and_nobody_guesses() throws Exception {
+    void without_the_store_branches_wait_and_no_outcome_is_guessed() throws Exception {
         assertThatThrownBy(() -> transfer(process -> process.before(BEFORE_DECISION, member::stop)))
                 .isInstanceOfAny(RolledBackException.class, DecisionUnknownException.class);
         assertThat(databases.prepared()).isEqualTo(2);

@@ -14,7 +14,7 @@ final class PackageDependenciesTest {
             .importPackages("io.ratiskv.transactions");
 
     @Test
-    void a_databases_part_knows_neither_the_store_nor_who_decides() {
+    void the_database_participant_depends_on_neither_the_store_nor_the_coordinator() {
         noClasses()
                 .that()
                 .resideInAPackage("io.ratiskv.transactions.jdbc")

@@ -384,7 +384,7 @@ final class RecoveryIT {
     }
 
     @Test
-    void recovery_gives_up_on_a_pool_and_on_a_session_that_hang_and_other_databases_go_on() throws Exception {
+    void recovery_gives_up_on_a_pool_and_on_a_session_that_hang_and_other_databases_continue() throws Exception {
         DataSource hung = database("hung");
         DataSource healthy = database("healthy");
         root.run(LONG, t -> {

@@ -293,7 +293,7 @@ final class SpringIT {
     }
 
     @Test
-    void a_transactional_method_that_fails_is_undone_alone_if_the_block_goes_on() {
+    void a_transactional_method_that_fails_is_undone_alone_if_the_block_continues() {
         tx.run(t -> {
             stock.take("apple");
             assertThatThrownBy(() -> stock.addTwice("pear")).isInstanceOf(DuplicateKeyException.class);

@@ -234,7 +234,7 @@ final class TransactionsIT {
     }
 
     @Test
-    void branches_of_another_cluster_are_left_to_people() throws Exception {
+    void branches_of_another_cluster_are_left_to_an_operator() throws Exception {
         DataSource pool = databases.pool("stock");
         String before = "kv:shop/before-the-restore:1-0000000001:stock:1-0000000002:1000";
         Databases.execute(pool, "BEGIN; INSERT INTO account VALUES (2, 1); PREPARE TRANSACTION '" + before + "'");
@@ -403,7 +403,7 @@ final class TransactionsIT {
     }
 
     @Test
-    void a_database_without_the_privilege_or_under_another_ones_name_is_refused_at_once() throws Exception {
+    void a_database_without_the_privilege_or_under_another_ones_name_is_refused_immediately() throws Exception {
         databases.server().execute("CREATE USER guest", "CREATE DATABASE closed");
         PGSimpleDataSource guest = (PGSimpleDataSource) databases.pool("closed");
         guest.setUser("guest");
@@ -431,7 +431,7 @@ final class TransactionsIT {
     }
 
     @Test
-    void a_database_without_prepared_transactions_is_refused_at_once() throws Exception {
+    void a_database_without_prepared_transactions_is_refused_immediately() throws Exception {
         try (PostgresServer plain = PostgresServer.start(0)) {
             assertThatThrownBy(() -> tx.database("plain", plain.dataSource()))
                     .isInstanceOf(NotPreparableException.class)

@@ -120,7 +120,7 @@ final class TransactionsTest {
     }
 
     @Test
-    void who_has_lost_its_name_and_the_store_goes_on_with_what_needs_neither() throws Exception {
+    void an_instance_that_has_lost_its_name_and_the_store_continues_with_work_that_needs_neither() throws Exception {
         CountDownLatch isBack = new CountDownLatch(1);
         CountDownLatch isAsked = new CountDownLatch(1);
         AtomicBoolean isAway = new AtomicBoolean();

@@ -166,7 +166,7 @@ class BackupFileTest {
     }
 
     @Test
-    void a_draft_that_is_gone_on_with_is_still_nobody_elses() throws Exception {
+    void a_resumed_draft_is_still_exclusive_to_its_writer() throws Exception {
         Path draft = directory.resolve("b.part");
         try (BackupFileWriter writer = BackupFileWriter.begin(draft, manifest())) {
             addFrom(writer, 2);
@@ -212,7 +212,7 @@ class BackupFileTest {
     }
 
     @Test
-    void a_file_of_somebody_that_has_a_drafts_name_is_left_as_it_is() throws IOException {
+    void an_unrelated_file_with_the_name_of_a_draft_is_left_unchanged() throws IOException {
         Path theirs = Files.writeString(directory.resolve("b.part"), "half of somebody's download");
         assertThatThrownBy(() -> BackupFileWriter.resume(theirs)).hasMessageContaining("move it away");
         assertThatThrownBy(() -> BackupFileWriter.begin(theirs, manifest())).hasMessageContaining("move it away");
@@ -220,7 +220,7 @@ class BackupFileTest {
     }
 
     @Test
-    void what_a_power_cut_took_from_a_draft_is_written_anew() throws IOException {
+    void what_a_power_cut_took_from_a_draft_is_rewritten() throws IOException {
         Path draft = Files.write(directory.resolve("b.part"), new byte[4_096]);
         assertThat(BackupFileWriter.resume(draft)).isEmpty();
         try (BackupFileWriter writer = BackupFileWriter.begin(draft, manifest())) {

@@ -99,7 +99,7 @@ final class ScramTest {
     }
 
     @Test
-    void a_login_that_somebody_in_between_passes_on_is_refused() {
+    void a_login_relayed_by_a_man_in_the_middle_is_refused() {
         assertThatThrownBy(() -> login(KEYS, KEYS.verifier(), certificate("of somebody in between")))
                 .isInstanceOf(ScramException.class)
                 .hasMessageContaining("another certificate");
@@ -127,14 +127,14 @@ final class ScramTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"r=abc", "r=other,s=AAAA,i=4096", "r=abc,s=AAAA,i=4096"})
-    void the_client_answers_only_who_continues_its_own_nonce(String message) {
+    void the_client_responds_only_to_a_server_that_extends_its_nonce(String message) {
         assertThatThrownBy(() -> new ScramClient("ann", HERE, "abc").challenge(message))
                 .isInstanceOf(ScramException.class);
     }
 
     @ParameterizedTest
     @CsvSource({"4095", "10000001", "-1", "many", "99999999999"})
-    void a_server_cannot_ask_for_a_weak_hash_or_one_that_takes_for_ever(String iterations) {
+    void a_server_cannot_ask_for_a_weak_hash_or_one_that_is_too_expensive(String iterations) {
         assertThatThrownBy(() -> new ScramClient("ann", HERE, "abc").challenge("r=abcdef,s=AAAA,i=" + iterations))
                 .isInstanceOf(ScramException.class);
     }

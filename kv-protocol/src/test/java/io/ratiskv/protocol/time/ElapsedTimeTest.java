@@ -50,7 +50,7 @@ final class ElapsedTimeTest {
     }
 
     @Test
-    void the_time_of_this_process_goes_on() {
+    void the_time_of_this_process_advances() {
         long first = ElapsedTime.nanoTime();
         assertThat(ElapsedTime.nanoTime()).isGreaterThanOrEqualTo(first);
     }

@@ -20,7 +20,7 @@ final class CertificateFingerprintTest {
 
     /** From a signature (r, s), an attacker can compute (r, n - s), which is equally valid. */
     @Test
-    void whoever_changes_the_signature_has_the_same_certificate() throws Exception {
+    void a_certificate_with_a_changed_signature_counts_as_the_same_certificate() throws Exception {
         X509Certificate ann = AUTHORITY.user("ann").certificate();
         Certificate parts = Certificate.getInstance(ann.getEncoded());
         ASN1Sequence signature = ASN1Sequence.getInstance(parts.getSignature().getOctets());

@@ -77,7 +77,7 @@ class CompanyChainTest {
     }
 
     @Test
-    void an_expired_trust_anchor_admits_nobody_and_its_renewal_does() throws Exception {
+    void an_expired_trust_anchor_admits_no_peer_until_it_is_renewed() throws Exception {
         TestCertificates old = TestCertificates.authority("old");
         X509Certificate[] ben = old.user("ben").chain();
         TestCertificates.writeUsersCa(directory, USERS, old.renewed(DAY.negated()));

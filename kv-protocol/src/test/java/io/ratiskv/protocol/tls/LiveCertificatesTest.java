@@ -58,7 +58,7 @@ class LiveCertificatesTest {
     }
 
     @Test
-    void a_member_knows_who_connects() throws IOException {
+    void a_member_identifies_the_connecting_peer() throws IOException {
         X509Certificate[] shown = connect(client(ANN, MEMBERS), Callers.ANYBODY);
 
         assertThat(shown).containsExactly(ANN.certificate());
@@ -69,7 +69,7 @@ class LiveCertificatesTest {
     }
 
     @Test
-    void whoever_has_no_certificate_may_connect_where_anybody_may() throws IOException {
+    void a_client_without_a_certificate_may_connect_where_none_is_required() throws IOException {
         LiveCertificates trusting = LiveCertificates.ofClient(directory.resolve("ca.crt"));
 
         assertThat(connect(trusting, Callers.ANYBODY)).isEmpty();
@@ -77,18 +77,19 @@ class LiveCertificatesTest {
     }
 
     @Test
-    void no_user_and_no_stranger_is_a_member() throws IOException {
+    void neither_a_user_nor_an_untrusted_peer_is_a_member() throws IOException {
         LiveCertificates ann = client(ANN, MEMBERS);
-        LiveCertificates stranger = client(TestCertificates.authority("members").localMember("n1"), MEMBERS);
+        LiveCertificates untrusted =
+                client(TestCertificates.authority("members").localMember("n1"), MEMBERS);
 
         assertThat(connect(member, Callers.MEMBERS)).containsExactly(N1.certificate());
         assertThatThrownBy(() -> connect(ann, Callers.MEMBERS)).isInstanceOf(SSLException.class);
-        assertThatThrownBy(() -> connect(stranger, Callers.MEMBERS)).isInstanceOf(SSLException.class);
-        assertThatThrownBy(() -> connect(stranger, Callers.ANYBODY)).isInstanceOf(SSLException.class);
+        assertThatThrownBy(() -> connect(untrusted, Callers.MEMBERS)).isInstanceOf(SSLException.class);
+        assertThatThrownBy(() -> connect(untrusted, Callers.ANYBODY)).isInstanceOf(SSLException.class);
     }
 
     @Test
-    void whose_certificate_has_ended_is_nobody() {
+    void a_client_with_an_expired_certificate_is_anonymous() {
         for (TestCertificates authority : List.of(MEMBERS, USERS)) {
             TestCertificates ended = authority.issue(
                     TestCertificates.ecKeys(), "CN=once", false, Duration.ofMinutes(-1), "localhost", "127.0.0.1");
@@ -99,14 +100,14 @@ class LiveCertificatesTest {
     }
 
     @Test
-    void a_certificate_for_clients_alone_is_no_members_whoever_signed_it() {
+    void a_client_only_certificate_is_not_accepted_as_a_member_certificate_regardless_of_its_issuer() {
         X509Certificate clerk = MEMBERS.user("clerk").certificate();
 
         assertThat(member.current().signerOf(new X509Certificate[] {clerk})).isEmpty();
     }
 
     @Test
-    void a_member_must_be_who_was_meant() throws IOException {
+    void a_member_must_have_the_expected_identity() throws IOException {
         LiveCertificates ann = client(ANN, MEMBERS);
         LiveCertificates elsewhere = client(ANN, TestCertificates.authority("others"));
 
@@ -169,7 +170,7 @@ class LiveCertificatesTest {
 
     /** As if a copy ran out of disk space, or came from the wrong directory. */
     @Test
-    void files_that_are_empty_cut_off_or_of_somebody_else_leave_the_old_ones_working() throws IOException {
+    void empty_truncated_or_foreign_files_leave_the_old_ones_working() throws IOException {
         TestCertificates other = TestCertificates.authority("members").localMember("n1");
         Map<String, String> others =
                 Map.of("tls.crt", other.certificatePem(), "tls.key", other.keyPem(), "ca.crt", other.certificatePem());
@@ -196,7 +197,7 @@ class LiveCertificatesTest {
     }
 
     @Test
-    void kubernetes_replaces_all_files_at_once() throws IOException {
+    void kubernetes_replaces_all_files_atomically() throws IOException {
         Path volume = directory.resolve("volume");
         Path old = files(volume.resolve("..old"), N1);
         Files.createSymbolicLink(volume.resolve("..data"), old.getFileName());
@@ -245,7 +246,7 @@ class LiveCertificatesTest {
     }
 
     @Test
-    void files_are_read_as_people_save_them() throws IOException {
+    void files_are_read_as_editors_save_them() throws IOException {
         TestCertificates rsa =
                 MEMBERS.issue(TestCertificates.rsaKeys(), "CN=n1", false, Duration.ofDays(1), "localhost");
         rsa.writeOwn(directory);

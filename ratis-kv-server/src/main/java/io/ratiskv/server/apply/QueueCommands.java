@@ -44,13 +44,13 @@ final class QueueCommands {
         this.leaseExists = leaseExists;
     }
 
-    /** Begins an entry at this log time. */
+    /** Starts an entry at this log time. */
     void beginEntry(long millis) {
         begin(millis);
         queues.beginEntry(storeFormat.getAsInt() >= LogFormat.BOUNDED_APPLY, millis);
     }
 
-    /** Begins a command at this log time. */
+    /** Starts a command at this log time. */
     void begin(long millis) {
         nowMillis = millis;
         running = null;

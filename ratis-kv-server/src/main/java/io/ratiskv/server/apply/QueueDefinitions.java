@@ -20,8 +20,8 @@ final class QueueDefinitions {
     private QueueDefinitions() {}
 
     /**
-     * @param known the queue's present settings; null if it is new
-     * @param knowsDeadLetterQueues whether a dead-letter queue can be defined as such, which begins with log format 5
+     * @param known the queue's current settings; null if it is new
+     * @param knowsDeadLetterQueues whether a queue can be declared as a dead-letter queue, which requires log format 5
      */
     static QueueSettings settings(QueueSpec spec, @Nullable QueueSettings known, boolean knowsDeadLetterQueues) {
         boolean letters = knowsDeadLetterQueues && definesDeadLetterQueue(spec, known);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class FenceTable {
     public static final int RANGES_MAX = 1_000;
 
-    /** Bytes of the keys that the ranges begin and end with. */
+    /** The limit on the total size of the ranges' start and end keys, in bytes. */
     public static final long RANGE_BYTES_MAX = 4 * 1024 * 1024;
 
     /** First letter of its rows; sorts after those of leases. */

@@ -9,7 +9,7 @@ import java.util.Comparator;
  * modify them.
  */
 public final class ProtectedRange {
-    /** Ranges are the same if they begin and end the same way. */
+    /** Ranges are equal if they have the same start and end. */
     static final Comparator<ProtectedRange> ORDER = Comparator.comparing(ProtectedRange::key, Arrays::compareUnsigned)
             .thenComparing(ProtectedRange::rangeEnd, Arrays::compareUnsigned);
 

@@ -90,7 +90,7 @@ final class ChangeRow {
         return (kind & WITH_BEFORE) != 0;
     }
 
-    /** Where the key begins in a row of this kind. */
+    /** The offset of the key in a row of this kind. */
     static int keyOffset(byte kind) {
         return holdsBefore(kind) ? KEY_OFFSET_WITH_BEFORE : KEY_OFFSET;
     }

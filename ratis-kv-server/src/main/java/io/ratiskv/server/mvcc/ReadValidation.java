@@ -30,7 +30,10 @@ final class ReadValidation {
     /** Revisions up to which comparing the changes since is worth it. Another value needs a new log format, too. */
     static final long RECENT_REVISIONS = 10_000;
 
-    /** Changes in memory up to which they are compared without a scan: no more than a scan may look at. */
+    /**
+     * The maximum number of in-memory changes that are compared without a scan. It equals the number of keys that a
+     * scan may read.
+     */
     static final int FEW_CHANGES = FEW_KEYS;
 
     private final MvccStore mvcc;

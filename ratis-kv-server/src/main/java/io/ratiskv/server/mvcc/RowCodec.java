@@ -107,7 +107,7 @@ final class RowCodec {
             return tombstone;
         }
 
-        /** Where the value begins in the row. */
+        /** The offset of the value in the row. */
         int valueOffset() {
             return at;
         }

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class CatchUp {
     /**
-     * What to read.
+     * Specifies a page to read.
      *
-     * @param events from here on; null to read a state
-     * @param stateRevision the state's revision
-     * @param stateFrom and where its page begins
+     * @param events the history position at which to start; null to read a state
+     * @param stateRevision the revision of the state
+     * @param stateFrom the key at which the page of the state starts
      */
     record Page(
             WatchGroup group,

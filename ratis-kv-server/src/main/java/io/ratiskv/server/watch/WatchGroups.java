@@ -114,12 +114,12 @@ final class WatchGroups {
     }
 
     /**
-     * Encodes what was taken, one group after the other and frame by frame: each frame is sent before there is another
-     * one, so that what no longer fits is not kept.
+     * Encodes the events taken so far, group by group and frame by frame. Each frame is sent before the next is
+     * created, so that frames that no longer fit are not retained.
      *
-     * @param send sends the watches of a group the frames that they have not been sent; then each of them knows where
-     *     the next one begins, also if it is dropped
-     * @param sent everything of this group was sent
+     * @param send sends the watches of a group the frames that they have not yet received. Each watch then knows where
+     *     the next frame starts, even if that frame is dropped
+     * @param sent called when all frames of a group have been sent
      */
     void seal(Consumer<WatchGroup> send, Consumer<WatchGroup> sent) {
         if (taken == sealed) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class CommandNeedsTest {
     @Test
-    void who_sends_what_a_queue_drops_to_another_must_be_allowed_to_read_it() throws Exception {
+    void forwarding_dropped_messages_to_another_queue_requires_permission_to_read_them() throws Exception {
         Command define =
                 TextFormat.parse("queue { define { name: 'orders' dead_letter_queue: 'mine' } }", Command.class);
 

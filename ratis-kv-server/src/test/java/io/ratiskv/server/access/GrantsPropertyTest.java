@@ -41,7 +41,7 @@ class GrantsPropertyTest {
     }
 
     @Property(tries = 200)
-    void no_put_is_granted_to_a_disabled_user_or_to_nobody(@ForAll long seed) {
+    void no_put_is_granted_to_a_disabled_or_anonymous_user(@ForAll long seed) {
         Random random = new Random(seed);
         Permissions before = new RandomGrants(random).permissions;
         AccessRequest disable =

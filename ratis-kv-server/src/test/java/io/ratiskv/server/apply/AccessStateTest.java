@@ -143,7 +143,7 @@ class AccessStateTest {
     }
 
     @Test
-    void who_gets_the_name_of_a_removed_user_is_another_one() {
+    void a_user_with_the_name_of_a_removed_user_is_a_different_user() {
         long before = id("ann");
         administer("remove_user: 'ann'");
         assertThat(error(as(before, put("a/1", "x"))).getCode()).isEqualTo(ErrorCode.PERMISSION_DENIED);
@@ -175,7 +175,7 @@ class AccessStateTest {
     }
 
     @Test
-    void leases_and_sessions_from_before_there_were_users_pass_to_the_first_who_uses_them() {
+    void leases_and_sessions_created_before_users_existed_pass_to_their_first_user() {
         administer("mode: PERMISSIVE");
         apply(Requests.open("client", 1));
         apply(command(0, "lease_grant { id: 5 ttl_ms: 1000 }"));
@@ -268,7 +268,7 @@ class AccessStateTest {
     }
 
     @Test
-    void the_status_of_a_queue_is_for_users_who_may_manage_it_or_receive_from_it() {
+    void the_status_of_a_queue_requires_permission_to_manage_it_or_receive_from_it() {
         administer(
                 "grant { role: 'a' grants { verb: MANAGE key: 'm' } grants { verb: RECEIVE key: 'r' } grants { verb: SEND key: 's' } }");
 
@@ -310,7 +310,7 @@ class AccessStateTest {
     }
 
     @Test
-    void a_copy_and_a_restarted_member_know_the_same_and_go_on_alike() {
+    void a_copy_and_a_restarted_member_have_the_same_state_and_continue_identically() {
         apply(command(id("ann"), "lease_grant { id: 5 ttl_ms: 100000 }"));
         apply(as(id("ann"), Requests.open("client", 1)));
         administer("revoke_certificate { fingerprint: '01234567890123456789012345678901' }");

@@ -24,7 +24,7 @@ class EntryBudgetTest extends QueueScenario {
     private static final int MESSAGES = CONSUMERS * PREFETCH;
 
     @Test
-    void the_next_entry_is_due_at_once_and_hands_out_the_rest_even_after_a_restart() {
+    void the_next_entry_is_due_immediately_and_hands_out_the_rest_even_after_a_restart() {
         fill("jobs");
         run(consumers("jobs"));
         assertThat(status("jobs").getOut()).isEqualTo(QueueBounds.HANDED_OUT_PER_ENTRY_MAX);
@@ -67,7 +67,7 @@ class EntryBudgetTest extends QueueScenario {
     }
 
     @Test
-    void an_ended_lease_invalidates_all_tokens_at_once_and_returns_the_messages_over_several_entries() {
+    void an_ended_lease_invalidates_all_tokens_immediately_and_returns_the_messages_over_several_entries() {
         fill("jobs");
         run(consumers("jobs"));
         run();

@@ -73,7 +73,7 @@ class LeaseStateTest {
     }
 
     @Test
-    void who_lost_a_lease_neither_renews_nor_ends_that_of_who_was_granted_its_id_since() {
+    void a_former_lease_holder_neither_renews_nor_ends_a_new_lease_with_the_same_id() {
         long first;
         long second;
         try (ReplicatedState state = open("db")) {
@@ -212,7 +212,7 @@ class LeaseStateTest {
     }
 
     @Test
-    void who_listens_gets_what_expired_with_the_states_before() {
+    void a_listener_gets_expired_keys_with_their_previous_states() {
         List<KeyChange> received = new ArrayList<>();
         List<Long> revisions = new ArrayList<>();
         try (ReplicatedState state = open("db")) {

@@ -78,7 +78,7 @@ class QueueRetriesTest extends QueueScenario {
     }
 
     @Test
-    void in_format_4_a_postponed_message_comes_again_at_once() {
+    void in_format_4_a_postponed_message_comes_again_immediately() {
         format = 4;
         start(spec("jobs"), 1, 1, 1);
 

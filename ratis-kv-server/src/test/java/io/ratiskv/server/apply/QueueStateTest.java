@@ -82,7 +82,7 @@ class QueueStateTest {
     }
 
     @Test
-    void a_commit_of_somebody_who_has_lost_the_message_changes_nothing() {
+    void a_commit_of_a_consumer_that_has_lost_the_message_changes_nothing() {
         try (ReplicatedState state = open("db")) {
             run(state, define("orders", 10), lease(), consumer("orders", 1));
             run(state, commit(send("orders", "one")));

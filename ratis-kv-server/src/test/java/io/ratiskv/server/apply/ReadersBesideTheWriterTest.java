@@ -55,7 +55,7 @@ class ReadersBesideTheWriterTest {
     }
 
     @Test
-    void the_figures_are_answered_while_an_entry_holds_the_writer_up() throws Exception {
+    void statistics_are_served_while_an_entry_blocks_the_writer() throws Exception {
         try (ReplicatedState state = ReplicatedState.open(parent.resolve("db"), Requests.SMALL)) {
             state.apply(1, 1, entry(put("k", "v")));
             assertThat(state.figures().keysEstimate()).isEqualTo(1);

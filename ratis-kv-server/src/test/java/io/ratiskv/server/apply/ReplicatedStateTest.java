@@ -167,7 +167,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void a_view_that_compaction_has_passed_is_refused_but_a_cursor_goes_on() {
+    void a_view_that_compaction_has_passed_is_refused_but_a_cursor_continues() {
         try (ReplicatedState state = open("db")) {
             state.apply(1, 0, entry(put("a", "1"), put("b", "1")));
             RangeQuery all = RangeQuery.all(KeyInterval.of(new byte[] {1}, new byte[1]));

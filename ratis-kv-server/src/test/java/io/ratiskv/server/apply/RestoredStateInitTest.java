@@ -40,7 +40,7 @@ class RestoredStateInitTest {
     Path parent;
 
     @Test
-    void keys_are_as_they_were_and_revisions_go_on_far_above() {
+    void keys_are_as_they_were_and_revisions_continue_far_above() {
         long old = oldCluster();
         StateCopy made = RestoredStateInit.make(parent.resolve("old"), parent.resolve("new"), Requests.SMALL, FORWARD);
 
@@ -94,7 +94,7 @@ class RestoredStateInitTest {
     }
 
     @Test
-    void leases_go_on_with_the_time_they_had_left_and_their_ids_are_not_given_out_again() {
+    void leases_continue_with_the_time_they_had_left_and_their_ids_are_not_given_out_again() {
         oldCluster();
         RestoredStateInit.make(parent.resolve("old"), parent.resolve("new"), Requests.SMALL, FORWARD);
         try (ReplicatedState state = ReplicatedState.open(parent.resolve("new"), Requests.SMALL)) {
@@ -136,9 +136,9 @@ class RestoredStateInitTest {
             Response late = parse(state.apply(1, 1, entry(fenced(old + 20, put("p/a", "late"))))
                     .get(0));
             assertThat(late.getError().getCode()).isEqualTo(ErrorCode.FENCE_STALE);
-            Response anew = parse(state.apply(1, 2, entry(fenced(state.revision(), put("p/a", "new"))))
+            Response rewritten = parse(state.apply(1, 2, entry(fenced(state.revision(), put("p/a", "new"))))
                     .get(0));
-            assertThat(anew.hasPut()).isTrue();
+            assertThat(rewritten.hasPut()).isTrue();
         }
     }
 

@@ -76,7 +76,7 @@ class StandingGrantsTest {
     }
 
     @Test
-    void an_administrators_pattern_outlasts_both_the_administrator_and_a_user_who_repeats_it() {
+    void an_administrators_pattern_outlasts_both_the_administrator_and_a_user_that_repeats_it() {
         start(LogFormat.VERSION);
         String orders = "queue { bind { topic: 'news' queue: 'a.copy' pattern: 'order' } }";
         succeed("admin", orders);
@@ -105,7 +105,7 @@ class StandingGrantsTest {
     }
 
     @Test
-    void a_binding_passes_to_the_user_who_made_it_last() {
+    void a_binding_passes_to_the_user_that_made_it_last() {
         start(LogFormat.VERSION);
         succeed("ann", BIND);
         succeed("bob", BIND);

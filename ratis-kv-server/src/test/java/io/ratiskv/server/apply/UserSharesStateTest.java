@@ -52,7 +52,7 @@ class UserSharesStateTest {
     }
 
     @Test
-    void the_leases_of_a_user_who_is_removed_last_until_their_time_is_over() throws Exception {
+    void the_leases_of_a_removed_user_last_until_they_expire() throws Exception {
         try (ReplicatedState state = ReplicatedState.open(parent.resolve("db"), Requests.SMALL)) {
             apply(state, List.of(access("begin: true"), access("add_user { name: 'ann' }")));
             long ann = state.access().permissions().idOf(Caller.certificate("ann"));

@@ -21,7 +21,7 @@ final class AuditLogTest {
     Path directory;
 
     @Test
-    void an_event_is_a_line_that_says_who_did_what() throws Exception {
+    void an_event_is_a_line_that_names_the_user_and_the_action() throws Exception {
         AuditLog log = open(AuditLevel.WRITES);
         log.record(new AuditEvent(ANN, on("put", "orders/7", ""), "ok"), 42);
         log.close();
@@ -162,7 +162,7 @@ final class AuditLogTest {
     }
 
     @Test
-    void whoever_records_does_not_wait_for_a_slow_disk() {
+    void recording_does_not_wait_for_a_slow_disk() {
         AuditLog neverWritten = new AuditLog(AuditLevel.CHANGES, new AuditFiles(directory, 1 << 20), () -> NOON);
         for (int i = 0; i < AuditLog.REFUSED_MAX + 7; i++) {
             neverWritten.record(new AuditEvent(ANN, on("put", "k" + i, ""), "permission_denied"), 0);

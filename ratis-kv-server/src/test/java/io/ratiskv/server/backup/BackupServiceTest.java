@@ -162,7 +162,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void one_that_nobody_asks_for_is_dropped_and_one_that_is_read_stays() {
+    void one_that_is_never_requested_is_dropped_and_one_that_is_read_stays() {
         BackupService service = service();
         opened(service, "idle");
         opened(service, "read");
@@ -266,7 +266,7 @@ class BackupServiceTest {
     }
 
     @Test
-    void a_copy_that_is_being_made_ends_when_the_disk_fills_or_nobody_wants_it_any_more() {
+    void a_copy_in_progress_is_aborted_when_the_disk_fills_or_it_is_no_longer_wanted() {
         BackupService service = service();
         duringPause = () -> noSpace = Optional.of(Refusal.of(ErrorCode.OUT_OF_SPACE, "full"));
         CompletableFuture<BackupResponse> one = open(service, "one");

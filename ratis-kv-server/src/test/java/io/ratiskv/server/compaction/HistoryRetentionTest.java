@@ -28,7 +28,7 @@ class HistoryRetentionTest {
     }
 
     @Test
-    void programs_beside_an_older_cluster_may_go_on_reading_all_of_its_history() {
+    void programs_beside_an_older_cluster_may_still_read_all_of_its_history() {
         assertThat(outlived(HistoryRetention.BOUNDED_SINCE_FORMAT - 1, 0, UNSET))
                 .isZero();
         assertThat(outlived(HistoryRetention.BOUNDED_SINCE_FORMAT - 1, 0, Optional.of(Duration.ofHours(1))))
@@ -37,7 +37,7 @@ class HistoryRetentionTest {
     }
 
     @Test
-    void who_sets_any_limit_or_none_has_that_one_only() {
+    void an_explicit_limit_or_no_limit_replaces_the_default() {
         assertThat(outlived(HistoryRetention.BOUNDED_SINCE_FORMAT, 0, Optional.of(Duration.ZERO)))
                 .isZero();
         assertThat(outlived(HistoryRetention.BOUNDED_SINCE_FORMAT, 1_000_000, UNSET))

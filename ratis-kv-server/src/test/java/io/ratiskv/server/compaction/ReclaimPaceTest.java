@@ -28,7 +28,7 @@ class ReclaimPaceTest {
     }
 
     @Test
-    void what_is_worth_a_round_gets_one_at_once_however_useless_the_last_ones_were() {
+    void what_is_worth_a_round_gets_one_immediately_however_useless_the_last_ones_were() {
         for (int i = 0; i < 5; i++) {
             awaitRound(USED, 0, false);
             round(USED, USED, 0);

@@ -25,7 +25,7 @@ class GrpcNamesTest {
     }
 
     @Test
-    void who_chose_otherwise_has_it_so() {
+    void an_explicit_choice_overrides_the_default() {
         System.setProperty(GrpcNames.KEPT_SECONDS, "7");
         GrpcNames.lookUpAtEachConnect();
         assertThat(System.getProperty(GrpcNames.KEPT_SECONDS)).isEqualTo("7");

@@ -51,7 +51,7 @@ class JavaNamesTest {
     }
 
     @Test
-    void who_chose_otherwise_has_it_so() throws Exception {
+    void an_explicit_choice_overrides_the_default() throws Exception {
         try (Asker asker = new Asker("-D" + JavaNames.FAILURES_KEPT_FLAG + "=-1", "-D" + JavaNames.KEPT_FLAG + "=-1")) {
             assertThat(asker.ask()).isEqualTo("unknown");
             asker.point("127.0.0.7");

@@ -108,7 +108,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void all_problems_are_reported_at_once() {
+    void all_problems_are_reported_together() {
         List<String> problems = problemsOf(
                 Map.of("RATISKV_READ_THREADS", "many", "RATISKV_READ_THREATS", "2"),
                 "--cluster.id=demo",

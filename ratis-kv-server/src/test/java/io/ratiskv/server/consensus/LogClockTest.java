@@ -27,7 +27,7 @@ class LogClockTest {
     }
 
     @Test
-    void stands_still_while_nobody_leads() {
+    void stands_still_while_there_is_no_leader() {
         clock.observe(FakeLog.leader(1));
         nanos.advance(Duration.ofMillis(100));
         applied = clock.stamp(FakeLog.leader(1));
@@ -63,7 +63,7 @@ class LogClockTest {
     }
 
     @Test
-    void a_jump_ahead_counts_for_nothing_and_time_goes_on_from_there() {
+    void a_jump_ahead_counts_for_nothing_and_time_continues_from_there() {
         clock.observe(FakeLog.leader(1));
         passes(Duration.ofSeconds(1));
         nanos.advance(Duration.ofHours(1));

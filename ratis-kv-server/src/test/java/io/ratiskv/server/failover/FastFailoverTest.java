@@ -38,7 +38,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void a_leader_whose_connection_is_refused_is_followed_at_once() {
+    void a_leader_whose_connection_is_refused_is_followed_immediately() {
         group.refuse("n1");
         failover.check();
         assertThat(stoodFor).containsExactly("n1");
@@ -191,7 +191,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void leaders_and_candidates_look_at_nobody() {
+    void leaders_and_candidates_check_no_other_member() {
         group.refuse("n1");
         leadership.become(new LogStatus(Role.LEADER, 3, true, "n2", "host-n2:7100", 10, 10));
         failover.check();

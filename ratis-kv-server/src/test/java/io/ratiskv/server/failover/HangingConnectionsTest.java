@@ -50,7 +50,7 @@ class HangingConnectionsTest {
             () -> nowNanos);
 
     @Test
-    void a_member_that_is_back_and_does_not_answer_to_raft_is_connected_to_anew() {
+    void a_returned_member_that_does_not_respond_to_raft_is_reconnected() {
         silences.put("n2", 9_000L);
         connected.put("n2", Duration.ofSeconds(1));
         connected.put("n3", Duration.ofHours(1));
@@ -102,7 +102,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void without_a_leader_those_that_are_there_are_connected_to_anew_since_votes_may_hang() {
+    void without_a_leader_reachable_members_are_reconnected_since_votes_may_hang() {
         leadership.become(new LogStatus(Role.CANDIDATE, 2, false, null, null, 61, 61));
         silences.clear();
         connected.put("n2", Duration.ofSeconds(1));
@@ -130,7 +130,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void without_a_leader_one_that_moved_long_before_is_connected_to_anew_since_a_follower_did_not_talk_to_it() {
+    void without_a_leader_a_member_that_moved_long_ago_is_reconnected_since_a_follower_did_not_talk_to_it() {
         nowNanos += Duration.ofHours(2).toNanos();
         hanging.check();
         leadership.become(new LogStatus(Role.CANDIDATE, 2, false, null, null, 61, 61));
@@ -151,7 +151,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void one_that_comes_back_after_a_try_is_connected_to_anew_at_once() {
+    void a_member_that_returns_after_an_attempt_is_reconnected_immediately() {
         nowNanos += Duration.ofHours(2).toNanos();
         hanging.check();
         leadership.become(new LogStatus(Role.CANDIDATE, 2, false, null, null, 61, 61));
@@ -170,7 +170,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void a_follower_connects_anew_once_to_one_that_has_come_back_before_it_needs_that() {
+    void a_follower_reconnects_once_to_a_returned_member_before_it_needs_the_connection() {
         leadership.become(new LogStatus(Role.FOLLOWER, 2, false, "n3", "host-n3:7100", 61, 61));
         silences.clear();
         connected.put("n2", Duration.ZERO);
@@ -234,7 +234,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void who_leads_when_its_turn_comes_keeps_its_connections() {
+    void a_member_that_leads_when_its_turn_comes_keeps_its_connections() {
         executor = queued::add;
         nowNanos += Duration.ofHours(2).toNanos();
         hanging.check();
@@ -305,7 +305,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void those_who_do_not_lead_keep_connections_to_all_others_or_they_would_not_know_who_is_there() {
+    void followers_keep_connections_to_all_other_members_to_know_which_are_reachable() {
         leadership.become(new LogStatus(Role.FOLLOWER, 2, false, "n3", "host-n3:7100", 61, 61));
         silences.clear();
         hanging.check();
@@ -328,7 +328,7 @@ class HangingConnectionsTest {
     }
 
     @Test
-    void one_that_answers_and_comes_no_nearer_since_it_is_back_is_connected_to_anew_once() {
+    void a_returned_member_that_responds_but_does_not_catch_up_is_reconnected_once() {
         commits.put("n2", 60L);
         hanging.check();
         later(HangingConnections.STALLED);

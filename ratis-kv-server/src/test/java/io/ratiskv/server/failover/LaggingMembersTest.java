@@ -56,7 +56,7 @@ class LaggingMembersTest {
     }
 
     @Test
-    void only_a_leader_that_is_ready_looks() {
+    void only_a_ready_leader_runs_the_check() {
         applied.put("n2", -1L);
         leadership.become(leading(false));
         lookThreeTimes();

@@ -23,7 +23,7 @@ class SlowLeaderTest {
             () -> nowNanos);
 
     @Test
-    void a_leader_whose_disk_holds_the_others_up_hands_over_at_once() {
+    void a_leader_whose_disk_holds_the_others_up_hands_over_immediately() {
         leader.check();
         assertThat(handedOver).isOne();
     }
@@ -36,7 +36,7 @@ class SlowLeaderTest {
     }
 
     @Test
-    void one_that_nobody_took_over_from_tries_again_after_a_pause() {
+    void one_that_was_not_replaced_retries_after_a_pause() {
         taken = false;
         leader.check();
         nowNanos += SlowLeader.PAUSE.toNanos() - 1;

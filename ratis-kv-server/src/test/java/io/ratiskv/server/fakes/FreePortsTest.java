@@ -21,7 +21,7 @@ class FreePortsTest {
     }
 
     @Test
-    void who_asks_one_by_one_gets_each_once() {
+    void requesting_one_at_a_time_returns_each_once() {
         assertThat(IntStream.range(0, 50).map(i -> FreePorts.free())).doesNotHaveDuplicates();
     }
 

@@ -115,14 +115,14 @@ class HttpEndpointTest {
     }
 
     @Test
-    void nobody_on_the_way_keeps_an_answer() throws Exception {
+    void no_intermediary_caches_a_response() throws Exception {
         for (String page : List.of("/livez", "/readyz", "/startupz", "/metrics")) {
             assertThat(get(page).headers().firstValue("Cache-Control")).as(page).contains("no-store");
         }
     }
 
     @Test
-    void whoever_wants_the_head_alone_gets_status_and_type() throws Exception {
+    void a_head_request_gets_status_and_content_type() throws Exception {
         HttpRequest head = HttpRequest.newBuilder(uri("/readyz?format=json"))
                 .method("HEAD", HttpRequest.BodyPublishers.noBody())
                 .build();
@@ -182,7 +182,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void callers_that_send_half_a_request_keep_nobody_from_an_answer() throws Exception {
+    void callers_that_send_half_a_request_do_not_block_other_responses() throws Exception {
         try (Callers slow = new Callers()) {
             for (int i = 0; i < HttpEndpoint.CONNECTIONS_MAX - 1; i++) {
                 slow.call("GET /metrics HTTP/1.1\r\nHost: ");
@@ -205,7 +205,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void who_does_not_take_the_answer_keeps_nobody_from_theirs() throws Exception {
+    void a_caller_that_does_not_take_its_response_does_not_block_other_responses() throws Exception {
         metrics = "a_metric 1\n".repeat(500_000);
         try (Callers slow = new Callers()) {
             for (int i = 0; i < 4; i++) {
@@ -228,7 +228,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void whoever_has_nothing_more_to_send_is_answered() throws Exception {
+    void a_client_that_has_nothing_more_to_send_still_gets_its_response() throws Exception {
         CountDownLatch goOn = hangingScrapes();
         try (Callers callers = new Callers()) {
             Socket caller = callers.call("GET /metrics HTTP/1.0\r\n\r\n");
@@ -245,7 +245,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void what_is_no_request_is_answered_at_once() throws Exception {
+    void input_that_is_not_a_request_gets_an_immediate_response() throws Exception {
         try (Callers wrong = new Callers()) {
             assertThat(text(wrong.call("\u0016\u0003\u0001 a greeting of TLS")))
                     .startsWith("HTTP/1.1 400")
@@ -261,7 +261,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void strangers_are_answered_whether_a_probe_is_positive_and_nothing_else() throws Exception {
+    void unauthenticated_clients_get_only_the_result_of_a_probe() throws Exception {
         endpoint.close();
         endpoint = open(0, false);
 

@@ -28,7 +28,7 @@ class HttpsEndpointTest {
     Path root;
 
     @Test
-    void metrics_are_given_to_whoever_has_a_certificate() throws Exception {
+    void metrics_are_served_to_any_client_with_a_certificate() throws Exception {
         CertificateDirectory files = new CertificateDirectory(root);
         try (ChannelTls tls = new ChannelTls(files.open("n1", false));
                 AdminPages pages = new AdminPages(new Health(), () -> metrics);
@@ -46,7 +46,7 @@ class HttpsEndpointTest {
     }
 
     @Test
-    void silent_connections_keep_nobody_out() throws Exception {
+    void silent_connections_do_not_lock_out_other_clients() throws Exception {
         CertificateDirectory files = new CertificateDirectory(root);
         List<Socket> silent = new ArrayList<>();
         try (ChannelTls tls = new ChannelTls(files.open("n1", false));

@@ -109,7 +109,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void ids_that_are_given_out_are_new_and_far_from_those_that_people_choose() {
+    void generated_ids_are_new_and_far_from_those_that_users_choose() {
         leases.grant(LeaseTable.GIVEN_IDS_FROM + 1, TTL, 0, false, 0);
         assertThat(grant(0)).isEqualTo(LeaseTable.GIVEN_IDS_FROM);
         assertThat(grant(0)).isEqualTo(LeaseTable.GIVEN_IDS_FROM + 2);

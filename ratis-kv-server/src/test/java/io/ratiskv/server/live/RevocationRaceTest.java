@@ -39,7 +39,7 @@ class RevocationRaceTest {
 
     /** The key holds how many users have lost the permission by then. */
     @Test
-    void nobody_reads_what_was_written_after_the_own_permission_was_taken_away() throws Exception {
+    void a_user_cannot_read_what_was_written_after_the_permission_was_revoked() throws Exception {
         ExecutorService readers = Executors.newFixedThreadPool(2);
         AtomicBoolean over = new AtomicBoolean();
         try (ReplicatedState state = ReplicatedState.open(directory.resolve("db"), StateLimits.defaults())) {

@@ -24,7 +24,7 @@ class SlowWatchTest {
     }
 
     @Test
-    void a_client_that_consumes_nothing_is_sent_no_more_than_its_window_and_nobody_else_waits() {
+    void a_client_that_consumes_nothing_is_sent_no_more_than_its_window_and_other_clients_do_not_wait() {
         member = new WatchedState(SmallFrames.limits(LIMITS.handOverBytesMax(), 2_000));
         ReceivedEvents slow = member.open(range("a", "z").setWindowBytes(200));
         ReceivedEvents fast = member.open(range("a", "z"));
@@ -56,7 +56,7 @@ class SlowWatchTest {
     }
 
     @Test
-    void what_nobody_waits_for_is_not_kept() {
+    void results_without_waiters_are_not_kept() {
         ReceivedEvents watch = member.open(range("a", "z"));
         for (int i = 0; i < 100; i++) {
             member.apply(put("a", "value" + i));

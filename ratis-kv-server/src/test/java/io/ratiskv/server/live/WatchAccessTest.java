@@ -93,7 +93,7 @@ class WatchAccessTest {
     }
 
     @Test
-    void while_the_mode_is_permissive_everybody_watches_and_who_may_not_ends_with_it() {
+    void permissive_mode_allows_all_watches_and_unauthorized_ones_end_with_it() {
         member.apply(access("mode: PERMISSIVE"));
         ReceivedEvents nobody = member.open(key("z"));
         ReceivedEvents ann = open(key("a"), "ann");
@@ -106,7 +106,7 @@ class WatchAccessTest {
     }
 
     @Test
-    void who_lost_a_watch_opens_it_again_as_soon_as_everything_is_permitted_and_loses_it_again() {
+    void a_client_that_lost_a_watch_reopens_it_when_everything_is_permitted_and_loses_it_again() {
         member.apply(REVOKE, write("a", "1"));
         member.run();
         ReceivedEvents refused = open(key("a"), "ann");

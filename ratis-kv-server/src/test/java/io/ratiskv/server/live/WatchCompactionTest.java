@@ -26,7 +26,7 @@ class WatchCompactionTest {
     }
 
     @Test
-    void a_watch_behind_compaction_gets_the_state_anew_and_goes_on() {
+    void a_watch_behind_compaction_reloads_the_state_and_continues() {
         member.apply(put("a", "1"), put("b", "1"), delete("b", ""), put("a", "2"), put("c", "1"));
         member.apply(compact(4));
         member.scrub();
@@ -61,7 +61,7 @@ class WatchCompactionTest {
     }
 
     @Test
-    void a_snapshot_whose_revision_is_compacted_on_the_way_begins_anew() {
+    void a_snapshot_restarts_if_its_revision_is_compacted_during_the_transfer() {
         member = new WatchedState(SmallFrames.limits(LIMITS.handOverBytesMax(), LIMITS.recentBytesMax()));
         for (String key : List.of("a", "b", "c")) {
             member.apply(put(key, "x".repeat(40)));

@@ -152,7 +152,7 @@ class WatchEndingTest {
     // ---- without a leader -------------------------------------------------------------------------------------
 
     @Test
-    void a_member_that_has_known_no_leader_for_long_ends_its_watches_so_that_they_go_on_elsewhere() {
+    void a_member_that_has_known_no_leader_for_long_ends_its_watches_so_that_they_continue_elsewhere() {
         List<LogStatus> status = new ArrayList<>(List.of(LED));
         LeaderlessWatches leaderless =
                 new LeaderlessWatches(() -> status.get(0), Duration.ofSeconds(5), member.watches::endAll, member.clock);

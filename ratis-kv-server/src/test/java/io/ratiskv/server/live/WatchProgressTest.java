@@ -56,7 +56,7 @@ class WatchProgressTest {
     }
 
     @Test
-    void who_asks_while_behind_is_answered_when_everything_until_then_was_sent() {
+    void a_request_made_while_behind_completes_when_everything_before_it_was_sent() {
         ReceivedEvents watch = member.open(range("a", "z").setWindowBytes(1));
         member.apply(put("a", "1"));
         member.run();

@@ -61,7 +61,7 @@ class WatchStoriesTest {
     }
 
     @Test
-    void the_previous_state_is_sent_to_those_who_want_it() {
+    void the_previous_state_is_sent_to_watches_that_request_it() {
         member.apply(put("a", "1"));
         ReceivedEvents watch = member.open(key("a").setPrevKv(true));
         member.apply(put("a", "2"), delete("a", ""), put("a", "3"));
@@ -71,7 +71,7 @@ class WatchStoriesTest {
     }
 
     @Test
-    void puts_or_deletions_can_be_left_out_and_how_far_the_watch_is_goes_on() {
+    void puts_or_deletions_can_be_filtered_out_while_the_watch_still_advances() {
         ReceivedEvents puts = member.open(range("a", "z").setNoDelete(true));
         ReceivedEvents deletes = member.open(range("a", "z").setNoPut(true));
         member.apply(put("a", "1"), put("b", "1"), delete("a", ""));
@@ -138,7 +138,7 @@ class WatchStoriesTest {
     }
 
     @Test
-    void nothing_is_handed_over_as_long_as_nobody_watches() {
+    void nothing_is_handed_over_while_there_are_no_watches() {
         member.apply(put("a", "1"));
         assertThat(member.watches.isWanted()).isFalse();
         ReceivedEvents watch = member.open(key("a"));
@@ -223,7 +223,7 @@ class WatchStoriesTest {
     }
 
     @Test
-    void a_revision_that_nobody_has_seen_is_refused_with_the_newest() {
+    void a_future_revision_is_refused_with_the_newest_revision() {
         ReceivedEvents watch = member.open(key("a").setStartRevision(3));
 
         Refusal refusal = requireNonNull(watch.refusal);

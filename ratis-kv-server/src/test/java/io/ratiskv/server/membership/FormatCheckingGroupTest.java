@@ -66,7 +66,7 @@ class FormatCheckingGroupTest {
     }
 
     @Test
-    void nobody_has_to_be_asked_to_let_a_member_go() {
+    void removing_a_member_requires_no_query_to_other_members() {
         filled.complete(null);
 
         assertThat(keeper.change(List.of(N1, N2), List.of(N1))).isCompleted();

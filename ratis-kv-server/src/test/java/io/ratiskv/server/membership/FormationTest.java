@@ -105,7 +105,7 @@ class FormationTest {
     }
 
     @Test
-    void nobody_forms_a_group_before_all_are_there() {
+    void no_member_forms_a_group_before_all_are_present() {
         running.put("n1", new Started("n1"));
         running.put("n2", new Started("n2"));
         for (int i = 0; i < 5; i++) {

@@ -95,7 +95,7 @@ class MemberFormatsTest {
     }
 
     @Test
-    void who_does_not_lead_knows_nothing_of_the_others() {
+    void a_member_that_is_not_the_leader_knows_nothing_of_the_others() {
         formats.check();
         leadership.become(leading(false));
         formats.check();
@@ -103,7 +103,7 @@ class MemberFormatsTest {
     }
 
     @Test
-    void nobody_is_asked_any_more_once_the_new_format_is_in_use() {
+    void no_member_is_queried_once_the_new_format_is_in_use() {
         applied = 3;
         formats.check();
         assertThat(asked).isZero();

@@ -58,7 +58,7 @@ class MembershipServiceTest {
     }
 
     @Test
-    void nobody_is_added_who_is_not_there_or_is_somebody_else() {
+    void a_member_that_is_unreachable_or_has_another_identity_is_not_added() {
         refused(add("n4"), "Start its process");
 
         processes.put("n4:2", process("n5", "x", Phase.JOINING));
@@ -69,13 +69,13 @@ class MembershipServiceTest {
     }
 
     @Test
-    void nobody_is_added_whose_host_has_a_name_that_members_cannot_connect_to() {
+    void a_member_is_not_added_if_the_others_cannot_connect_to_its_host_name() {
         processes.put("n_4:2", process("n_4", "x", Phase.JOINING));
         refused(add("n_4"), "cannot connect for Raft at n_4:1: gRPC takes host names of letters");
     }
 
     @Test
-    void nobody_is_added_who_does_not_read_what_the_others_write() {
+    void a_member_that_cannot_read_the_format_of_the_others_is_not_added() {
         formatInUse = 5;
         processes.put("n4:2", process("n4", "x", Phase.JOINING));
         refused(add("n4"), "reads log formats up to 2, and this cluster uses format 5");
@@ -126,7 +126,7 @@ class MembershipServiceTest {
     }
 
     @Test
-    void one_who_was_never_a_member_is_not_taken_in_by_asking() {
+    void a_node_that_was_never_a_member_cannot_rejoin() {
         refused(readmit("n7", "new"), "'member add'");
     }
 
@@ -159,7 +159,7 @@ class MembershipServiceTest {
     }
 
     @Test
-    void a_move_of_leadership_that_fails_is_reported_at_once() {
+    void a_move_of_leadership_that_fails_is_reported_immediately() {
         ask(moveLeader("n3"));
         group.giveUp("another one leads");
 
@@ -167,14 +167,14 @@ class MembershipServiceTest {
     }
 
     @Test
-    void leadership_is_not_moved_to_one_who_is_absent() {
+    void leadership_is_not_moved_to_an_absent_member() {
         refused(moveLeader("n9"), "there is no member n9");
         silent.add("n3");
         refused(moveLeader("n3"), "does not answer");
     }
 
     @Test
-    void who_does_not_lead_changes_nothing() {
+    void a_member_that_is_not_the_leader_changes_nothing() {
         group.status = FakeLog.follower(1);
         assertThatThrownBy(() -> ask(remove("n3")))
                 .hasCauseInstanceOf(NotAppendedException.class)

@@ -44,7 +44,7 @@ class StaleDiskCheckTest {
     }
 
     @Test
-    void those_who_are_not_there_or_do_not_answer_say_nothing() {
+    void absent_or_unresponsive_members_report_nothing() {
         answers.put("n2:1", CompletableFuture.failedFuture(new IllegalStateException("refused")));
         answers.put("n3:1", new CompletableFuture<>());
         assertThat(recollection.contradiction(SELF, 5)).isEmpty();

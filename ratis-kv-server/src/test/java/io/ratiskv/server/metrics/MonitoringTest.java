@@ -70,7 +70,7 @@ class MonitoringTest {
     }
 
     @Test
-    void whoever_is_woken_by_an_alert_finds_all_that_it_looks_at_on_the_dashboard() throws IOException {
+    void every_metric_that_an_alert_uses_is_on_the_dashboard() throws IOException {
         Set<String> shown = Monitoring.metricsOf(Monitoring.shown());
         assertThat(shown).hasSizeGreaterThan(40);
         Set<String> watched = Monitoring.metricsOf(Monitoring.watched());

@@ -20,7 +20,7 @@ class MemberHealthTest {
     }
 
     @Test
-    void people_get_the_leaders_name_and_not_its_id_in_raft() {
+    void users_get_the_name_of_the_leader_and_not_its_raft_id() {
         facts.log = stalled(Role.FOLLOWER, "n2~be24a0c7d1f3", 5, 5);
         assertThat(health.readiness())
                 .filteredOn(check -> check.name().equals("leader"))

@@ -35,7 +35,7 @@ class SilentMembersTest {
     }
 
     @Test
-    void who_does_not_lead_any_more_says_nothing_of_others() {
+    void a_former_leader_reports_nothing_about_other_members() {
         falls("n2~be24", Duration.ofSeconds(3));
         silences.clear();
         passes(Duration.ofMinutes(5));

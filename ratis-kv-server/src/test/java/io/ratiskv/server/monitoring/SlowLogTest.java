@@ -97,7 +97,7 @@ class SlowLogTest {
     }
 
     @Test
-    void an_entry_that_only_let_time_pass_kept_nobody_waiting() {
+    void an_entry_that_only_let_time_pass_delayed_no_request() {
         slow.settled(new SettledEntry(
                 0, 0, ms(1_000), ms(1_000), new EntryStages(), RequestOrigin.UNKNOWN, ms(9_000), true));
         assertThat(written()).isEmpty();

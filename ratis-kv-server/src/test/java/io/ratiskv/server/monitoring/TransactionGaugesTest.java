@@ -29,7 +29,7 @@ final class TransactionGaugesTest {
     }
 
     @Test
-    void what_waits_for_people_is_counted() {
+    void work_that_waits_for_an_operator_is_counted() {
         store.put("tx/x/tx/", List.of(7L));
         store.put("tx/x/saga/", List.of(8L, 9L));
         assertThat(metrics.transaction.damaged.now()).isEqualTo(1);

@@ -147,7 +147,7 @@ class EmptyRangesTest {
     }
 
     @Test
-    void a_transaction_that_takes_the_first_key_looks_at_a_few() {
+    void a_transaction_that_takes_the_first_key_scans_only_a_few_keys() {
         put(0, MANY);
         delete(0, MANY - 10);
         stepsToFirst(mvcc.revision());

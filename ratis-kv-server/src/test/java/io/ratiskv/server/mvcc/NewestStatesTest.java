@@ -66,7 +66,7 @@ class NewestStatesTest {
     }
 
     @Test
-    void a_reader_who_comes_late_does_not_put_an_older_state_over_a_newer_one() {
+    void a_late_reader_does_not_overwrite_a_newer_state_with_an_older_one() {
         KnownKey notKnown = newest.peek(key("a"));
         newest.find(key("a"), k -> alive("a", 2));
         newest.written(alive("a", 3), notKnown);

@@ -27,12 +27,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class MemberConnectionsTest {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final NetLoops loops = new NetLoops(1);
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final LogTimeBound logTime = new LogTimeBound(OptionalLong::empty, System::nanoTime);
-    private final MemberConnections connections = connections(Duration.ofSeconds(PATIENCE_SECONDS / 2));
+    private final MemberConnections connections = connections(Duration.ofSeconds(TIMEOUT_SECONDS / 2));
 
     MemberConnectionsTest() {
         timer.scheduleAtFixedRate(connections::tick, 10, 10, TimeUnit.MILLISECONDS);
@@ -51,7 +51,7 @@ class MemberConnectionsTest {
             member.term = OptionalLong.of(7);
 
             assertThat(term(peer("n1", member))).isEqualTo(7);
-            assertThat(connections.readIndexFrom(peer("n1", member)).get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+            assertThat(connections.readIndexFrom(peer("n1", member)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .isEqualTo(10);
         }
     }
@@ -104,7 +104,7 @@ class MemberConnectionsTest {
                 logTime,
                 null);
         try (TestMember member = member("n1", 0)) {
-            assertThatThrownBy(() -> others.termOf(peer("n1", member)).get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> others.termOf(peer("n1", member)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .hasMessageContaining("WRONG_CLUSTER");
         } finally {
             others.close();
@@ -126,7 +126,7 @@ class MemberConnectionsTest {
             member.group.become(FakeLog.follower(3));
 
             assertThatThrownBy(
-                            () -> connections.readIndexFrom(peer("n1", member)).get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+                            () -> connections.readIndexFrom(peer("n1", member)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .hasMessageContaining("n1");
         }
     }
@@ -137,7 +137,7 @@ class MemberConnectionsTest {
             member.group.become(new LogStatus(LogStatus.Role.LEADER, 3, false, "n1", "h:1", 5, 5));
 
             assertThatThrownBy(
-                            () -> connections.readIndexFrom(peer("n1", member)).get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+                            () -> connections.readIndexFrom(peer("n1", member)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .hasMessageContaining("UNAVAILABLE");
         }
     }
@@ -161,7 +161,7 @@ class MemberConnectionsTest {
             }
             assertThat(hasty.termOf(peer)).isCompletedExceptionally();
 
-            assertThatThrownBy(() -> first.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> first.get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .hasMessageContaining("does not respond");
             await().atMost(TestMember.soon()).until(() -> !hasty.termOf(peer).isCompletedExceptionally());
         } finally {
@@ -170,7 +170,7 @@ class MemberConnectionsTest {
     }
 
     @Test
-    void a_question_without_an_answer_ends_when_its_alarm_goes_off_and_nobody_looks_before() throws Exception {
+    void a_request_without_a_response_times_out_when_its_timer_fires_and_is_not_checked_earlier() throws Exception {
         Duration timeout = Duration.ofMillis(500);
         MemberConnections alarmed = connections(timeout);
         AlarmClock alarm = new AlarmClock(AlarmClock.Scheduler.of(timer), System::nanoTime);
@@ -182,7 +182,7 @@ class MemberConnectionsTest {
         alarmed.tickedBy(alarm);
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Long> question = alarmed.termOf(new Peer("n1", "127.0.0.1:" + silent.getLocalPort()));
-            assertThatThrownBy(() -> question.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> question.get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .hasMessageContaining("does not respond");
             assertThat(checks).hasValueLessThan(10);
         } finally {
@@ -191,7 +191,7 @@ class MemberConnectionsTest {
     }
 
     @Test
-    void after_closing_nobody_is_asked() {
+    void no_member_is_asked_after_closing() {
         connections.close();
 
         assertThat(connections.termOf(new Peer("n1", "127.0.0.1:1"))).isCompletedExceptionally();
@@ -210,7 +210,7 @@ class MemberConnectionsTest {
     }
 
     private long term(Peer peer) throws Exception {
-        return connections.termOf(peer).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return connections.termOf(peer).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private static Peer peer(String id, TestMember member) {

@@ -26,7 +26,7 @@ class AlarmedWritesTest extends BatchedWrites {
     }
 
     @Test
-    void an_idle_batcher_wakes_nobody() {
+    void an_idle_batcher_wakes_no_thread() {
         pass(Duration.ofSeconds(1));
         submit("a");
         pass(Duration.ofMillis(2));

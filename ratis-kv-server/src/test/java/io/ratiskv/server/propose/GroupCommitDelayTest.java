@@ -17,7 +17,7 @@ class GroupCommitDelayTest extends BatchedWrites {
     }
 
     @Test
-    void callers_who_were_answered_together_go_together_again() {
+    void callers_that_were_served_together_are_batched_together_again() {
         answered("a", "b", "c");
 
         submitOneByOne("a", "b");
@@ -41,7 +41,7 @@ class GroupCommitDelayTest extends BatchedWrites {
     }
 
     @Test
-    void who_came_back_is_not_kept_for_longer_than_a_part_of_the_last_entry() {
+    void a_returning_caller_waits_no_longer_than_a_fraction_of_the_last_entry() {
         answered("a", "b", "c");
         submitOneByOne("a");
         assertThat(propose.delays()).containsExactly(PART);
@@ -58,7 +58,7 @@ class GroupCommitDelayTest extends BatchedWrites {
     }
 
     @Test
-    void who_comes_after_that_waits_for_nobody() {
+    void a_later_arrival_does_not_wait() {
         answered("a", "b", "c");
         clock.advance(PART);
         submitOneByOne("a");
@@ -74,7 +74,7 @@ class GroupCommitDelayTest extends BatchedWrites {
     }
 
     @Test
-    void after_an_entry_that_failed_nobody_is_waited_for() {
+    void no_member_is_waited_for_after_a_failed_entry() {
         submit("a", "b", "c");
         propose.runAll();
         clock.advance(ENTRY);

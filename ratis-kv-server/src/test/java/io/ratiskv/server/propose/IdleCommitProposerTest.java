@@ -32,7 +32,7 @@ class IdleCommitProposerTest {
     }
 
     @Test
-    void the_next_write_begins_the_wait_anew() {
+    void the_next_write_restarts_the_wait() {
         nudge.settled(true, now());
         clock.advance(AFTER);
         nudge.settled(true, now());
@@ -55,7 +55,7 @@ class IdleCommitProposerTest {
     }
 
     @Test
-    void who_asks_again_and_again_does_not_put_it_off() {
+    void repeated_requests_do_not_postpone_it() {
         nudge.ask(now());
         clock.advance(AFTER);
         nudge.ask(now());
@@ -64,7 +64,7 @@ class IdleCommitProposerTest {
     }
 
     @Test
-    void one_that_is_not_wanted_after_writes_is_given_to_who_asks() {
+    void one_that_is_not_wanted_after_writes_is_provided_on_request() {
         IdleCommitProposer unwanted = nudge(false);
         unwanted.settled(true, now());
         clock.advance(AFTER);

@@ -50,7 +50,7 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void one_is_under_way_at_a_time_and_the_next_follows_at_once_while_more_are_due() {
+    void one_is_in_flight_at_a_time_and_the_next_follows_immediately_while_more_are_due() {
         deadline = 1_010;
         passes(50);
         assertThat(log.batchSizes()).containsExactly(0);
@@ -162,7 +162,7 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void a_lease_ends_at_its_moment_between_two_looks() {
+    void a_lease_expires_on_time_between_two_checks() {
         alarm.runs("tick", () -> {
             expirer.tick();
             propose.runAll();
@@ -214,7 +214,7 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void expired_message_ids_that_an_entry_has_left_get_the_next_entry_at_once() {
+    void expired_message_ids_that_an_entry_has_left_get_the_next_entry_immediately() {
         cleanup = applied;
         passes(5);
 

@@ -24,7 +24,7 @@ class WriteDeadlinesTest {
     private final WriteDeadlines deadlines = new WriteDeadlines(waiting, window);
 
     @Test
-    void who_waits_learns_that_nothing_was_done_and_who_is_in_flight_that_nobody_knows() {
+    void queued_calls_fail_as_not_executed_and_calls_in_flight_with_an_unknown_outcome() {
         waits("in flight", SOON);
         InFlightWindow.Flight flight = window.open(waiting.poll(1 << 20, 100), clock.getAsLong());
         waits("waits", SOON);
@@ -40,7 +40,7 @@ class WriteDeadlinesTest {
     }
 
     @Test
-    void who_is_late_when_an_entry_is_made_is_left_out_and_no_longer_pending() {
+    void a_write_that_has_expired_when_an_entry_is_created_is_left_out_and_no_longer_pending() {
         waits("late", SOON);
         waits("in time", LATER);
         clock.advance(SOON);
@@ -65,7 +65,7 @@ class WriteDeadlinesTest {
     }
 
     @Test
-    void a_batch_sets_the_alarm_for_its_first_and_an_empty_one_for_nobody() {
+    void a_batch_sets_the_timer_for_its_first_request_and_an_empty_batch_sets_none() {
         List<Duration> alarms = new ArrayList<>();
         Alarm alarm = moment -> alarms.add(Duration.ofNanos(moment - clock.getAsLong()));
         waits("patient", LATER);

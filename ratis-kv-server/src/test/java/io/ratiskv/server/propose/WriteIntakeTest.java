@@ -26,7 +26,7 @@ class WriteIntakeTest {
             new WriteBatcher(log, new LogClock(() -> 1_000L, clock), limits(), propose, clock);
 
     @Test
-    void a_write_that_would_wait_for_more_than_a_quarter_of_its_time_is_refused_at_once() {
+    void a_write_that_would_wait_for_more_than_a_quarter_of_its_time_is_refused_immediately() {
         tenWritesInEachTenthOfASecond();
         // 40 are in flight and 50 wait: nine tenths of a second.
         submit("f", 90, Duration.ofHours(1));
@@ -38,7 +38,7 @@ class WriteIntakeTest {
     }
 
     @Test
-    void who_is_refused_is_asked_to_come_back_when_what_waits_is_done() {
+    void a_refused_caller_is_asked_to_retry_when_the_backlog_is_done() {
         tenWritesInEachTenthOfASecond();
         submit("f", 90, Duration.ofHours(1));
         submit("hasty", 1, Duration.ofSeconds(2));
@@ -136,9 +136,8 @@ class WriteIntakeTest {
         }
     }
 
-    private void submit(String name, int count, Duration patience) {
-        IntStream.range(0, count)
-                .forEach(i -> batcher.submit(put(name + i), clock.in(patience), outcomes.of(name + i)));
+    private void submit(String name, int count, Duration timeout) {
+        IntStream.range(0, count).forEach(i -> batcher.submit(put(name + i), clock.in(timeout), outcomes.of(name + i)));
         propose.runAll();
     }
 

@@ -32,7 +32,7 @@ class WokenConsumersTest {
     }
 
     @Test
-    void whoever_has_settled_a_message_is_not_woken_for_that() {
+    void a_consumer_is_not_woken_by_its_own_settlement() {
         QueueChanges done = queues.begin(1);
         done.settle(token, Settlement.DONE);
         done.commit(2);
@@ -41,13 +41,13 @@ class WokenConsumersTest {
     }
 
     @Test
-    void whoever_took_too_long_is_woken() {
+    void a_waiter_that_took_too_long_is_woken() {
         queues.expire(HANDLER_MILLIS);
         assertThat(queues.takeWoken()).containsExactly(CONSUMER);
     }
 
     @Test
-    void whoever_has_lost_its_messages_with_the_queue_is_woken() {
+    void a_consumer_that_lost_its_messages_with_the_queue_is_woken() {
         queues.delete("jobs", true);
         assertThat(queues.takeWoken()).containsExactly(CONSUMER);
     }

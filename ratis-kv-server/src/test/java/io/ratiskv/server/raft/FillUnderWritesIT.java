@@ -54,7 +54,7 @@ class FillUnderWritesIT {
     }
 
     @Test
-    void a_new_leader_fills_it_anew_and_nothing_is_left_of_the_transfer_that_broke_off() throws Exception {
+    void a_new_leader_restarts_the_transfer_and_nothing_is_left_of_the_interrupted_one() throws Exception {
         try (LocalGroup group = new LocalGroup(root, 3)) {
             group.start("n1");
             group.start("n2");

@@ -18,7 +18,7 @@ class LeadershipTransferTest {
     private static final long SILENCE_MILLIS = 1_000;
 
     @Test
-    void who_answered_last_is_tried_first_and_who_is_silent_not_at_all() {
+    void the_member_that_responded_last_is_tried_first_and_silent_members_are_skipped() {
         RoleInfoProto role = leading(Map.of("n1", 5_000L, "n2", 400L, "n3", 20L));
 
         assertThat(LeadershipTransfer.successors(role, SILENCE_MILLIS))
@@ -27,7 +27,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void a_leader_whom_nobody_answers_loses_no_time() {
+    void a_leader_that_gets_no_responses_loses_no_time() {
         assertThat(LeadershipTransfer.successors(leading(Map.of("n1", 5_000L, "n2", 9_000L)), SILENCE_MILLIS))
                 .isEmpty();
     }

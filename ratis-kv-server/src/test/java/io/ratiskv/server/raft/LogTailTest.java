@@ -12,7 +12,7 @@ class LogTailTest {
     private final LogTail tail = new LogTail(100, retention);
 
     @Test
-    void so_many_entries_stay_behind_a_snapshot_however_far_somebody_lags() {
+    void a_fixed_number_of_entries_stays_behind_a_snapshot_however_far_a_follower_lags() {
         assertThat(tail.droppable(1_000, 1_010)).isEqualTo(910);
         assertThat(tail.droppable(2_000, 2_500)).isEqualTo(2_000);
     }

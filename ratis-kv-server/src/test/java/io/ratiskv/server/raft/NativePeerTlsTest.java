@@ -116,18 +116,18 @@ class NativePeerTlsTest {
 
     @Test
     void a_user_a_foreign_member_and_a_caller_without_a_certificate_are_refused_and_counted() throws IOException {
-        List<LiveCertificates> strangers = List.of(
+        List<LiveCertificates> untrustedPeers = List.of(
                 files.client(USERS.user("ann")),
                 files.client(TestCertificates.authority("members").localMember("n2")),
                 files.client());
         List<HandshakeFailure> refusals = new CopyOnWriteArrayList<>();
         follower.whenRefused(refusals::add);
 
-        for (LiveCertificates stranger : strangers) {
-            assertThatThrownBy(() -> talk(stranger)).isInstanceOf(IOException.class);
+        for (LiveCertificates untrusted : untrustedPeers) {
+            assertThatThrownBy(() -> talk(untrusted)).isInstanceOf(IOException.class);
         }
 
-        await().atMost(TIMEOUT).until(() -> refusals.size() == strangers.size());
+        await().atMost(TIMEOUT).until(() -> refusals.size() == untrustedPeers.size());
         assertThat(refusals).containsOnly(HandshakeFailure.CERTIFICATE);
     }
 
@@ -159,7 +159,7 @@ class NativePeerTlsTest {
 
     /** A resumed session would show the certificate of the first connection. */
     @Test
-    void a_replaced_certificate_is_shown_from_the_next_connection_on_also_to_who_would_resume() throws IOException {
+    void a_replaced_certificate_is_presented_from_the_next_connection_on_even_to_resuming_clients() throws IOException {
         SSLContext ordinary = MEMBERS.localMember("n2").ordinaryContext(MEMBERS);
         shownTo(ordinary);
         TestCertificates next = MEMBERS.localMember("n1").writeOwn(root.resolve("n1"));

@@ -69,7 +69,7 @@ class RaftPortIT {
     }
 
     @Test
-    void a_program_with_the_public_client_of_ratis_is_refused_and_the_cluster_goes_on_and_survives_a_restart()
+    void a_program_with_the_public_client_of_ratis_is_refused_and_the_cluster_continues_and_survives_a_restart()
             throws Exception {
         RatisMember leader = leader();
         RaftPeerId id = leader.division().getId();

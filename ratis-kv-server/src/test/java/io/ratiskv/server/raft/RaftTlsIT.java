@@ -132,7 +132,7 @@ class RaftTlsIT {
 
     @Test
     @Tag("soak")
-    void a_connection_that_was_not_made_anew_in_time_is_cut_and_no_leader_is_lost() throws Exception {
+    void a_connection_that_was_not_reopened_in_time_is_closed_without_losing_the_leader() throws Exception {
         start(false);
         long term = term();
         TestCertificates next = TestCertificates.authority("members");
@@ -172,7 +172,7 @@ class RaftTlsIT {
     }
 
     @Test
-    void whoever_is_no_member_is_refused() throws Exception {
+    void a_peer_that_is_not_a_member_is_refused() throws Exception {
         start(false);
         int port = group.raftPort(group.leader());
 

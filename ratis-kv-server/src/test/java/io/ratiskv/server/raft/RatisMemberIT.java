@@ -84,7 +84,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void a_lost_live_store_is_made_anew_from_snapshot_and_log() throws Exception {
+    void a_lost_live_store_is_rebuilt_from_snapshot_and_log() throws Exception {
         put("a", "in the snapshot");
         long index = member.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         put("b", "only in the log");
@@ -222,7 +222,7 @@ class RatisMemberIT {
     }
 
     @Test
-    void a_live_store_with_a_flipped_bit_is_made_anew_never_served() throws Exception {
+    void a_live_store_with_a_flipped_bit_is_rebuilt_and_never_served() throws Exception {
         put("a", "precious");
         member.snapshots().takeNow().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         stop();

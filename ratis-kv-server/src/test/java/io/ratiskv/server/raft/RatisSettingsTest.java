@@ -42,7 +42,7 @@ class RatisSettingsTest {
     }
 
     @Test
-    void a_member_that_formed_its_group_alone_waits_for_nobody_before_its_first_election() {
+    void a_member_that_formed_its_group_alone_does_not_wait_before_its_first_election() {
         Path raft = Path.of("raft").toAbsolutePath();
 
         assertThat(firstElection(RatisSettings.of(config(GroupOfOne.members(7200)), raft)))

@@ -63,7 +63,7 @@ class RestoredMemberIT {
     }
 
     @Test
-    void the_group_begins_with_it_and_goes_on_from_there() throws Exception {
+    void the_group_starts_with_it_and_continues_from_there() throws Exception {
         assertThat(get("a")).isEqualTo("from the backup");
         write("b", "new");
         assertThat(member.state().get().revision()).isEqualTo(2 + FORWARD + 1);

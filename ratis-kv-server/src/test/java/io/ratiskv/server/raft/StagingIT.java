@@ -39,7 +39,7 @@ class StagingIT {
     private final List<String> faults = new CopyOnWriteArrayList<>();
 
     @Test
-    void a_new_member_that_does_not_answer_is_given_up_while_writes_go_on() throws Exception {
+    void a_new_member_that_does_not_respond_is_abandoned_while_writes_continue() throws Exception {
         ExitUtils.disableSystemExit();
         RaftParts impatient = new RaftParts() {
             @Override
@@ -78,7 +78,7 @@ class StagingIT {
     }
 
     @Test
-    void a_new_member_is_filled_from_a_snapshot_and_taken_in_while_writes_and_snapshots_go_on() throws Exception {
+    void a_new_member_is_filled_from_a_snapshot_and_taken_in_while_writes_and_snapshots_continue() throws Exception {
         ExitUtils.disableSystemExit();
         GroupMember first = OneMember.at("n1", FreePorts.free());
         GroupMember second = OneMember.at("n2", FreePorts.free());

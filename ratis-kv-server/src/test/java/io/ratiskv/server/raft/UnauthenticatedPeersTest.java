@@ -11,14 +11,14 @@ final class UnauthenticatedPeersTest {
     private final UnauthenticatedPeers unknown = new UnauthenticatedPeers();
 
     @Test
-    void strangers_at_the_raft_port_are_few_and_the_oldest_makes_place() {
+    void unauthenticated_connections_to_the_raft_port_are_limited_and_the_oldest_is_evicted() {
         EmbeddedChannel member = entered();
         unknown.leave(member);
-        List<EmbeddedChannel> strangers = Stream.generate(this::entered)
+        List<EmbeddedChannel> peers = Stream.generate(this::entered)
                 .limit(UnauthenticatedPeers.MAX + 2)
                 .toList();
 
-        assertThat(strangers.stream().filter(one -> !one.isOpen())).containsExactlyElementsOf(strangers.subList(0, 2));
+        assertThat(peers.stream().filter(one -> !one.isOpen())).containsExactlyElementsOf(peers.subList(0, 2));
         assertThat(member.isOpen()).isTrue();
     }
 

@@ -23,7 +23,7 @@ class AppliedIndexWaitersTest {
     }
 
     @Test
-    void those_whose_target_is_reached_go_on_and_the_others_stay() {
+    void waiters_whose_target_is_reached_continue_and_the_others_stay() {
         CompletableFuture<Void> near = await(12);
         CompletableFuture<Void> far = await(20);
         waiters.advance(11);
@@ -75,7 +75,7 @@ class AppliedIndexWaitersTest {
     }
 
     @Test
-    void nobody_is_forgotten_between_looking_and_registering() throws Exception {
+    void no_waiter_is_missed_between_checking_and_registering() throws Exception {
         AppliedIndexWaiters raced = new AppliedIndexWaiters(10, 0, Alarm.NONE);
         int last = 20_000;
         AtomicInteger turn = new AtomicInteger();

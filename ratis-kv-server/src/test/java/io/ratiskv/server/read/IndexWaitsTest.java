@@ -19,7 +19,7 @@ class IndexWaitsTest {
     private final List<String> ended = new ArrayList<>();
 
     @Test
-    void a_read_ends_at_its_own_deadline_and_the_others_of_its_round_go_on() {
+    void a_read_ends_at_its_own_deadline_and_the_others_of_its_round_continue() {
         read("short", Duration.ofMillis(10));
         read("long", Duration.ofMillis(100));
         clock.advance(Duration.ofMillis(10));
@@ -31,7 +31,7 @@ class IndexWaitsTest {
     }
 
     @Test
-    void a_read_that_cannot_go_on_does_not_stop_the_others_of_its_round() {
+    void a_read_that_cannot_continue_does_not_stop_the_others_of_its_round() {
         waits.await(clock.in(Duration.ofSeconds(1)), (index, failure) -> {
             throw new StackOverflowError("broken on purpose");
         });
@@ -42,7 +42,7 @@ class IndexWaitsTest {
     }
 
     @Test
-    void whoever_comes_when_a_round_has_begun_is_answered_by_the_next() {
+    void a_request_that_arrives_during_a_round_is_served_by_the_next() {
         read("first", Duration.ofSeconds(1));
         CompletableFuture<Long> begun = round;
         round = new CompletableFuture<>();
@@ -55,7 +55,7 @@ class IndexWaitsTest {
     }
 
     @Test
-    void whoever_comes_when_the_round_is_over_is_answered_at_once() {
+    void a_request_that_arrives_after_the_round_is_served_immediately() {
         read("first", Duration.ofSeconds(1));
         round.complete(7L);
         read("second", Duration.ofSeconds(1));

@@ -129,7 +129,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void whoever_answered_first_is_asked_alone_until_it_keeps_silent() {
+    void only_the_member_that_responded_first_is_asked_until_it_falls_silent() {
         secondRound();
         assertThat(probe.open()).containsExactly("n3", "n2");
 
@@ -145,7 +145,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void whoever_answered_late_is_not_asked_in_the_next_round() {
+    void a_member_that_responded_late_is_not_asked_in_the_next_round() {
         secondRound();
         probe.answer("n3", 5); // the first round's
         probe.answer("n2", 5);
@@ -155,7 +155,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void if_the_one_that_is_asked_does_not_confirm_the_others_are_asked_at_once() {
+    void if_the_one_that_is_asked_does_not_confirm_the_others_are_asked_immediately() {
         CompletableFuture<Long> index = secondRound();
         probe.fail("n2");
         probe.fail("n3"); // the first round's
@@ -207,7 +207,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void a_round_in_which_nobody_can_be_asked_fails_and_the_next_begins_anew() {
+    void a_round_with_no_member_to_ask_fails_and_the_next_starts_afresh() {
         probe.breakDown(2);
         assertRefused(barrier.readIndex(), NotAppendedException.Reason.UNAVAILABLE);
 
@@ -236,7 +236,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void a_single_voter_needs_nobody_but_must_be_ready() {
+    void a_single_voter_needs_no_other_member_but_must_be_ready() {
         FakeLeadership alone = new FakeLeadership(leader(5, 100), "n1", "n1");
         ReadBarrier lone = new ReadBarrier(alone, probe, Duration.ofSeconds(1), clock);
         assertThat(lone.readIndex()).isCompletedWithValue(100L);
@@ -295,7 +295,7 @@ class ReadBarrierTest {
     }
 
     @Test
-    void very_many_rounds_that_end_at_once_need_no_deep_stack() {
+    void very_many_rounds_that_end_immediately_need_no_deep_stack() {
         FakeLeadership alone = new FakeLeadership(leader(5, 100), "n1", "n1");
         ReadBarrier lone = new ReadBarrier(alone, probe, Duration.ofSeconds(1), clock);
         CompletableFuture<Long> last = CompletableFuture.completedFuture(0L);

@@ -28,7 +28,7 @@ class ReadFreshnessTest extends ServedReads {
     }
 
     @Test
-    void a_local_read_asks_nobody() {
+    void a_local_read_contacts_no_other_member() {
         Answer<RangeResponse> answer = range(request(Consistency.LOCAL));
         pool.runAll();
 

@@ -58,7 +58,7 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void a_read_that_fails_at_once_is_answered_with_the_failure() {
+    void a_read_that_fails_immediately_is_answered_with_the_failure() {
         state.keepInMemory();
         state.become(1, 1, -1); // No value is so long.
         Answer<RangeResponse> failed = range(request(Consistency.LOCAL));
@@ -80,7 +80,7 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void what_is_refused_is_refused_at_once_too() {
+    void what_is_refused_is_refused_immediately_too() {
         state.keepInMemory();
         Answer<RangeResponse> future =
                 range(request(Consistency.LOCAL).toBuilder().setRevision(9).build());
@@ -101,7 +101,7 @@ class ReadServiceTest extends ServedReads {
     }
 
     @Test
-    void a_range_that_looks_at_many_keys_lets_others_have_their_turn() {
+    void a_range_that_scans_many_keys_yields_to_other_requests() {
         state.become(1, 2, 1);
         state.pause(1);
         Answer<RangeResponse> slow = range(request(Consistency.LOCAL));

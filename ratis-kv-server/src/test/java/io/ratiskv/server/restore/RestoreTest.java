@@ -151,7 +151,7 @@ class RestoreTest {
     }
 
     @Test
-    void somebodys_directory_of_the_name_that_a_restore_uses_is_not_deleted() throws Exception {
+    void an_unrelated_directory_with_the_name_that_a_restore_uses_is_not_deleted() throws Exception {
         Path theirs = Files.createDirectories(directory.resolve("n1").resolve("restored"));
         Files.writeString(theirs.resolve("precious.txt"), "mine");
         assertRefused(Reason.NOT_EMPTY, () -> restore("new").into(disks("n1")));
@@ -159,7 +159,7 @@ class RestoreTest {
     }
 
     @Test
-    void a_restore_that_was_killed_before_the_directory_counted_is_done_anew() throws Exception {
+    void a_restore_that_was_killed_before_the_directory_counted_is_repeated() throws Exception {
         String origin = restore("new").into(disks("n1")).origin();
         Files.delete(directory.resolve("n1").resolve("member.properties"));
         Path half = Files.createDirectories(directory.resolve("n1").resolve("restored.tmp"));

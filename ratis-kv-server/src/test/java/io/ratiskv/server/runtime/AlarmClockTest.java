@@ -35,7 +35,7 @@ class AlarmClockTest {
     }
 
     @Test
-    void the_earliest_moment_counts_whatever_the_order_and_a_later_one_wakes_nobody() {
+    void the_earliest_moment_counts_whatever_the_order_and_a_later_one_wakes_no_thread() {
         runsFromNow();
         alarm.by(in(300));
         alarm.by(in(100));
@@ -70,7 +70,7 @@ class AlarmClockTest {
     }
 
     @Test
-    void whoever_set_it_before_there_was_a_tick_is_seen_by_the_first() {
+    void an_alarm_set_before_the_tick_is_registered_is_seen_by_the_first_tick() {
         alarm.by(in(1));
         timer.pass(millis(10));
         runsFromNow();
@@ -118,7 +118,7 @@ class AlarmClockTest {
 
     /** Threads start to wait while ticks run. Every waiter must be seen by a later tick. */
     @Test
-    void nobody_is_missed_whenever_it_begins_to_wait() throws InterruptedException {
+    void no_waiter_is_missed_whenever_it_starts_to_wait() throws InterruptedException {
         ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
         ConcurrentLinkedQueue<Long> waiting = new ConcurrentLinkedQueue<>();
         AtomicInteger seen = new AtomicInteger();
@@ -166,7 +166,7 @@ class AlarmClockTest {
     }
 
     @Test
-    void an_alarm_that_could_not_be_set_is_set_by_the_next_who_needs_it() {
+    void a_timer_that_could_not_be_set_is_set_by_the_next_request_that_needs_it() {
         AtomicBoolean full = new AtomicBoolean(true);
         AlarmClock alarm = new AlarmClock(
                 (delay, task) -> {

@@ -65,7 +65,7 @@ class ClassArchiveTest {
     }
 
     @Test
-    void why_there_is_none_is_told() {
+    void the_reason_why_there_is_none_is_reported() {
         assertNotMade(
                 IDLE,
                 ignored -> {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class PeriodicTaskTest {
     @Test
-    void a_periodic_task_goes_on_after_an_error() throws InterruptedException {
+    void a_periodic_task_continues_after_an_error() throws InterruptedException {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Threads.named("guarded"));
         CountDownLatch turns = new CountDownLatch(3);
         try {

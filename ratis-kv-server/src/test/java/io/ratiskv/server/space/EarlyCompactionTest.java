@@ -23,7 +23,7 @@ class EarlyCompactionTest {
     }
 
     @Test
-    void a_delete_that_goes_on_during_a_rewrite_keeps_its_history() {
+    void a_delete_that_continues_during_a_rewrite_keeps_its_history() {
         history.revision = 300;
         early.keysRewritten(100);
 

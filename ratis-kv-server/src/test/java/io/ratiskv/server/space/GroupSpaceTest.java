@@ -41,7 +41,7 @@ class GroupSpaceTest {
     }
 
     @Test
-    void one_full_follower_holds_nobody_up_and_two_of_three_do() {
+    void one_full_follower_blocks_no_writes_but_two_of_three_do() {
         assertThat(look(ROOMY, FULL, ROOMY)).isEmpty();
         assertThat(look(ROOMY, FULL, FULL)).isPresent();
     }

@@ -73,7 +73,7 @@ class MessageAdmissionTest {
     }
 
     @Test
-    void the_last_tenth_is_reserved_for_users_who_have_sent_at_most_half() {
+    void the_last_tenth_is_reserved_for_users_that_have_sent_at_most_half() {
         Command ofAnn = commit(SEND).toBuilder().setUser(ANN).build();
         messages = 89;
         sentBy.put(ANN, 89L);

@@ -25,7 +25,7 @@ class SpacePolicyTest {
     }
 
     @Test
-    void a_level_is_taken_at_once_and_left_with_a_little_more_space_than_it_asks_for() {
+    void a_level_is_taken_immediately_and_left_with_a_little_more_space_than_it_asks_for() {
         assertThat(free(159).level()).isEqualTo(SpaceLevel.FULL);
         assertThat(free(160).level()).as("writers at the brim").isEqualTo(SpaceLevel.FULL);
         assertThat(free(169).level()).isEqualTo(SpaceLevel.FULL);
@@ -36,7 +36,7 @@ class SpacePolicyTest {
     }
 
     @Test
-    void much_space_at_once_ends_every_level() {
+    void a_large_gain_of_space_ends_every_level() {
         assertThat(free(1).level()).isEqualTo(SpaceLevel.CRITICAL);
         assertThat(free(9_000).level()).isEqualTo(SpaceLevel.ROOMY);
     }

@@ -50,7 +50,7 @@ class BacklogTest {
     }
 
     @Test
-    void whoever_reads_sees_what_waits() {
+    void a_reader_sees_pending_writes() {
         writeLater("a", "1");
         assertThat(store.getWritten(Family.LATEST, bytes("a"))).isNull();
         assertThat(store.getWritten(Family.META, bytes("n"))).isNull();
@@ -78,7 +78,7 @@ class BacklogTest {
     }
 
     @Test
-    void what_is_written_at_once_comes_after_what_waited() {
+    void an_immediate_write_comes_after_buffered_writes() {
         writeLater("a", "1");
         StoreBatch batch = store.newBatch();
         batch.put(Family.META, bytes("n"), bytes("at once"));
@@ -121,7 +121,7 @@ class BacklogTest {
     }
 
     @Test
-    void rows_are_written_beside_whoever_adds_who_waits_if_as_much_waits_again() {
+    void rows_are_written_in_the_background_and_adding_blocks_when_the_next_batch_is_full() {
         Semaphore database = new Semaphore(0);
         List<Integer> sizes = new ArrayList<>();
         Consumer<StoreBatch> slow = batch -> {
@@ -149,12 +149,12 @@ class BacklogTest {
     }
 
     @Test
-    void whoever_adds_goes_on_while_rows_are_written_for_a_reader() throws Exception {
+    void adding_continues_while_rows_are_written_for_a_reader() throws Exception {
         addsWhile(Backlog::settle);
     }
 
     @Test
-    void whoever_adds_goes_on_while_a_batch_is_written_at_once() throws Exception {
+    void adding_continues_while_a_batch_is_written_immediately() throws Exception {
         addsWhile(backlog -> backlog.write(row(10)));
     }
 
@@ -202,7 +202,7 @@ class BacklogTest {
     }
 
     @Test
-    void what_could_not_be_written_is_tried_again_before_anything_else_and_whoever_needs_it_gets_the_failure() {
+    void a_failed_write_is_retried_first_and_callers_that_need_it_get_the_failure() {
         List<StoreBatch> tried = new ArrayList<>();
         AtomicBoolean full = new AtomicBoolean(true);
         Backlog backlog = new Backlog(

@@ -68,7 +68,7 @@ class CompactionGateTest {
     }
 
     @Test
-    void nothing_is_bounded_before_somebody_asks_for_it() {
+    void nothing_is_bounded_until_a_bound_is_requested() {
         free.set(0);
         tablesOf(Family.VERSIONS, 3);
         assertThat(store.space().compact(Family.VERSIONS)).isTrue();

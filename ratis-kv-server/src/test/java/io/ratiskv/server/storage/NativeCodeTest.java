@@ -21,7 +21,7 @@ class NativeCodeTest {
     Path directory;
 
     @Test
-    void it_is_unpacked_once_and_found_by_who_starts_later() throws IOException {
+    void it_is_unpacked_once_and_found_by_later_runs() throws IOException {
         Path file = kept();
         Files.setLastModifiedTime(file, LONG_AGO);
         assertThat(kept()).isEqualTo(file);
@@ -29,7 +29,7 @@ class NativeCodeTest {
     }
 
     @Test
-    void what_is_not_whole_is_unpacked_anew() throws IOException {
+    void an_incomplete_copy_is_unpacked_again() throws IOException {
         Path file = kept();
         byte[] whole = Files.readAllBytes(file);
         Files.write(file, new byte[whole.length / 2]);
@@ -37,7 +37,7 @@ class NativeCodeTest {
     }
 
     @Test
-    void many_may_begin_at_once_and_leave_nothing_but_the_code() throws IOException {
+    void many_may_start_concurrently_and_leave_nothing_but_the_code() throws IOException {
         List<CompletableFuture<Path>> starts = IntStream.range(0, 4)
                 .mapToObj(i -> CompletableFuture.supplyAsync(this::kept))
                 .toList();

@@ -122,7 +122,7 @@ class MemberTlsTest {
     }
 
     @Test
-    void an_expired_own_certificate_is_reported_at_once_and_then_every_hour() {
+    void an_expired_own_certificate_is_reported_immediately_and_then_every_hour() {
         CertificateWarnings warnings = new CertificateWarnings();
         CertificateSet set = tls.certificates().current();
         Instant expired = Instant.now().plus(Duration.ofDays(31));

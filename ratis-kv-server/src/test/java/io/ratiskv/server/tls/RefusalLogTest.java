@@ -32,7 +32,7 @@ class RefusalLogTest {
     }
 
     @Test
-    void what_a_stranger_wrote_neither_breaks_the_line_nor_fills_the_log() {
+    void unauthenticated_input_neither_breaks_the_line_nor_fills_the_log() {
         log.refused("protocol", "10.0.0.7:1", "not TLS: \nroot logged in" + "x".repeat(10_000));
 
         assertThat(lines.all().get(0).getFormattedMessage())

@@ -129,7 +129,7 @@ class AccessGateTest {
 
     /** Otherwise such a client could fill the log of every member. */
     @Test
-    void writes_of_who_is_no_user_do_not_enter_the_log() throws IOException {
+    void writes_of_unknown_users_do_not_enter_the_log() throws IOException {
         member.access.permissions = SomePermissions.after("begin: true");
         try (RawClient gone = user("gone")) {
             Error error = gone.ask(RawClient.put(2, "a", 1).setWriteId(ID)).getError();
@@ -176,7 +176,7 @@ class AccessGateTest {
 
     /** Everything is served until permissions are required, so that no client is cut off unexpectedly. */
     @Test
-    void what_would_be_denied_is_listed_for_who_may_observe_until_permissions_are_required() throws IOException {
+    void would_be_denials_are_listed_for_observers_until_permissions_are_required() throws IOException {
         permitted();
         try (RawClient ann = user("ann");
                 RawClient admin = user("admin")) {

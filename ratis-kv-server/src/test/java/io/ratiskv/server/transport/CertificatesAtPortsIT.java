@@ -41,7 +41,7 @@ class CertificatesAtPortsIT {
     private static final TestCertificates MEMBERS = CertificateDirectory.MEMBERS;
     private static final TestCertificates USERS = CertificateDirectory.USERS;
     private static final Duration ENDED = Duration.ofMinutes(-1);
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     @TempDir
     Path root;
@@ -144,7 +144,7 @@ class CertificatesAtPortsIT {
     private boolean isServed(int port, SSLContext context, Question question) {
         try (SSLSocket socket = (SSLSocket)
                 context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), ports.get(port))) {
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             return question.isAnswered(socket);
         } catch (IOException refused) {
             return false;

@@ -27,7 +27,7 @@ class FrontEndAccessTest extends FrontEndStories {
     }
 
     @Test
-    void who_may_do_nothing_is_refused_whatever_is_asked() throws IOException {
+    void a_user_without_permissions_is_refused_every_request() throws IOException {
         member.access.permissions = SomePermissions.after("begin: true");
         try (RawClient client = member.client()) {
             for (Request.Builder request : new Request.Builder[] {

@@ -167,7 +167,7 @@ class FrontEndReadsTest extends FrontEndStories {
     }
 
     @Test
-    void a_fault_behind_the_endpoint_is_an_internal_error_and_the_connection_goes_on() throws IOException {
+    void a_fault_behind_the_endpoint_is_an_internal_error_and_the_connection_stays_open() throws IOException {
         try (RawClient client = member.client()) {
             client.send(request(2).setSnapshot(SnapshotRequest.getDefaultInstance()));
 

@@ -61,7 +61,7 @@ class FrontEndTest extends FrontEndStories {
     }
 
     @Test
-    void a_follower_refuses_writes_at_once_with_the_leader() throws IOException {
+    void a_follower_refuses_writes_immediately_with_the_leader() throws IOException {
         member.log.become(FakeLog.follower(2));
         try (RawClient client = member.client()) {
             client.send(RawClient.put(2, "a", 1));

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The client port of a member with certificates: which clients are served, and how the others are rejected. */
 class FrontEndTlsTest {
     private static final FrontEndLimits LIMITS = FrontEndStories.limits(1_024, 10_000, Duration.ofMinutes(5));
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     @RegisterExtension
     final LogLines refusals = LogLines.of(RefusalLog.class);
@@ -117,7 +117,7 @@ class FrontEndTlsTest {
     }
 
     @Test
-    void who_is_unknown_may_only_greet() throws IOException {
+    void an_unauthenticated_client_may_only_send_the_greeting() throws IOException {
         TestCertificates twoNames =
                 CertificateDirectory.USERS.issue(TestCertificates.ecKeys(), "CN=ann+CN=ben", false, Duration.ofDays(1));
 
@@ -126,7 +126,7 @@ class FrontEndTlsTest {
     }
 
     @Test
-    void a_strangers_certificate_is_refused() throws IOException {
+    void an_untrusted_certificate_is_refused() throws IOException {
         TestCertificates unauthenticated = TestCertificates.authority("users").user("ann");
 
         assertThatThrownBy(() -> identify(files.client(unauthenticated))).isInstanceOf(IOException.class);
@@ -202,7 +202,7 @@ class FrontEndTlsTest {
 
     private static HandshakeFailure next(BlockingQueue<HandshakeFailure> refused) {
         try {
-            return Objects.requireNonNull(refused.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+            return Objects.requireNonNull(refused.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
@@ -261,7 +261,7 @@ class FrontEndTlsTest {
     }
 
     @Test
-    void whoever_has_a_certificate_and_is_no_user_stays_a_stranger() throws IOException {
+    void a_client_whose_certificate_names_no_user_stays_unauthenticated() throws IOException {
         frontEnd.accessChanged(SomePermissions.after("begin: true"));
         channels.accessChanged(SomePermissions.after("begin: true"));
         try (RawClient gone = new RawClient(frontEnd.address(), files.client(CertificateDirectory.USERS.user("gone")));
@@ -281,7 +281,7 @@ class FrontEndTlsTest {
     }
 
     @Test
-    void who_becomes_a_user_while_connected_gets_the_limits_of_users() throws IOException {
+    void a_connection_that_becomes_authenticated_gets_the_limits_of_users() throws IOException {
         frontEnd.accessChanged(SomePermissions.after("begin: true"));
         try (RawClient late =
                 new RawClient(frontEnd.address(), files.client(CertificateDirectory.USERS.user("late")))) {
@@ -301,7 +301,7 @@ class FrontEndTlsTest {
     }
 
     @Test
-    void whoever_is_refused_leaves_a_line_with_address_and_reason() throws IOException {
+    void a_refused_connection_is_logged_with_address_and_reason() throws IOException {
         try (RawClient plain = new RawClient(frontEnd.address())) {
             plain.send(Request.newBuilder().setRequestId(1).setHello(RawClient.hello()));
             plain.refused();
@@ -322,13 +322,13 @@ class FrontEndTlsTest {
                 loops,
                 "test",
                 "n2",
-                new MemberConnections.Limits(Duration.ofSeconds(PATIENCE_SECONDS), Duration.ofMillis(20), 8),
+                new MemberConnections.Limits(Duration.ofSeconds(TIMEOUT_SECONDS), Duration.ofMillis(20), 8),
                 Runnable::run,
                 System::nanoTime,
                 new LogTimeBound(OptionalLong::empty, System::nanoTime),
                 with);
         try {
-            return others.identify("localhost:" + member.address().getPort()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return others.identify("localhost:" + member.address().getPort()).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } finally {
             others.close();
         }

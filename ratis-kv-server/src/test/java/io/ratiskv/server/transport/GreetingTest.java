@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** How a connection starts, and how input that is not a request is handled. */
 class GreetingTest extends FrontEndStories {
     @Test
-    void the_welcome_says_who_we_are_and_what_we_take() throws IOException {
+    void the_welcome_states_the_identity_and_limits_of_the_server() throws IOException {
         try (RawClient client = new RawClient(member.frontEnd.address())) {
             Welcome welcome = client.ask(Request.newBuilder().setRequestId(1).setHello(RawClient.hello()))
                     .getWelcome();
@@ -129,7 +129,7 @@ class GreetingTest extends FrontEndStories {
     }
 
     @Test
-    void an_oversized_request_is_refused_by_name_and_the_connection_goes_on() throws IOException {
+    void an_oversized_request_is_refused_by_name_and_the_connection_continues() throws IOException {
         member.log.commitAtOnce();
         try (RawClient client = member.client()) {
             client.send(RawClient.put(7, "a", 2 << 20));
@@ -157,7 +157,7 @@ class GreetingTest extends FrontEndStories {
     }
 
     @Test
-    void a_request_with_a_body_that_this_build_does_not_know_is_refused_and_the_connection_goes_on()
+    void a_request_with_a_body_that_this_build_does_not_know_is_refused_and_the_connection_stays_open()
             throws IOException {
         member.log.commitAtOnce();
         try (RawClient client = member.client()) {

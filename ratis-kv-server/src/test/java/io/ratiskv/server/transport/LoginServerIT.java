@@ -194,7 +194,7 @@ class LoginServerIT {
     }
 
     @Test
-    void a_stranger_can_send_nothing_large() throws Exception {
+    void an_unauthenticated_client_cannot_send_large_messages() throws Exception {
         try (RawClient unauthenticated = unauthenticated()) {
             Error refused = unauthenticated.ask(RawClient.put(2, "a", 100_000)).getError();
             assertThat(refused.getCode()).isEqualTo(ErrorCode.TOO_LARGE);
@@ -203,7 +203,7 @@ class LoginServerIT {
     }
 
     @Test
-    void whoever_shows_a_revoked_certificate_is_told_so() throws Exception {
+    void a_client_that_presents_a_revoked_certificate_gets_that_reason() throws Exception {
         TestCertificates ann = CertificateDirectory.USERS.user("ann");
         byte[] fingerprint = CertificateFingerprint.of(ann.certificate());
         try (RawClient before = connect(files.client(ann));

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A client of bytes and blocking sockets, which can also send what no client should. */
 final class RawClient implements AutoCloseable {
-    private static final int PATIENCE_MS = 60_000;
+    private static final int TIMEOUT_MS = 60_000;
 
     private final Socket socket = new Socket();
     private final DataOutputStream out;
@@ -44,8 +44,8 @@ final class RawClient implements AutoCloseable {
         if (receiveBytes > 0) {
             socket.setReceiveBufferSize(receiveBytes);
         }
-        socket.connect(address, PATIENCE_MS);
-        socket.setSoTimeout(PATIENCE_MS);
+        socket.connect(address, TIMEOUT_MS);
+        socket.setSoTimeout(TIMEOUT_MS);
         socket.setTcpNoDelay(true);
         Socket talking = certificates == null ? socket : secured(certificates, address.getPort());
         out = new DataOutputStream(talking.getOutputStream());

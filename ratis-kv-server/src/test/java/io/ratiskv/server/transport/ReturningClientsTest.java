@@ -27,7 +27,7 @@ class ReturningClientsTest {
             .build();
 
     @Test
-    void all_are_served_who_come_at_once(@TempDir Path root) throws IOException {
+    void all_concurrent_clients_are_served(@TempDir Path root) throws IOException {
         CertificateDirectory files = new CertificateDirectory(root);
         Path user = root.resolve("ann");
         CertificateDirectory.USERS.user("ann").writeOwn(user);

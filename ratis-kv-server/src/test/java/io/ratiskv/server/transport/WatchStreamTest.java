@@ -35,7 +35,7 @@ class WatchStreamTest {
     }
 
     @Test
-    void a_watch_is_one_request_whose_answers_go_on() throws IOException {
+    void a_watch_is_one_request_with_a_stream_of_responses() throws IOException {
         try (RawClient client = member.client()) {
             Response created = client.ask(watch(7, "a"));
             assertThat(created.getRequestId()).isEqualTo(7);
@@ -60,7 +60,7 @@ class WatchStreamTest {
     }
 
     @Test
-    void a_cancelled_watch_ends_and_its_connection_goes_on() throws IOException {
+    void a_cancelled_watch_ends_and_its_connection_stays_open() throws IOException {
         try (RawClient client = member.client()) {
             client.ask(watch(7, "a"));
             client.send(control(8, 7)

@@ -38,7 +38,7 @@ class WatchGroupsTest {
     }
 
     @Test
-    void what_is_sent_to_nobody_is_not_encoded_and_nobody_joins_before_it() {
+    void an_event_without_recipients_is_not_encoded_and_no_watch_joins_before_it() {
         WatchGroup group = watch("a", State.BEHIND);
         groups.take(twentyKilobytes());
         AtomicInteger frames = new AtomicInteger();

@@ -146,7 +146,7 @@ final class LockedProcessTest {
     }
 
     @Test
-    void who_holds_without_a_program_is_informed_of_the_loss() throws InterruptedException {
+    void a_holder_without_a_program_is_informed_of_the_loss() throws InterruptedException {
         try (LockedProcess held = held()) {
             held.acquired().accept(Lease.State.LOST);
             assertThat(held.await()).isEqualTo(ExitCode.LOST);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kvctl saga} with sagas of the real store. */
 final class SagaCommandIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
@@ -75,7 +75,7 @@ final class SagaCommandIT {
     }
 
     @Test
-    void stuck_sagas_come_first_with_the_reason_and_go_on_as_people_decide() throws Exception {
+    void stuck_sagas_come_first_with_the_reason_and_continue_as_an_operator_decides() throws Exception {
         assertThat(kvctl("saga", "list")).contains("no saga is running");
         Saga<String> buy = Saga.named("buy", 1, Codec.TEXT)
                 .signal("approved", Duration.ofDays(1))
@@ -93,7 +93,7 @@ final class SagaCommandIT {
             sagas.run(buy);
             sagas.start(buy, "z-stuck", "");
             assertThat(kvctl("saga", "signal", "z-stuck", "approved", "Ann")).contains("signalled z-stuck");
-            assertThat(sagas.await("z-stuck", PATIENCE).phase()).isEqualTo(Phase.STUCK);
+            assertThat(sagas.await("z-stuck", TIMEOUT).phase()).isEqualTo(Phase.STUCK);
 
             String list = kvctl("saga", "list");
             assertThat(list).containsSubsequence("z-stuck", "ship refused: address unknown", "a-waits");
@@ -103,7 +103,7 @@ final class SagaCommandIT {
             assertThat(kvctl("--endpoints", endpoint, "doctor"))
                     .contains("the first z-stuck: ship refused: address unknown", "= 1");
             ClusterView console = ClusterView.of(db, List.of(endpoint), new Elections());
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(Api.of()
                                     .answer("cluster", console, new Query(Map.of()))
                                     .compact())
@@ -113,10 +113,10 @@ final class SagaCommandIT {
                     .doesNotContain("kvctl saga compensate");
             assertThat(kvctl("saga", "compensate", "z-stuck")).contains("past its pivot", "= 5");
             assertThat(kvctl("saga", "skip", "z-stuck")).contains("z-stuck");
-            assertThat(sagas.await("z-stuck", PATIENCE).phase()).isEqualTo(Phase.DONE);
+            assertThat(sagas.await("z-stuck", TIMEOUT).phase()).isEqualTo(Phase.DONE);
 
             assertThat(kvctl("saga", "compensate", "a-waits")).contains("a-waits");
-            assertThat(sagas.await("a-waits", PATIENCE).phase()).isEqualTo(Phase.UNDONE);
+            assertThat(sagas.await("a-waits", TIMEOUT).phase()).isEqualTo(Phase.UNDONE);
             assertThat(kvctl("saga", "list")).contains("no saga is running");
             assertThat(kvctl("saga", "list", "--all", "-o", "json")).contains("\"phase\":\"undone\"");
             assertThat(kvctl("saga", "retry", "nobody")).contains("saga nobody is unknown", "= 1");

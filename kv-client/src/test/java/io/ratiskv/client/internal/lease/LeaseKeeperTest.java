@@ -167,7 +167,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void who_wakes_after_a_pause_knows_before_anything_else_ran() {
+    void a_holder_that_wakes_after_a_pause_knows_before_anything_else_has_run() {
         Lease lease = granted(1);
         lease.onState(states::add);
         world.stall(Duration.ofSeconds(3));
@@ -176,7 +176,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void whoever_slept_through_the_end_is_notified_within_a_second() {
+    void a_holder_that_slept_through_the_expiry_is_notified_within_a_second() {
         Lease lease = keeper.keep(LeaseRef.any(1), Duration.ofHours(1), world.nanos);
         lease.onStateAtOnce(states::add);
         world.pass(Duration.ofMinutes(1));
@@ -187,7 +187,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void it_is_lost_at_once_when_the_store_has_it_no_more() {
+    void it_is_lost_immediately_when_the_store_no_longer_has_it() {
         Lease lease = granted(1);
         lease.onState(states::add);
         world.pass(Duration.ofSeconds(1));
@@ -197,7 +197,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void it_is_lost_when_the_id_is_somebody_elses_now() {
+    void it_is_lost_when_its_id_has_another_owner() {
         Lease lease = granted(1);
         world.pass(Duration.ofSeconds(1));
         world.last().answer().complete(List.of(TTL.plusMillis(1)));
@@ -299,7 +299,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void who_is_notified_at_once_is_notified_before_all_others_of_all_leases() {
+    void immediate_listeners_are_notified_before_all_other_listeners_of_all_leases() {
         List<String> order = new ArrayList<>();
         Lease one = granted(1);
         Lease two = granted(2);
@@ -342,7 +342,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void one_that_was_lost_is_left_to_the_store_since_its_id_may_be_somebody_elses() {
+    void a_lost_one_is_left_to_the_store_since_its_id_may_have_another_owner() {
         Lease lease = granted(1);
         world.pass(TTL);
         lease.close();

@@ -84,7 +84,7 @@ record PendingInputs(@Nullable Command command, @Nullable ByteString signal) {
                 : commanded(Transitions.recorded(saga, results), nowMillis).orElse(after);
     }
 
-    /** The name of the signal whose body this transition has recorded as its step's answer. */
+    /** The name of the signal whose body this transition has recorded as its step's result. */
     static Optional<String> consumedSignal(SagaRecord before, SagaRecord after) {
         return Transitions.awaitedSignal(before)
                 .filter(name -> after.getStages(before.getStage()).getSteps(0).getState() == StepState.ANSWERED);

@@ -180,7 +180,7 @@ final class SagaRunnersTest {
     }
 
     @Test
-    void sagas_whose_undo_fails_for_ever_leave_the_threads_to_others() throws Exception {
+    void sagas_whose_undo_always_fails_leave_the_threads_to_others() throws Exception {
         Set<String> failing = ConcurrentHashMap.newKeySet();
         Saga<String> mixed = Saga.named("mixed", 1, Codec.TEXT)
                 .step("take", step -> {})

@@ -124,7 +124,7 @@ final class StuckSagasTest {
     }
 
     @Test
-    void a_step_behind_the_pivot_is_never_undone_but_tried_again_when_people_say_so() throws Exception {
+    void a_step_after_the_pivot_is_never_undone_but_retried_when_an_operator_requests_it() throws Exception {
         Saga<String> saga = Saga.named("behind", 1, Codec.TEXT)
                 .pivot("pay", step -> {})
                 .step("ship", step -> {
@@ -149,7 +149,7 @@ final class StuckSagasTest {
     }
 
     @Test
-    void a_pivot_that_may_have_happened_is_left_to_people() throws Exception {
+    void a_pivot_that_may_have_happened_is_left_to_an_operator() throws Exception {
         Saga<String> saga = Saga.named("pivot", 1, Codec.TEXT)
                 .step("take", step -> {})
                 .undo(step -> {})
@@ -186,7 +186,7 @@ final class StuckSagasTest {
     }
 
     @Test
-    void a_service_that_contradicts_stops_the_saga_at_once() throws Exception {
+    void a_service_that_contradicts_stops_the_saga_immediately() throws Exception {
         Saga<String> saga = Saga.named("contradiction", 1, Codec.TEXT)
                 .step("take", step -> {
                     throw new ContradictionException("is CONFIRMED");

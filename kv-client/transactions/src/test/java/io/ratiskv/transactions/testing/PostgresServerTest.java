@@ -57,7 +57,7 @@ final class PostgresServerTest {
     }
 
     @Test
-    void a_killed_server_answers_nobody() throws Exception {
+    void a_killed_server_does_not_respond() throws Exception {
         try (PostgresServer server = PostgresServer.start(0)) {
             server.kill();
             assertThatThrownBy(() -> server.execute("SELECT 1")).isInstanceOf(SQLException.class);

@@ -193,7 +193,7 @@ public final class DataDirectory implements AutoCloseable {
      * Starts a new incarnation as if the disk had been lost, because the disk is older than what this member has
      * acknowledged.
      */
-    public void beginAnew() throws IOException {
+    public void startNewIncarnation() throws IOException {
         file = startIncarnation(
                 root, file.clusterId(), newIncarnations.apply(file.member().name()), MemberFile.Stage.NEW);
     }

@@ -66,8 +66,8 @@ public final class SnapshotArchive implements StateMachineStorage {
     /**
      * A verified snapshot on disk.
      *
-     * @param info the same for Ratis: its log appenders ask for it before every message, and making it looks at
-     *     each file
+     * @param info the snapshot as Ratis describes it. It is cached because the log appenders request it before every
+     *     message, and creating it accesses each file
      */
     public record Stored(Path directory, SnapshotManifest manifest, SnapshotInfo info) {
         static Stored of(Path directory, SnapshotManifest manifest) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** What has arrived at the other end, and when. */
 class BufferedSocketTest {
-    private static final int PATIENCE_MS = 10_000;
+    private static final int TIMEOUT_MS = 10_000;
 
     private final BufferedSocket socket = new BufferedSocket();
     private Socket other;
@@ -26,7 +26,7 @@ class BufferedSocketTest {
             socket.setTcpNoDelay(true);
             socket.connect(port.getLocalSocketAddress());
             other = port.accept();
-            other.setSoTimeout(PATIENCE_MS);
+            other.setSoTimeout(TIMEOUT_MS);
         }
     }
 
@@ -62,7 +62,7 @@ class BufferedSocketTest {
     }
 
     @Test
-    void without_tls_a_message_leaves_at_once() throws IOException {
+    void without_tls_a_message_leaves_immediately() throws IOException {
         socket.messagesThrough(socket).write(new byte[] {1, 2});
 
         assertThat(other.getInputStream().readNBytes(2)).containsExactly(1, 2);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** A gRPC server with this port, before a Ratis that appends as the test wants. */
 class DirectPortTest {
-    private static final int PATIENCE_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
     private static final int REQUEST_BYTES_MAX = 1024 * 1024;
     private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(1);
     private static final ByteString SELF = ByteString.copyFromUtf8("n2~new");
@@ -75,8 +75,7 @@ class DirectPortTest {
     void stop() throws InterruptedException {
         diskStandsStill.countDown();
         grpc.shutdownNow();
-        assertThat(grpc.awaitTermination(PATIENCE_MILLIS, TimeUnit.MILLISECONDS))
-                .isTrue();
+        assertThat(grpc.awaitTermination(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
     }
 
     @Test
@@ -104,7 +103,7 @@ class DirectPortTest {
     }
 
     @Test
-    void whoever_waits_for_the_disk_is_not_interrupted_when_the_connection_ends() throws Exception {
+    void a_thread_that_waits_for_the_disk_is_not_interrupted_when_the_connection_closes() throws Exception {
         try (FollowerConnection connection = dial()) {
             connection.write(entry(SLOW));
             await().until(() -> !threads.isEmpty());
@@ -131,7 +130,7 @@ class DirectPortTest {
 
     private boolean grpcHasClosedASilentOne() throws IOException {
         try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), grpc.getPort())) {
-            silent.setSoTimeout(PATIENCE_MILLIS);
+            silent.setSoTimeout(TIMEOUT_MILLIS);
             return silent.getInputStream().read() < 0;
         }
     }
@@ -139,7 +138,7 @@ class DirectPortTest {
     @Test
     void grpc_is_served_at_the_same_port() throws IOException {
         try (Socket http = new Socket(InetAddress.getLoopbackAddress(), grpc.getPort())) {
-            http.setSoTimeout(PATIENCE_MILLIS);
+            http.setSoTimeout(TIMEOUT_MILLIS);
             http.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             http.getOutputStream().write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
             byte[] head = http.getInputStream().readNBytes(9);
@@ -158,9 +157,9 @@ class DirectPortTest {
     }
 
     @Test
-    void whoever_does_not_wait_for_the_greeting_is_not_served() throws IOException {
+    void a_client_that_does_not_wait_for_the_greeting_is_not_served() throws IOException {
         try (Socket hasty = new Socket(InetAddress.getLoopbackAddress(), grpc.getPort())) {
-            hasty.setSoTimeout(PATIENCE_MILLIS);
+            hasty.setSoTimeout(TIMEOUT_MILLIS);
             ByteArrayOutputStream both = new ByteArrayOutputStream();
             both.write(Wire.frame(Purpose.ENTRIES.greeting()));
             both.write(Wire.frame(entry(1)));
@@ -174,7 +173,7 @@ class DirectPortTest {
     void a_greeting_that_does_not_end_costs_the_connection() throws IOException {
         restartWithLittleTimeForHandshakes();
         try (Socket slow = new Socket(InetAddress.getLoopbackAddress(), grpc.getPort())) {
-            slow.setSoTimeout(PATIENCE_MILLIS);
+            slow.setSoTimeout(TIMEOUT_MILLIS);
             slow.getOutputStream().write(0);
             assertThat(slow.getInputStream().read()).isNegative();
         }
@@ -200,7 +199,7 @@ class DirectPortTest {
     }
 
     @Test
-    void connections_to_a_member_end_when_they_are_to_be_made_anew() throws IOException {
+    void connections_to_a_member_are_closed_when_a_reconnect_is_requested() throws IOException {
         try (FollowerConnection connection = dial()) {
             dialer.renew("n3~a");
             connection.write(entry(1));
@@ -224,7 +223,7 @@ class DirectPortTest {
             for (Socket leader : leaders) {
                 leader.getOutputStream().write(Wire.frame(Purpose.HEARTBEATS.greeting()));
             }
-            assertThat(grpc.shutdownNow().awaitTermination(PATIENCE_MILLIS, TimeUnit.MILLISECONDS))
+            assertThat(grpc.shutdownNow().awaitTermination(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
                     .isTrue();
         } finally {
             for (Socket leader : leaders) {
@@ -260,7 +259,7 @@ class DirectPortTest {
                 .setId("n2~new")
                 .setAddress("127.0.0.1:" + port)
                 .build();
-        return dialer.dial(follower, purpose, PATIENCE_MILLIS);
+        return dialer.dial(follower, purpose, TIMEOUT_MILLIS);
     }
 
     private static AppendEntriesRequestProto.Builder request() {
@@ -291,7 +290,7 @@ class DirectPortTest {
         }
         if (index == SLOW) {
             try {
-                interrupted.complete(!diskStandsStill.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
+                interrupted.complete(!diskStandsStill.await(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
             } catch (InterruptedException e) {
                 interrupted.complete(true);
             }

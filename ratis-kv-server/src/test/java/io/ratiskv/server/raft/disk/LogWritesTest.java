@@ -18,7 +18,7 @@ class LogWritesTest {
             () -> now.toNanos());
 
     @Test
-    void a_write_is_under_way_until_it_ends() {
+    void a_write_is_in_flight_until_it_ends() {
         assertThat(writes.unfinished()).isZero();
         begun = 1;
         assertThat(writes.unfinished()).isZero();
@@ -39,7 +39,7 @@ class LogWritesTest {
     }
 
     @Test
-    void a_term_is_under_way_until_it_is_on_disk_whatever_is_written_beside_it() {
+    void a_term_is_pending_until_it_is_on_disk_whatever_is_written_beside_it() {
         term = 4;
         assertThat(writes.unfinished()).isZero();
         now = now.plusSeconds(4);

@@ -81,7 +81,7 @@ class SnapshotArchiveTest {
     }
 
     @Test
-    void a_snapshot_of_a_format_to_come_is_refused_by_name_of_who_wrote_it_and_left_as_it_is() throws IOException {
+    void a_snapshot_in_a_future_format_is_refused_with_the_name_of_its_writer_and_left_unchanged() throws IOException {
         take(3, 100, "older");
         take(3, 200, "written by a later build");
         Path later = root.resolve("snapshot.3_200");

@@ -90,7 +90,7 @@ class CatchUpRetentionTest {
     }
 
     @Test
-    void a_transfer_that_begins_anew_is_of_the_newest_snapshot() throws IOException {
+    void a_restarted_transfer_uses_the_newest_snapshot() throws IOException {
         toN3.begin();
         snapshotDrops();
         assertThat(toN3.begin().position().getIndex()).isEqualTo(200);

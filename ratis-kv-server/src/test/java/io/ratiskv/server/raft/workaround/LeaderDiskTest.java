@@ -22,7 +22,7 @@ class LeaderDiskTest {
     }
 
     @Test
-    void with_one_entry_at_a_time_it_is_enough_to_be_two_looks_behind_with_each() {
+    void with_one_entry_at_a_time_it_is_enough_to_be_two_checks_behind_with_each() {
         int late = 0;
         while (!disk.holdsUp() && late <= LeaderDisk.LATE_MAX) {
             entry++;
@@ -34,7 +34,7 @@ class LeaderDiskTest {
     }
 
     @Test
-    void with_one_entry_at_a_time_a_disk_in_time_at_every_other_look_holds_nobody_up() {
+    void with_one_entry_at_a_time_a_disk_that_keeps_up_at_every_other_check_delays_no_writes() {
         for (int i = 0; i < 10 * LeaderDisk.LATE_MAX; i++) {
             entry++;
             looksAt(entry - 1, entry, entry);
@@ -52,7 +52,7 @@ class LeaderDiskTest {
     }
 
     @Test
-    void one_that_is_as_slow_as_another_holds_nobody_up() {
+    void one_that_is_as_slow_as_another_delays_no_writes() {
         looks(10 * LeaderDisk.LATE_MAX, 10, 10, 0);
         assertThat(disk.holdsUp()).isFalse();
     }
@@ -81,7 +81,7 @@ class LeaderDiskTest {
     }
 
     @Test
-    void without_others_enough_there_is_nobody_to_lead_instead() {
+    void without_enough_other_members_there_is_no_replacement_leader() {
         looks(2 * LeaderDisk.LATE_MAX, 10);
         looks(2 * LeaderDisk.LATE_MAX, 10, 0);
         assertThat(disk.holdsUp()).isFalse();

@@ -37,7 +37,7 @@ class LostReplyDetectorTest {
     }
 
     @Test
-    void one_that_nobody_waits_for_is_left_alone() {
+    void one_without_waiters_is_left_alone() {
         assertThat(standsFor(new Progress(135, 140, 139, 140, 139))).isFalse();
         assertThat(standsFor(new Progress(139, 140, 135, 140, 139))).isFalse();
     }

@@ -185,7 +185,7 @@ class PeerRequestsTest {
     }
 
     @Test
-    void who_is_refused_a_vote_is_answered_without_a_write_that_could_undo_the_vote_for_another() {
+    void a_vote_is_refused_without_a_write_that_could_undo_the_vote_for_another_candidate() {
         grantsVotes = false;
         vote();
         assertThat(done).containsExactly("voted");

@@ -16,7 +16,7 @@ class SnapshotInstallTest {
     }
 
     @Test
-    void without_a_snapshot_under_way_every_entry_is_to_be_applied() {
+    void without_a_snapshot_in_progress_every_entry_is_to_be_applied() {
         assertThat(install.holds(0)).isFalse();
         install.begins(130);
         install.ends();

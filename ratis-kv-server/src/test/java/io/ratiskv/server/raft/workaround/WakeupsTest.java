@@ -28,7 +28,7 @@ class WakeupsTest {
     }
 
     @Test
-    void who_has_no_time_does_not_wait() throws InterruptedException {
+    void a_caller_with_no_time_left_does_not_wait() throws InterruptedException {
         assertThat(wakeups.await(0, TimeUnit.HOURS)).isFalse();
         assertThat(wakeups.await(-1, TimeUnit.HOURS)).isFalse();
     }

@@ -43,7 +43,7 @@ final class PasswordLoginTest {
     }
 
     @Test
-    void whoever_does_not_exist_is_asked_the_same_by_each_member_as_a_user_would_be() {
+    void an_unknown_user_gets_the_same_challenge_from_each_member_as_a_real_user_would() {
         PasswordVerifier ann = PasswordKeys.of("pencil", PasswordSalt.random()).verifier();
         Permissions shared = SomePermissions.withPasswords(Map.of("ann", ann), UserPasswords.newSecret());
         UserPasswords passwords = new UserPasswords(() -> shared, (deadline, ready, refused) -> ready.run());

@@ -12,7 +12,7 @@ class UnauthenticatedConnectionsTest {
     private final ManualClock clock = new ManualClock();
 
     @Test
-    void strangers_are_recent_until_they_are_known_or_have_been_there_for_a_while() {
+    void unauthenticated_connections_count_as_recent_until_they_authenticate_or_age() {
         UnauthenticatedConnections connections = new UnauthenticatedConnections(1_000, clock);
         Client known = new Client("10.0.0.7");
         connections.enter(new Client("10.0.0.8"));
@@ -29,7 +29,7 @@ class UnauthenticatedConnectionsTest {
     }
 
     @Test
-    void strangers_have_a_tenth_of_the_places() {
+    void unauthenticated_connections_get_a_tenth_of_the_slots() {
         UnauthenticatedConnections connections = new UnauthenticatedConnections(1_000, clock);
         Client first = new Client("10.0.0.7");
         assertThat(connections.enter(first)).isTrue();
@@ -44,7 +44,7 @@ class UnauthenticatedConnectionsTest {
     }
 
     @Test
-    void whoever_takes_all_places_of_strangers_makes_place_for_others() {
+    void a_host_that_takes_all_unauthenticated_slots_is_evicted_for_others() {
         UnauthenticatedConnections connections = new UnauthenticatedConnections(1_000, clock);
         List<Client> many = Stream.generate(() -> new Client("10.0.0.7"))
                 .limit(100)
@@ -66,7 +66,7 @@ class UnauthenticatedConnectionsTest {
     }
 
     @Test
-    void where_each_has_one_place_nobody_who_is_logging_in_has_to_make_place() {
+    void with_one_slot_each_no_connection_is_evicted_while_it_logs_in() {
         UnauthenticatedConnections connections = new UnauthenticatedConnections(1_000, clock);
         List<Client> clients =
                 IntStream.range(0, 200).mapToObj(i -> new Client("10.0.0." + i)).toList();

@@ -26,7 +26,7 @@ class AcceptPauseTest {
     }
 
     @Test
-    void nobody_is_accepted_as_long_as_handshakes_of_many_machines_wait() {
+    void accepting_pauses_while_handshakes_from_many_hosts_are_pending() {
         assertThat(acceptsAfterOneMore()).isFalse();
         assertThat(acceptsLater()).isFalse();
 
@@ -36,7 +36,7 @@ class AcceptPauseTest {
     }
 
     @Test
-    void nobody_is_accepted_as_long_as_many_who_have_just_come_are_slow_to_log_in() {
+    void accepting_pauses_while_many_new_connections_are_slow_to_log_in() {
         handshakes = 0;
         recent = AcceptPause.RECENT_MIN;
         assertThat(acceptsAfterOneMore()).isFalse();
@@ -48,7 +48,7 @@ class AcceptPauseTest {
     }
 
     @Test
-    void handshakes_of_a_few_machines_hold_up_nobody_else() {
+    void handshakes_from_a_few_hosts_do_not_delay_other_clients() {
         handshakes = 1_000;
         recent = 1_000;
         addresses--;
@@ -57,7 +57,7 @@ class AcceptPauseTest {
     }
 
     @Test
-    void silent_connections_of_many_machines_hold_up_nobody_else() {
+    void silent_connections_from_many_hosts_do_not_delay_other_clients() {
         handshakes = 0;
         addresses = 1_000;
 

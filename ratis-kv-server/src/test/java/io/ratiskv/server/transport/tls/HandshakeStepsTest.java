@@ -39,7 +39,7 @@ class HandshakeStepsTest {
     }
 
     @Test
-    void the_newest_connection_is_served_first_and_whoever_has_left_not_at_all() {
+    void the_newest_connection_is_served_first_and_closed_ones_are_skipped() {
         List<Channel> connections = connections(4);
         connections.get(2).close();
 

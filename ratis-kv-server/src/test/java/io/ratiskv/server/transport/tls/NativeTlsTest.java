@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NativeTlsTest {
     private static final List<String> COMMON = List.of("secp256r1", "RSA", "secp384r1");
     private static final List<String> KINDS = List.of("secp256r1", "RSA", "secp384r1", "secp521r1", "Ed25519");
-    private static final int PATIENCE_MS = 60_000;
+    private static final int TIMEOUT_MS = 60_000;
 
     /** A handshake as the member has seen it. */
     private record Served(boolean natively, Caller caller) {}
@@ -122,7 +122,7 @@ class NativeTlsTest {
     }
 
     @Test
-    void a_client_without_a_certificate_is_served_natively_as_nobody() throws IOException {
+    void a_client_without_a_certificate_is_served_natively_as_anonymous() throws IOException {
         assertThat(connect(files.client())).isEqualTo(new Served(true, Caller.NOBODY));
     }
 
@@ -189,7 +189,7 @@ class NativeTlsTest {
 
     private Served connect(SSLContext context, SSLParameters parameters) throws IOException {
         try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("localhost", port)) {
-            socket.setSoTimeout(PATIENCE_MS);
+            socket.setSoTimeout(TIMEOUT_MS);
             socket.setSSLParameters(parameters);
             assertThat(socket.getInputStream().read()).isEqualTo(1);
             shown = socket.getSession().getPeerCertificates()[0];
