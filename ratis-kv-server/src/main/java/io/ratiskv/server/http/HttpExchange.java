@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,8 @@ final class HttpExchange extends ChannelInboundHandlerAdapter {
     static final int HEAD_BYTES_MAX = 16 << 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    private static final Pattern NOT_FOR_CONSOLE = Pattern.compile("(GET|HEAD) /[^c]");
+
     private final HttpAudience audience;
     private final Consumer<Channel> handedOver;
     private Caller caller = Caller.NOBODY;
@@ -68,15 +71,22 @@ final class HttpExchange extends ChannelInboundHandlerAdapter {
 
     /** @param handedOver notified if the console takes over the connection */
     static void install(ChannelPipeline pipeline, HttpAudience audience, Consumer<Channel> handedOver) {
-        HttpDecoderConfig config = new HttpDecoderConfig()
+        HttpExchange exchange = new HttpExchange(audience, handedOver);
+        pipeline.addLast(exchange.new InputFilter(), exchange);
+    }
+
+    /**
+     * Probes from shell scripts may end lines with a bare LF. That is accepted unless the request may be for the console,
+     * whose connections are reused: there it would allow request smuggling through a proxy.
+     */
+    private HttpServerCodec codecFor(ByteBuf first) {
+        String start =
+                first.toString(first.readerIndex(), Math.min(first.readableBytes(), 8), StandardCharsets.US_ASCII);
+        return new HttpServerCodec(new HttpDecoderConfig()
                 .setMaxInitialLineLength(audience.hasConsole() ? MemberConsole.LINE_BYTES_MAX : HEAD_BYTES_MAX)
                 .setMaxHeaderSize(HEAD_BYTES_MAX)
-                // Probes from shell scripts may end lines with a bare LF. Where connections are reused, as the
-                // console's
-                // are, accepting that would allow request smuggling through a proxy.
-                .setStrictLineParsing(audience.hasConsole());
-        HttpExchange exchange = new HttpExchange(audience, handedOver);
-        pipeline.addLast(exchange.new InputFilter(), new HttpServerCodec(config), exchange);
+                .setStrictLineParsing(
+                        audience.hasConsole() && !NOT_FOR_CONSOLE.matcher(start).lookingAt()));
     }
 
     @Override
@@ -197,7 +207,7 @@ final class HttpExchange extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Keeps two kinds of input from the codec. Another protocol, such as TLS on the plaintext port, is rejected at its
+     * Installs the codec, and keeps two kinds of input from it. Another protocol, such as TLS on the plaintext port, is rejected at its
      * first byte, because the codec would wait for a line. Input after the request is discarded, because the codec
      * would track every pipelined request.
      */
@@ -209,6 +219,7 @@ final class HttpExchange extends ChannelInboundHandlerAdapter {
             ByteBuf bytes = (ByteBuf) message;
             if (isFirst && bytes.isReadable()) {
                 isFirst = false;
+                ctx.pipeline().addAfter(ctx.name(), null, codecFor(bytes));
                 if (!Character.isLetter(bytes.getUnsignedByte(bytes.readerIndex()))) {
                     hasRequest = true;
                     String text = "this port serves HTTP" + (audience.isEncrypted() ? "\n" : " without TLS\n");

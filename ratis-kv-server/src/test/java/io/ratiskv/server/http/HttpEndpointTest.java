@@ -297,12 +297,14 @@ class HttpEndpointTest {
     }
 
     @Test
-    void a_port_with_the_console_accepts_its_long_request_lines_but_no_bare_line_feeds() throws Exception {
+    void a_port_with_the_console_accepts_its_long_request_lines_and_bare_line_feeds_only_from_probes()
+            throws Exception {
         try (Callers callers = new Callers()) {
             assertEchoed(callers.call("GET /console/?key=" + "x".repeat(40_000) + " HTTP/1.1\r\n\r\n"), "");
             assertThat(text(callers.call("GET /" + "x".repeat(MemberConsole.LINE_BYTES_MAX + 1))))
                     .startsWith("HTTP/1.1 431");
             assertThat(text(callers.call("GET /console/ HTTP/1.1\n\n"))).startsWith("HTTP/1.1 400");
+            assertThat(text(callers.call("GET /livez HTTP/1.0\n\n"))).startsWith("HTTP/1.1 200");
         }
     }
 
