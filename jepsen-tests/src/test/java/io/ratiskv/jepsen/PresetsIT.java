@@ -7,6 +7,7 @@ import io.ratiskv.jepsen.run.Reports;
 import io.ratiskv.jepsen.run.RunOutcome;
 import io.ratiskv.jepsen.run.RunPlan;
 import io.ratiskv.jepsen.run.Runner;
+import io.ratiskv.server.fakes.RequiredTools;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,5 +26,6 @@ class PresetsIT {
 
         System.out.println(Reports.summary(outcome) + "report: " + Reports.write(outcome));
         assertThat(outcome.status()).as(Reports.summary(outcome)).isEqualTo(RunOutcome.Status.VALID);
+        outcome.skippedFaults().forEach(RequiredTools::missing);
     }
 }

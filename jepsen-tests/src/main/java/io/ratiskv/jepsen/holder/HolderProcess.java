@@ -28,9 +28,11 @@ public final class HolderProcess implements AutoCloseable {
      * @param protects prefix of the keys that they protect, with the same numbers
      * @param count of locks
      * @param ttl of the holders' leases
+     * @param fenced whether writes carry fencing tokens
      * @param directory where the holders' files are
      */
-    public record Plan(String endpoints, String locks, String protects, int count, Duration ttl, Path directory) {}
+    public record Plan(
+            String endpoints, String locks, String protects, int count, Duration ttl, boolean fenced, Path directory) {}
 
     private HolderProcess(ServerProcess process, Path events) {
         this.process = process;
@@ -50,6 +52,7 @@ public final class HolderProcess implements AutoCloseable {
                         plan.protects(),
                         Integer.toString(plan.count()),
                         Long.toString(plan.ttl().toMillis()),
+                        Boolean.toString(plan.fenced()),
                         Long.toString(seed)));
     }
 

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  * an old fencing token.
  *
  * <p>Arguments: endpoints, name, prefix of the locks, prefix of the protected keys, number of locks, TTL in
- * milliseconds, seed, event file. On SIGTERM it completes the calls in flight and exits.
+ * milliseconds, whether to fence, seed, event file. On SIGTERM it completes the calls in flight and exits.
  */
 public final class LockHolder implements Runnable {
     private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(5);
@@ -41,6 +41,7 @@ public final class LockHolder implements Runnable {
     private final String lockName;
     private final String protectedKey;
     private final FencedLock lock;
+    private final boolean fenced;
     private final Random random;
     private final EventFile events;
     private long oldFence;
@@ -52,6 +53,7 @@ public final class LockHolder implements Runnable {
             String lockName,
             String protectedKey,
             Duration ttl,
+            boolean fenced,
             Random random,
             EventFile events) {
         this.client = client;
@@ -59,6 +61,7 @@ public final class LockHolder implements Runnable {
         this.lockName = lockName;
         this.protectedKey = protectedKey;
         this.lock = FencedLock.of(client, lockName, ttl);
+        this.fenced = fenced;
         this.random = random;
         this.events = events;
     }
@@ -67,13 +70,13 @@ public final class LockHolder implements Runnable {
         String name = args[1];
         int locks = Integer.parseInt(args[4]);
         Duration ttl = Duration.ofMillis(Long.parseLong(args[5]));
-        long seed = Long.parseLong(args[6]);
+        long seed = Long.parseLong(args[7]);
         List<Thread> threads = new ArrayList<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             stopping = true;
             threads.forEach(LockHolder::join);
         }));
-        try (EventFile events = new EventFile(Path.of(args[7]));
+        try (EventFile events = new EventFile(Path.of(args[8]));
                 KvClient client = Identity.of(KvClient.builder())
                         .endpoints(List.of(args[0].split(",")))
                         .name(name)
@@ -82,7 +85,14 @@ public final class LockHolder implements Runnable {
                         .build()) {
             for (int i = 0; i < locks; i++) {
                 LockHolder one = new LockHolder(
-                        client, name + "-" + i, args[2] + i, args[3] + i, ttl, new Random(seed * 31 + i), events);
+                        client,
+                        name + "-" + i,
+                        args[2] + i,
+                        args[3] + i,
+                        ttl,
+                        Boolean.parseBoolean(args[6]),
+                        new Random(seed * 31 + i),
+                        events);
 
                 threads.add(new Thread(one, "holder-" + i));
             }
@@ -144,7 +154,7 @@ public final class LockHolder implements Runnable {
                 events.end(release, "info", e.getClass().getSimpleName());
             }
         }
-        if (oldFence > 0 && random.nextInt(STALE_EVERY) == 0) {
+        if (fenced && oldFence > 0 && random.nextInt(STALE_EVERY) == 0) {
             write(oldFence);
         }
         oldFence = mine;
@@ -155,7 +165,7 @@ public final class LockHolder implements Runnable {
         String value = fence + ":" + holder + ":" + ++writes;
         long write = events.begin(holder, "write", lockName, Long.toString(fence), value);
         try {
-            Kv kv = client.withFences(Fence.of(fence));
+            Kv kv = fenced ? client.withFences(Fence.of(fence)) : client;
             events.end(write, "ok", Long.toString(kv.put(protectedKey, value).revision()));
         } catch (KvException e) {
             events.end(

@@ -75,7 +75,7 @@ final class LockWorkload implements Workload {
         try {
             String endpoints = prepare();
             HolderProcess.Plan plan =
-                    new HolderProcess.Plan(endpoints, locks(), protects(), LOCKS, TTL, setup.directory());
+                    new HolderProcess.Plan(endpoints, locks(), protects(), LOCKS, TTL, true, setup.directory());
             for (int i = 0; i < HOLDERS; i++) {
                 holders.add(HolderProcess.start(plan, "holder-" + (i + 1), setup.seed() + i));
             }
