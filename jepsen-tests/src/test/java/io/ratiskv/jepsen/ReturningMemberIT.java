@@ -75,7 +75,7 @@ class ReturningMemberIT {
         member.start();
         cluster.awaitServing(member, TIMEOUT);
 
-        assertThat(member.process().log()).contains("is older than what this member has promised");
+        assertThat(member.process().log()).contains("is older than what this member has acknowledged");
         await("a new incarnation of " + member.id())
                 .atMost(TIMEOUT)
                 .until(() -> !MembershipIT.incarnations(member).get(member.id()).equals(before.get(member.id())));

@@ -82,7 +82,7 @@ final class GroupJoin {
         Optional<String> contradiction = staleDiskCheck.contradiction(directory.memberId(), directory.logEnd());
         if (contradiction.isPresent()) {
             LOG.warn(
-                    "The disk of {} in {} is older than what this member has promised: {}. The data is not"
+                    "The disk of {} in {} is older than what this member has acknowledged: {}. The data is not"
                             + " used. This member starts over as if it had lost its disk, and receives the data from"
                             + " the other members.",
                     directory.memberId(),

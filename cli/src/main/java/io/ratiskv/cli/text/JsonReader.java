@@ -186,6 +186,11 @@ public final class JsonReader {
         try {
             String text = parser.getText();
             cost += text.length();
+            // UTF-8 would replace it with a question mark.
+            if (text.codePoints().anyMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
+                throw new MalformedJsonException(
+                        parser.currentLocation().getLineNr(), "a string contains an unpaired surrogate");
+            }
             return text;
         } catch (JsonProcessingException e) {
             throw malformed(e);

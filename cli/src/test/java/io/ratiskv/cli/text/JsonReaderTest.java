@@ -23,6 +23,12 @@ final class JsonReaderTest {
     }
 
     @Test
+    void an_unpaired_surrogate_is_rejected_instead_of_being_stored_as_a_question_mark() {
+        assertThatThrownBy(() -> JsonReader.parse("[\n\"x\\ud83dy\"]"))
+                .hasMessage("line 2: a string contains an unpaired surrogate");
+    }
+
+    @Test
     void white_space_and_escapes_are_read_as_the_rfc_says() throws IOException {
         JsonValue read =
                 JsonReader.parse(" { \"a\" : [ 1.50e+3 ,\ttrue, null ] ,\n\"\\u00fc\\ud83d\\ude00\\/\":\"\\b\" } ");

@@ -105,7 +105,7 @@ public final class BackupFileWriter implements AutoCloseable {
             throw new FileAlreadyExistsException(
                     draft.toString(),
                     null,
-                    "it is not what an interrupted backup leaves, and a backup is written there first: move it away, or"
+                    "it is not a partial backup, and a backup is written there first: move it away, or"
                             + " choose another name");
         }
     }

@@ -49,7 +49,7 @@ public final class BackupRefused extends RuntimeException {
     }
 
     static BackupRefused noSpace(String why) {
-        return of("no-room", "a backup would hold up disk space on this member, which is short of it: " + why);
+        return of("no-room", "this member does not have enough disk space for a backup: " + why);
     }
 
     static BackupRefused malformed(String why) {

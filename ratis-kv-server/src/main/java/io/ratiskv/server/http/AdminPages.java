@@ -78,7 +78,7 @@ public final class AdminPages implements AutoCloseable {
         return page(request, probing, () -> {
             List<Check> checks = health.ask(question);
             int status = checks.stream().allMatch(Check::passed) ? 200 : 503;
-            return request.query().equals("format=json")
+            return List.of(request.query().split("&")).contains("format=json")
                     ? new PageResponse(status, JSON, HealthPage.json(checks))
                     : PageResponse.plain(status, HealthPage.text(checks));
         });

@@ -81,7 +81,7 @@ class HttpEndpointTest {
     void json_has_the_same() throws Exception {
         health.started();
         health.setSource(source(List.of(), List.of(Check.of("disk", false, "says \"full\"\n\\o/\u0001"))));
-        HttpResponse<String> ready = get("/readyz?format=json");
+        HttpResponse<String> ready = get("/readyz?nocache=1&format=json");
         assertThat(ready.statusCode()).isEqualTo(503);
         assertThat(ready.headers().firstValue("Content-Type")).contains("application/json");
         assertThat(ready.body())

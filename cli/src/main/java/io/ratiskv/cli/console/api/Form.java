@@ -66,9 +66,6 @@ public record Form(Map<String, JsonValue> fields) {
             Form value = new Form(document.fields());
             Optional<String> text = value.optional("text");
             if (text.isPresent()) {
-                if (!StandardCharsets.UTF_8.newEncoder().canEncode(text.get())) {
-                    throw Refused.invalid(name + ": contains an unpaired surrogate");
-                }
                 return Bytes.of(text.get());
             }
             try {
