@@ -5,8 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ratiskv.jepsen.cluster.NameService;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Mixin;
 
 /** The entry point of {@code bin/jepsen}. */
 @Command(
@@ -15,12 +14,8 @@ import picocli.CommandLine.ScopeType;
         subcommands = {RunCommand.class, MatrixCommand.class, CommandLine.HelpCommand.class},
         usageHelpWidth = 120)
 public final class Jepsen {
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            scope = ScopeType.INHERIT,
-            description = "Shows this help.")
-    boolean help;
+    @Mixin
+    HelpOption help = new HelpOption();
 
     private Jepsen() {}
 
