@@ -26,7 +26,7 @@ class RollingRestartIT {
                 Integer.getInteger("rolling.rounds", 5),
                 400,
                 600,
-                Scenario.clientDeadline());
+                Scenario.clientDeadline(Duration.ofSeconds(2)));
     }
 
     private static void restartUnderLoad(

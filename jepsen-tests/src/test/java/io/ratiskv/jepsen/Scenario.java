@@ -123,9 +123,9 @@ final class Scenario implements AutoCloseable {
         cluster.awaitServing(member, TIMEOUT);
     }
 
-    /** Returns the client's default deadline, or {@code -Dclient.deadline-ms} on a machine that is too slow for it. */
-    static Duration clientDeadline() {
-        return Duration.ofMillis(Long.getLong("client.deadline-ms", 2_000));
+    /** Returns {@code -Dclient.deadline-ms}, or this deadline if the property is not set. */
+    static Duration clientDeadline(Duration otherwise) {
+        return Duration.ofMillis(Long.getLong("client.deadline-ms", otherwise.toMillis()));
     }
 
     /** Returns the build in the directory {@code -Dold.build}, if that property is set. */

@@ -19,6 +19,7 @@ import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.load.Load;
 import io.ratiskv.jepsen.workload.Clients;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,9 @@ import org.junit.jupiter.api.Test;
 class UpgradeIT {
     /** Together more than two log segments, so that a wiped member needs a snapshot. */
     private static final int KEYS = 14_000;
+
+    /** The client's default. On two cores, moving the leadership to a JVM that has just started can take over 2 s. */
+    private static final Duration DEADLINE = Duration.ofSeconds(10);
 
     private static final int VALUE_BYTES = 1_500;
     private static final int CALLS_PER_SECOND = 200;
@@ -73,7 +77,7 @@ class UpgradeIT {
             cluster.awaitServing(TIMEOUT);
             try (KvClient operator = Clients.open(cluster.endpoints(), "operator");
                     ApplicationTraffic traffic =
-                            new ApplicationTraffic(cluster, CALLS_PER_SECOND, Scenario.clientDeadline())) {
+                            new ApplicationTraffic(cluster, CALLS_PER_SECOND, Scenario.clientDeadline(DEADLINE))) {
                 Load.concurrent(
                                 64,
                                 KEYS,
