@@ -1,5 +1,5 @@
 <configuration>
-    <!-- One line per event on standard output; whoever starts the process decides where it goes. -->
+    <!-- One line per event on standard output; the service manager decides where it goes. -->
     <appender name="OUT" class="ch.qos.logback.core.ConsoleAppender">
         <filter class="io.ratiskv.server.monitoring.EndedElectionFilter"/>
         <encoder>

@@ -61,7 +61,7 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        endAfterPatience(ctx);
+        restartIdleTimeout(ctx);
     }
 
     @Override
@@ -134,7 +134,7 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
 
     private void send(ChannelHandlerContext ctx, WebResponse answer, boolean headOnly, boolean keepAlive) {
-        endAfterPatience(ctx);
+        restartIdleTimeout(ctx);
         HttpResponseStatus status = HttpResponseStatus.valueOf(answer.status());
         boolean hasBody = !headOnly && !status.equals(HttpResponseStatus.NOT_MODIFIED);
         HttpResponse whole = new DefaultFullHttpResponse(
@@ -144,7 +144,7 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         HttpUtil.setKeepAlive(whole, keepAlive);
         ctx.writeAndFlush(whole).addListener(sent -> {
             if (sent.isSuccess() && keepAlive) {
-                endAfterPatience(ctx);
+                restartIdleTimeout(ctx);
                 ctx.channel().config().setAutoRead(true);
             }
         });
@@ -156,7 +156,7 @@ final class WebConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         cancelEnd();
     }
 
-    private void endAfterPatience(ChannelHandlerContext ctx) {
+    private void restartIdleTimeout(ChannelHandlerContext ctx) {
         cancelEnd();
         end = ctx.executor().schedule(() -> ctx.close(), IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
