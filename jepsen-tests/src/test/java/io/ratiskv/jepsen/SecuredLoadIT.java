@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 /** Opens a very large number of connections to secured members. */
 @Tag("soak")
 class SecuredLoadIT {
-    private static final int UNAUTHENTICATED = Integer.getInteger("strangers", 20_000);
+    private static final int UNAUTHENTICATED = Integer.getInteger("unauthenticated", 20_000);
     private static final int RETURNING = Integer.getInteger("clients", 10_000);
     /**
      * The unauthenticated connections arrive evenly within this time. It equals a member's login timeout, so all would
@@ -79,7 +79,7 @@ class SecuredLoadIT {
     void silent_connections_do_not_delay_authenticated_clients() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(2);
         int probes = FreePorts.free();
-        ClusterSpec spec = ClusterSpec.named("strangers")
+        ClusterSpec spec = ClusterSpec.named("unauthenticated")
                 .secured()
                 .productionJvm("1g")
                 .setting("n1", "http.listen", "127.0.0.1:" + probes);
