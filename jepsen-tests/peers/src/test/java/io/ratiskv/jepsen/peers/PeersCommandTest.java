@@ -47,8 +47,10 @@ class PeersCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"performance.md", "benchmarking.md"})
     void every_command_in_the_manual_can_be_parsed(String page) throws IOException {
+        String withoutLineContinuations =
+                Files.readString(Path.of("../../docs", page)).replace("\\\n", " ");
         List<String> commands = Pattern.compile("bin/peers ([^`#\\n]+)")
-                .matcher(Files.readString(Path.of("../../docs", page)))
+                .matcher(withoutLineContinuations)
                 .results()
                 .map(match -> match.group(1).strip())
                 .toList();
