@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ratiskv.client.AsyncKvClient;
 import io.ratiskv.client.Codec;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.KeyValue;
@@ -20,6 +21,7 @@ import io.ratiskv.spring.KvJson;
 import io.ratiskv.spring.KvProperties;
 import io.ratiskv.transactions.Transactions;
 import java.io.Serializable;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +34,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -202,9 +205,13 @@ class CacheIT {
     }
 
     private static KvCacheManager instance(Duration timeout, boolean legacyKeys, Codec<Object> codec) {
+        return instance(cluster.client(), timeout, legacyKeys, codec);
+    }
+
+    private static KvCacheManager instance(KvClient client, Duration timeout, boolean legacyKeys, Codec<Object> codec) {
         KvProperties.Cache properties = new KvProperties.Cache(
                 "shared/", Duration.ofHours(1), Map.of(), timeout, KvProperties.Cache.Format.JAVA, legacyKeys, null);
-        KvCacheManager manager = new KvCacheManager(cluster.client(), properties, codec);
+        KvCacheManager manager = new KvCacheManager(client, properties, codec);
         managers.add(manager);
         return manager;
     }
@@ -434,6 +441,39 @@ class CacheIT {
 
         assertThat(loaded).containsOnly(1);
         assertThat(won).containsOnlyOnce(true);
+    }
+
+    @Test
+    void put_if_absent_does_not_replace_a_value_that_is_written_between_the_reads_of_its_lookup() {
+        Cache other = shared("torn");
+        AtomicBoolean written = new AtomicBoolean();
+        KvClient client = afterEachRead(KvClient.class, cluster.client(), () -> {
+            if (!written.getAndSet(true)) {
+                other.put("claimed", "first");
+            }
+        });
+
+        Cache.ValueWrapper present =
+                instance(client, LIMIT, true, SERIALIZED).getCache("torn").putIfAbsent("claimed", "second");
+
+        assertThat(present).extracting(Cache.ValueWrapper::get).isEqualTo("first");
+        assertThat(other.get("claimed", String.class)).isEqualTo("first");
+    }
+
+    /** Wraps a client so that an asynchronous read completes, and the action runs, before the call returns. */
+    private static <T> T afterEachRead(Class<T> type, T target, Runnable action) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
+            Object result = method.invoke(target, args);
+            if (result instanceof AsyncKvClient view) {
+                return afterEachRead(AsyncKvClient.class, view, action);
+            }
+            if (result instanceof CompletableFuture<?> read
+                    && List.of("get", "range").contains(method.getName())) {
+                read.join();
+                action.run();
+            }
+            return result;
+        }));
     }
 
     private static <T> List<T> inParallel(int count, IntFunction<Callable<T>> task) throws Exception {

@@ -57,17 +57,37 @@ final class CacheStore {
         this.clock = clock;
     }
 
-    /** Linearizable whatever the client's default is: an older state may contain an evicted entry. */
+    /**
+     * Reads the entry and its legacy key as of one revision. Linearizable whatever the client's default is: an older
+     * state may contain an evicted entry.
+     */
     CompletableFuture<Lookup> read(CacheKey key) {
         AsyncKv store = client.async().withDeadline(readTimeout).withConsistency(Consistency.LINEARIZABLE);
         Bytes legacyKey = key.legacy();
-        CompletableFuture<Optional<KeyValue>> legacy =
-                legacyKey == null ? CompletableFuture.completedFuture(Optional.empty()) : store.get(legacyKey);
+        if (legacyKey == null) {
+            return store.range(Range.key(key.entry()))
+                    .thenApply(found -> new Lookup(found.revision(), first(found), Optional.empty()));
+        }
+        // Two concurrent reads, because a transaction would go through the log. A write between them would make the
+        // entry look outdated, so the legacy key is then read again.
+        Range legacy = Range.key(legacyKey);
+        CompletableFuture<RangeResult> concurrent = store.range(legacy);
         return store.range(Range.key(key.entry()))
-                .thenCombine(
-                        legacy,
-                        (found, payload) -> new Lookup(
-                                found.revision(), found.entries().stream().findFirst(), payload));
+                .thenCompose(found -> concurrent
+                        .thenCompose(payload -> mayBeTorn(found, payload)
+                                ? store.range(legacy.atRevision(found.revision()))
+                                : CompletableFuture.completedFuture(payload))
+                        .thenApply(payload -> new Lookup(found.revision(), first(found), first(payload))));
+    }
+
+    private static boolean mayBeTorn(RangeResult entry, RangeResult legacy) {
+        return entry.revision() != legacy.revision()
+                && first(entry).isPresent()
+                && !first(entry).map(KeyValue::modRevision).equals(first(legacy).map(KeyValue::modRevision));
+    }
+
+    private static Optional<KeyValue> first(RangeResult found) {
+        return found.entries().stream().findFirst();
     }
 
     /**
