@@ -250,6 +250,11 @@ class ManifestRulesTest {
     }
 
     @Test
+    void a_member_resolves_the_new_address_of_a_replaced_pod_within_a_second() throws IOException {
+        assertThat(Files.readAllLines(OPTIONS)).contains("-Dsun.net.inetaddr.ttl=1");
+    }
+
+    @Test
     void what_java_and_the_store_may_use_fits_into_the_memory() throws IOException {
         String options = Files.readString(OPTIONS);
         long limit = Quantity.getAmountInBytes(
