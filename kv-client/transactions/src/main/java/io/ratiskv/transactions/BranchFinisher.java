@@ -40,13 +40,13 @@ final class BranchFinisher {
      * lost: the server lists a branch before a synchronous replica has confirmed it, so a failover could still lose it.
      */
     boolean isPreparedDespite(SQLException failure, Connection session, String name) throws SQLException {
-        return !Database.isRejection(failure) && Sessions.isAlive(session) && database.isPrepared(session, name);
+        return !database.isRejection(failure) && Sessions.isAlive(session) && database.isPrepared(session, name);
     }
 
     /** Closes the session if it is broken. */
     FinishResult finish(Connection session, String name, boolean commits) throws SQLException {
         try {
-            database.finish(session, name, commits);
+            database.finishOwn(session, name, commits);
             return FinishResult.AS_DECIDED;
         } catch (SQLException e) {
             // The error does not show what happened, so check the list of prepared branches, and then the branch's

@@ -8,8 +8,7 @@ import io.ratiskv.client.Outcome;
 import io.ratiskv.client.TxnResult;
 import io.ratiskv.transactions.BranchFinisher.FinishResult;
 import io.ratiskv.transactions.jdbc.Branch;
-import io.ratiskv.transactions.jdbc.Database;
-import io.ratiskv.transactions.jdbc.Database.UnpreparableException;
+import io.ratiskv.transactions.jdbc.UnpreparableException;
 import io.ratiskv.transactions.records.Decision;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -146,13 +145,7 @@ final class Coordinator implements AutoCloseable {
         for (Map.Entry<RecoveryWorker, Branch> used : t.branches().entrySet()) {
             try {
                 if (used.getValue().seal()) {
-                    BranchName name = new BranchName(
-                            t.context().group(),
-                            t.context().id(),
-                            used.getKey().database().name(),
-                            names.next(),
-                            t.context().deadlineMillis());
-                    parts.add(new Part(used.getKey(), used.getValue(), name));
+                    parts.add(new Part(used.getKey(), used.getValue(), t.branchName(used.getKey())));
                 } else {
                     used.getValue().release();
                 }
@@ -194,12 +187,13 @@ final class Coordinator implements AutoCloseable {
     /** Commits in one phase: if only one database is involved, its own commit is the decision. */
     private void commitOnePhase(OpenTransaction t, Part part) {
         try {
-            part.recoveryWorker()
-                    .database()
-                    .commit(part.branch().sealed(), part.name().toString(), part.timeLeft());
+            part.branch().commit(part.timeLeft());
+        } catch (UnpreparableException e) {
+            throw new NotPreparableException(
+                    "transaction " + t.id() + " is rolled back: " + e.getMessage(), e.getCause());
         } catch (SQLException e) {
             part.branch().release();
-            if (Database.isRejection(e)) {
+            if (part.recoveryWorker().database().isRejection(e)) {
                 throw refused(t, part.recoveryWorker(), e);
             }
             boolean hasCommitted;
@@ -245,10 +239,9 @@ final class Coordinator implements AutoCloseable {
     }
 
     private static Optional<Failure> prepare(Part part) {
-        Database database = part.recoveryWorker().database();
         String name = part.name().toString();
         try {
-            database.prepare(part.branch().sealed(), name, part.timeLeft());
+            part.branch().prepare(part.timeLeft());
         } catch (UnpreparableException e) {
             return Optional.of(new Failure(part, e));
         } catch (SQLException e) {

@@ -2,6 +2,7 @@ package io.ratiskv.transactions;
 
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.KeyValue;
+import io.ratiskv.client.KvException;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
@@ -9,11 +10,14 @@ import io.ratiskv.client.Settlement;
 import io.ratiskv.transactions.RemoteCalls.Context;
 import io.ratiskv.transactions.jdbc.Branch;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +30,18 @@ final class OpenTransaction implements GlobalTransaction {
     private final RemoteCalls calls;
     private final Callbacks callbacks;
     private final Map<RecoveryWorker, Branch> branches = new LinkedHashMap<>();
+    private final Map<RecoveryWorker, BranchName> branchNames = new ConcurrentHashMap<>();
+    private final Supplier<TransactionId> numbers;
     private volatile @Nullable String refusal;
     private boolean awaitsAll;
     private boolean decided;
 
-    /** @param store null in a service that was called */
-    OpenTransaction(Context context, @Nullable StoreWork store) {
+    /**
+     * @param store null in a service that was called
+     * @param numbers supplies the numbers of branches
+     */
+    OpenTransaction(Context context, @Nullable StoreWork store, Supplier<TransactionId> numbers) {
+        this.numbers = numbers;
         this.context = context;
         this.store = store;
         this.calls = new RemoteCalls(context);
@@ -60,7 +70,28 @@ final class OpenTransaction implements GlobalTransaction {
         recoveryWorker.open();
         synchronized (branches) {
             return branches.computeIfAbsent(
-                    recoveryWorker, used -> new Branch(used.database().pool()));
+                    recoveryWorker, used -> new Branch(used.database(), () -> nameForServer(used)));
+        }
+    }
+
+    /** The first call assigns the name, and may wait for the store. */
+    BranchName branchName(RecoveryWorker recoveryWorker) {
+        return branchNames.computeIfAbsent(
+                recoveryWorker,
+                used -> new BranchName(
+                        context.group(),
+                        context.id(),
+                        used.database().name(),
+                        numbers.get(),
+                        context.deadlineMillis()));
+    }
+
+    private String nameForServer(RecoveryWorker recoveryWorker) throws SQLException {
+        try {
+            return branchName(recoveryWorker).toString();
+        } catch (KvException e) {
+            throw new SQLTransientConnectionException(
+                    "cannot begin a branch in database '" + recoveryWorker.database() + "': " + e.getMessage(), e);
         }
     }
 

@@ -273,7 +273,7 @@ final class RecoveryWorker implements AutoCloseable {
         try {
             isUsed = openIfUsed();
         } catch (SQLException e) {
-            if (Database.isLockTimeout(e)) {
+            if (database.isLockTimeout(e)) {
                 // The inbox table may stay locked until a branch is finished, which needs no verified identity.
                 recover();
             }

@@ -88,7 +88,7 @@ public final class TransactionRecovery {
         try {
             new DatabaseName(store, keys, database).checkRegistered();
         } catch (SQLException e) {
-            if (Database.isLockTimeout(e)) {
+            if (database.isLockTimeout(e)) {
                 // The inbox table may stay locked until a branch is finished, which needs no verified identity.
                 pass(results, action);
                 new DatabaseName(store, keys, database).checkRegistered();

@@ -233,7 +233,7 @@ public final class Transactions implements AutoCloseable {
         SpringTransactions.checkNone();
         BranchDataSource.checkNoLocalTransaction();
         long begun = System.nanoTime();
-        OpenTransaction t = new OpenTransaction(begin(timeout), new StoreWork(store));
+        OpenTransaction t = new OpenTransaction(begin(timeout), new StoreWork(store), names::next);
         TransactionOutcome[] outcome = {TransactionOutcome.ROLLED_BACK};
         try {
             return within(t, work, ending -> {
@@ -317,7 +317,7 @@ public final class Transactions implements AutoCloseable {
         SpringTransactions.checkNone();
         BranchDataSource.checkNoLocalTransaction();
         String[] vote = new String[1];
-        OpenTransaction t = new OpenTransaction(context, null);
+        OpenTransaction t = new OpenTransaction(context, null, names::next);
         try {
             T result = within(t, work, ending -> vote[0] = prepare(ending));
             return new Joined<>(result, vote[0]);

@@ -4,11 +4,11 @@ import io.ratiskv.transactions.jdbc.LocalTransaction.Work;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,14 @@ public final class Branch {
     private static final String ACTIVE_TRANSACTION = "25001";
     private static final String QUERY_CANCELED = "57014";
 
-    private final DataSource pool;
+    /** Supplies the name under which a branch is prepared; always the same one. */
+    @FunctionalInterface
+    public interface Name {
+        String get() throws SQLException;
+    }
+
+    private final Database database;
+    private final Name name;
     /** Set if this serves a connection with a session of its own: see {@link #connect}. */
     private final @Nullable Branch parent;
     /** Whether that connection may commit writes. */
@@ -43,12 +50,14 @@ public final class Branch {
     /** Why the content of the server's transaction is unknown. */
     private @Nullable SQLException failure;
 
-    public Branch(DataSource pool) {
-        this(pool, null, false);
+    /** @param name is asked for only when the server needs it */
+    public Branch(Database database, Name name) {
+        this(database, name, null, false);
     }
 
-    private Branch(DataSource pool, @Nullable Branch parent, boolean isIndependent) {
-        this.pool = pool;
+    private Branch(Database database, Name name, @Nullable Branch parent, boolean isIndependent) {
+        this.database = database;
+        this.name = name;
         this.parent = parent;
         this.isIndependent = isIndependent;
     }
@@ -65,14 +74,14 @@ public final class Branch {
         if (open.stream().anyMatch(other -> !other.isAutoCommit())) {
             boolean independent = IndependentWork.isRequested();
             if (independent || open.stream().anyMatch(BranchConnection::hasLocalTransaction)) {
-                Branch own = new Branch(pool, this, independent);
+                Branch own = new Branch(database, name, this, independent);
                 Connection connection = own.connect();
                 separate.add(own);
                 return connection;
             }
         }
         if (session == null) {
-            session = BranchSession.borrow(pool);
+            session = BranchSession.borrow(database, parent == null ? name : null);
         }
         BranchConnection connection = new BranchConnection(this, session());
         open.add(connection);
@@ -104,11 +113,7 @@ public final class Branch {
             return true;
         }
         isolation = wantedIsolation;
-        if (isolation != Connection.TRANSACTION_NONE) {
-            // The driver may have begun a transaction for a query of its own.
-            session().sql().rollBack();
-            session().sql().setIsolation(isolation);
-        }
+        session().sql().begin(isolation);
         return false;
     }
 
@@ -123,9 +128,9 @@ public final class Branch {
         int present = session().sql().isolation();
         if (needed > present) {
             throw new SQLException(
-                    "isolation level " + PostgresSession.isolationName(needed) + " is not possible, because the"
+                    "isolation level " + SharedSession.isolationName(needed) + " is not possible, because the"
                             + " transaction has already worked in this database at "
-                            + PostgresSession.isolationName(present)
+                            + SharedSession.isolationName(present)
                             + ": ask for it at first use of the database",
                     ACTIVE_TRANSACTION);
         }
@@ -265,7 +270,7 @@ public final class Branch {
      * Ends the work, after {@link #closeConnections}. A branch that has only read is committed immediately, which
      * validates its reads at isolation level SERIALIZABLE.
      *
-     * @return whether it must be prepared or committed, on {@link #sealed}
+     * @return whether {@link #prepare} or {@link #commit} must follow
      */
     public boolean seal() throws SQLException {
         if (work == Work.NONE) {
@@ -280,6 +285,28 @@ public final class Branch {
             throw timedOut();
         }
         return true;
+    }
+
+    /**
+     * Prepares the work, with the branch's row in the inbox table.
+     *
+     * @param timeLeft until the transaction's deadline
+     * @throws UnpreparableException if the work can never be prepared, and is rolled back
+     * @throws SQLException otherwise; unless it {@linkplain Database#isRejection is a rejection}, the branch may be
+     *     prepared nevertheless
+     */
+    public void prepare(Duration timeLeft) throws SQLException {
+        database.dialect(sealed()).prepare(sealed(), name.get(), timeLeft);
+    }
+
+    /**
+     * Commits the work in one phase, with the branch's row in the inbox table.
+     *
+     * @throws SQLException unless it {@linkplain Database#isRejection is a rejection}, {@link Database#resolve} finds
+     *     out whether the commit has happened
+     */
+    public void commit(Duration timeLeft) throws SQLException {
+        database.dialect(sealed()).commit(sealed(), name.get(), timeLeft);
     }
 
     /** The session that holds the work; after {@link #seal}. */

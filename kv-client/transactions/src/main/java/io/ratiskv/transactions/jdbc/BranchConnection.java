@@ -116,7 +116,7 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
             }
             case "setTransactionIsolation" -> {
                 checkNoLocalTransaction("isolation level");
-                PostgresSession.checkIsolation((int) args[0]);
+                SharedSession.isolationName((int) args[0]);
                 isolation = (int) args[0];
             }
             case "commit" -> {
@@ -141,6 +141,11 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
             }
         }
         return null;
+    }
+
+    @Override
+    public List<SqlCommand> commands(String sql, Map<Integer, String> parameters) {
+        return session.sql().commands(sql, parameters);
     }
 
     @Override
@@ -281,7 +286,7 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
 
     private void setSchema(@Nullable String schema) throws Throwable {
         if (autoCommit) {
-            settings.put(PostgresSession.SEARCH_PATH, PostgresSession.searchPath(schema));
+            settings.put(SharedSession.SCHEMA, session.sql().schemaValue(schema));
         } else {
             // As in the driver, a rollback undoes it.
             watch(() -> {

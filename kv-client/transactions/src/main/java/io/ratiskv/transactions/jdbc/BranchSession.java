@@ -6,7 +6,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,7 @@ final class BranchSession {
     private static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
 
     private final Connection connection;
-    private final PostgresSession sql;
+    private final SharedSession sql;
     private final SessionSettings settings;
     private final boolean poolAutoCommit;
     private final boolean poolReadOnly;
@@ -44,9 +43,9 @@ final class BranchSession {
 
     private boolean isReleased;
 
-    private BranchSession(Connection connection) throws SQLException {
+    private BranchSession(Connection connection, SharedSession sql) throws SQLException {
         this.connection = connection;
-        this.sql = new PostgresSession(connection);
+        this.sql = sql;
         this.settings = new SessionSettings(sql);
         this.poolAutoCommit = connection.getAutoCommit();
         this.poolReadOnly = connection.isReadOnly();
@@ -55,10 +54,11 @@ final class BranchSession {
         }
     }
 
-    static BranchSession borrow(DataSource pool) throws SQLException {
-        Connection connection = pool.getConnection();
+    /** @param name null for a session that is never prepared */
+    static BranchSession borrow(Database database, Branch.@Nullable Name name) throws SQLException {
+        Connection connection = database.pool().getConnection();
         try {
-            return new BranchSession(connection);
+            return new BranchSession(connection, database.dialect(connection).share(connection, name));
         } catch (SQLException | RuntimeException e) {
             Sessions.release(connection);
             throw e;
@@ -69,7 +69,7 @@ final class BranchSession {
         return connection;
     }
 
-    PostgresSession sql() {
+    SharedSession sql() {
         return sql;
     }
 
@@ -163,11 +163,8 @@ final class BranchSession {
             return;
         }
         try (Restore network = Sessions.limit(connection, ROLLBACK_WAIT_MAX)) {
-            sql.rollBack();
-            if (settings.hasChangedSearchPath()) {
-                sql.searchPathRestored();
-            }
-            connection.setAutoCommit(poolAutoCommit);
+            sql.reset(settings);
+            Sessions.setAutoCommit(connection, poolAutoCommit);
         } catch (SQLException e) {
             // The server rolls back when the session ends.
             LOG.log(Level.DEBUG, "the connection of a branch is broken", e);

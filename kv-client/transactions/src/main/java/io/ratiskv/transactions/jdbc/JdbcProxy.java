@@ -70,6 +70,9 @@ final class JdbcProxy implements InvocationHandler {
     interface Owner {
         Connection proxy();
 
+        /** Classifies SQL; called only by the supplier that {@link #execute} receives. */
+        List<SqlCommand> commands(String sql, Map<Integer, String> parameters);
+
         /**
          * Makes a call that executes SQL.
          *
@@ -256,16 +259,16 @@ final class JdbcProxy implements InvocationHandler {
 
     private List<SqlCommand> commands(String method, Object[] args) {
         if (args.length > 0 && args[0] instanceof String text) {
-            return PostgresCommands.of(text, Map.of());
+            return owner.commands(text, Map.of());
         }
         if (sql != null) {
-            return PostgresCommands.of(sql, parameters);
+            return owner.commands(sql, parameters);
         }
         if (!method.endsWith("Batch")) {
             return List.of(SqlCommand.QUERY);
         }
         return batch.stream()
-                .flatMap(text -> PostgresCommands.of(text, Map.of()).stream())
+                .flatMap(text -> owner.commands(text, Map.of()).stream())
                 .toList();
     }
 }

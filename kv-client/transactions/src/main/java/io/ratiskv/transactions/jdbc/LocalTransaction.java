@@ -49,9 +49,7 @@ final class LocalTransaction {
         this.isReadOnly = readOnly;
         this.settings = new HashMap<>(settings);
         session.settings().apply(settings);
-        if (hasSavepoint) {
-            session.sql().setSavepoint(readOnly);
-        }
+        session.sql().beginLocal(hasSavepoint, readOnly);
     }
 
     Work work() {
@@ -90,7 +88,7 @@ final class LocalTransaction {
                 case NEUTRAL, QUERY, WRITE, READ_ONLY, TRANSACTION_CONTROL, UNSUPPORTED -> {}
             }
         }
-        Object result = call.call();
+        Object result = session.sql().execute(commands, call);
         originals.forEach(session.settings()::changed);
         for (SqlCommand command : commands) {
             String name = command.name();
@@ -109,9 +107,9 @@ final class LocalTransaction {
     }
 
     void setSchema(@Nullable String schema) throws SQLException {
-        String path = PostgresSession.searchPath(schema);
-        session.settings().set(PostgresSession.SEARCH_PATH, path);
-        settings.put(PostgresSession.SEARCH_PATH, path);
+        String path = session.sql().schemaValue(schema);
+        session.settings().set(SharedSession.SCHEMA, path);
+        settings.put(SharedSession.SCHEMA, path);
     }
 
     void savepointSet(@Nullable Savepoint savepoint, @Nullable String name) {
@@ -182,10 +180,10 @@ final class LocalTransaction {
         }
         try {
             return hasSavepoint
-                    ? session.sql().rollBackWritesToSavepoint()
+                    ? session.sql().hasWrittenSinceSavepoint()
                     : session.sql().hasWritten();
         } catch (SQLException e) {
-            if (PostgresSession.isAborted(e)) {
+            if (session.sql().isAborted(e)) {
                 // The server no longer knows whether the queries before the error have written.
                 return work != Work.NONE && !isReadOnly;
             }

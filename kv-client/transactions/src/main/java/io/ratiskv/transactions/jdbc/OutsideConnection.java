@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Supplier;
@@ -97,6 +98,11 @@ final class OutsideConnection implements InvocationHandler, JdbcProxy.Owner {
             @Nullable Statement statement, Supplier<List<SqlCommand>> commands, JdbcProxy.Call call) throws Throwable {
         checkOutside();
         return call.call();
+    }
+
+    @Override
+    public List<SqlCommand> commands(String sql, Map<Integer, String> parameters) {
+        return List.of();
     }
 
     @Override

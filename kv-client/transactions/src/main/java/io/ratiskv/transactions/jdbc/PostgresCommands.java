@@ -90,7 +90,7 @@ final class PostgresCommands {
                         ? new SqlCommand(Kind.READ_ONLY, "")
                         : SqlCommand.NEUTRAL;
             case "session" -> setting("session_authorization", isLocal);
-            case "schema" -> setting(PostgresSession.SEARCH_PATH, isLocal);
+            case "schema" -> setting(SharedSession.SCHEMA, isLocal);
             case "time" -> setting("timezone", isLocal);
             case "names" -> setting("client_encoding", isLocal);
             case "xml" -> setting("xmloption", isLocal);

@@ -10,21 +10,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The SQL that lets several connections share one PostgreSQL session while the block of a transaction runs. The SQL
- * that prepares and finishes a branch is in {@link Database}.
- */
-final class PostgresSession {
-    static final String SEARCH_PATH = "search_path";
-
-    /** The settings that determine the current user, in the order in which they must be set. */
-    static final List<String> USER_SETTINGS = List.of("session_authorization", "role");
-
+/** Shares a PostgreSQL session. The server itself reports what a transaction has written. */
+final class PostgresSession implements SharedSession {
     private static final String IN_FAILED_TRANSACTION = "25P02";
-    private static final String SAVEPOINT = "SAVEPOINT ratis_kv_local";
+
     private static final String OWN_LOCKS = "pg_catalog.pg_locks WHERE pid = pg_catalog.pg_backend_pid()";
     private static final String HAS_XID = "pg_catalog.txid_current_if_assigned() IS NOT NULL";
 
@@ -32,77 +25,94 @@ final class PostgresSession {
     /** The savepoint of a local transaction is released together with the next one, which saves a round trip. */
     private boolean hasSavepoint;
 
-    /** @param value null for the default */
-    record Assignment(String name, @Nullable String value, boolean isLocal) {}
-
     PostgresSession(Connection connection) {
         this.connection = connection;
     }
 
-    /** Whether the error says that an earlier one has aborted the transaction. */
-    static boolean isAborted(SQLException e) {
+    @Override
+    public List<SqlCommand> commands(String sql, Map<Integer, String> parameters) {
+        return PostgresCommands.of(sql, parameters);
+    }
+
+    @Override
+    public void begin(int isolation) throws SQLException {
+        if (isolation != Connection.TRANSACTION_NONE) {
+            // The driver may have begun a transaction for a query of its own.
+            rollBack();
+            execute("SET TRANSACTION ISOLATION LEVEL " + SharedSession.isolationName(isolation));
+        }
+    }
+
+    @Override
+    public @Nullable Object execute(List<SqlCommand> commands, JdbcProxy.Call call) throws Throwable {
+        return call.call();
+    }
+
+    @Override
+    public boolean isAborted(SQLException e) {
         return IN_FAILED_TRANSACTION.equals(e.getSQLState());
     }
 
-    /** Returns the value of {@link #SEARCH_PATH} that {@link Connection#setSchema} means. */
-    static @Nullable String searchPath(@Nullable String schema) {
+    @Override
+    public @Nullable String schemaValue(@Nullable String schema) {
         return schema == null ? null : '"' + schema.replace("\"", "\"\"") + '"';
     }
 
-    /** Sets the savepoint of a local transaction. The server ends the read-only mode together with the savepoint. */
-    void setSavepoint(boolean readOnly) throws SQLException {
+    @Override
+    public void beginLocal(boolean setsSavepoint, boolean readOnly) throws SQLException {
+        if (!setsSavepoint) {
+            return;
+        }
         execute((hasSavepoint ? "RELEASE " + SAVEPOINT + "; " : "")
                 + SAVEPOINT
                 + (readOnly ? "; SET TRANSACTION READ ONLY" : ""));
         hasSavepoint = true;
     }
 
-    void releaseSavepoint() throws SQLException {
+    @Override
+    public void releaseSavepoint() throws SQLException {
         execute("RELEASE " + SAVEPOINT);
         hasSavepoint = false;
     }
 
-    void rollBackToSavepoint() throws SQLException {
+    @Override
+    public void rollBackToSavepoint() throws SQLException {
         execute("ROLLBACK TO " + SAVEPOINT);
     }
 
-    /**
-     * Fails, and aborts the local transaction, as the use of another transaction's savepoint does on any connection.
-     */
-    void useUnknownSavepoint() throws SQLException {
+    @Override
+    public void useUnknownSavepoint() throws SQLException {
         execute("RELEASE SAVEPOINT \"(not set in this local transaction)\"");
     }
 
-    void commit() throws SQLException {
+    @Override
+    public void commit() throws SQLException {
         hasSavepoint = false;
         connection.commit();
     }
 
-    void rollBack() throws SQLException {
+    @Override
+    public void rollBack() throws SQLException {
         hasSavepoint = false;
         connection.rollback();
     }
 
-    /** Fails if an error has aborted the transaction. */
-    void checkNotAborted() throws SQLException {
+    @Override
+    public void checkNotAborted() throws SQLException {
         execute("SELECT 1");
     }
 
-    /**
-     * Whether the transaction has written or locked rows. Advancing a sequence does not count: no rollback undoes it.
-     */
-    boolean hasWritten() throws SQLException {
+    /** Advancing a sequence does not count: no rollback undoes it. */
+    @Override
+    public boolean hasWritten() throws SQLException {
         return ask("SELECT CASE WHEN " + HAS_XID + " THEN (SELECT bool_and(relkind = 'S') IS NOT TRUE"
                 + " FROM pg_catalog.pg_class WHERE oid IN (SELECT relation FROM " + OWN_LOCKS
                 + " AND mode NOT IN ('AccessShareLock', 'SIReadLock'))) ELSE false END");
     }
 
-    /**
-     * Rolls back to the savepoint.
-     *
-     * @return whether that has undone writes or row locks: a subtransaction that writes gets an ID and locks it
-     */
-    boolean rollBackWritesToSavepoint() throws SQLException {
+    /** A subtransaction that writes gets an ID and locks it; the rollback releases that lock. */
+    @Override
+    public boolean hasWrittenSinceSavepoint() throws SQLException {
         String count = "SELECT CASE WHEN " + HAS_XID + " THEN (SELECT count(*) FROM " + OWN_LOCKS
                 + " AND locktype = 'transactionid') ELSE 0 END";
         try (Statement statement = connection.createStatement()) {
@@ -121,36 +131,19 @@ final class PostgresSession {
         }
     }
 
-    /** Whether the transaction has written, or holds a lock that must last until the decision. */
-    boolean needsDecision() throws SQLException {
+    @Override
+    public boolean needsDecision() throws SQLException {
         return ask("SELECT " + HAS_XID + " OR EXISTS (SELECT 1 FROM " + OWN_LOCKS
                 + " AND locktype <> 'virtualxid' AND mode NOT IN ('AccessShareLock', 'SIReadLock'))");
     }
 
-    /** Must be the first command of the transaction. Does not outlast it. */
-    void setIsolation(int level) throws SQLException {
-        execute("SET TRANSACTION ISOLATION LEVEL " + isolationName(level));
-    }
-
-    static void checkIsolation(int level) throws SQLException {
-        isolationName(level);
-    }
-
-    static String isolationName(int level) throws SQLException {
-        return switch (level) {
-            case Connection.TRANSACTION_READ_UNCOMMITTED -> "READ UNCOMMITTED";
-            case Connection.TRANSACTION_READ_COMMITTED -> "READ COMMITTED";
-            case Connection.TRANSACTION_REPEATABLE_READ -> "REPEATABLE READ";
-            case Connection.TRANSACTION_SERIALIZABLE -> "SERIALIZABLE";
-            default -> throw new SQLException("isolation level " + level + " is not supported", "0A000");
-        };
-    }
-
-    int isolation() throws SQLException {
+    @Override
+    public int isolation() throws SQLException {
         return showIsolation("transaction_isolation");
     }
 
-    int defaultIsolation() throws SQLException {
+    @Override
+    public int defaultIsolation() throws SQLException {
         return showIsolation("default_transaction_isolation");
     }
 
@@ -168,9 +161,9 @@ final class PostgresSession {
         }
     }
 
-    /** Returns the value of a setting, or null if it is not defined. */
-    @Nullable
-    String setting(String name) throws SQLException {
+    /** Null if the setting is not defined. */
+    @Override
+    public @Nullable String setting(String name) throws SQLException {
         try (PreparedStatement select = connection.prepareStatement("SELECT pg_catalog.current_setting(?, true)")) {
             select.setString(1, name);
             try (ResultSet row = select.executeQuery()) {
@@ -180,12 +173,13 @@ final class PostgresSession {
         }
     }
 
-    /** Makes the assignments in their order, in one round trip. */
-    void assign(List<Assignment> assignments) throws SQLException {
+    /** Takes one round trip. A null value stands for the default. */
+    @Override
+    public void assign(List<Assignment> assignments) throws SQLException {
         List<String> commands =
                 new ArrayList<>(Collections.nCopies(assignments.size(), "SELECT pg_catalog.set_config(?, ?, ?)"));
         for (Assignment assignment : assignments) {
-            if (assignment.name().equals(SEARCH_PATH)) {
+            if (assignment.name().equals(SCHEMA)) {
                 commands.add(searchPathNotice(Integer.toHexString(Objects.hashCode(assignment.value()))));
             }
         }
@@ -200,10 +194,14 @@ final class PostgresSession {
         }
     }
 
-    /** Notifies the driver that the end of the transaction has restored the search path. */
-    void searchPathRestored() throws SQLException {
-        execute(searchPathNotice("restored"));
+    @Override
+    public void reset(SessionSettings settings) throws SQLException {
         rollBack();
+        if (settings.hasChanged(SCHEMA)) {
+            // Notifies the driver that the end of the transaction has restored the search path.
+            execute(searchPathNotice("restored"));
+            rollBack();
+        }
     }
 
     /**
@@ -211,15 +209,12 @@ final class PostgresSession {
      * may differ between schemas, when it sends a SET of the search path whose text differs from the previous one.
      */
     private static String searchPathNotice(String tag) {
-        return "SET LOCAL /* " + tag + " */ " + SEARCH_PATH + " FROM CURRENT";
+        return "SET LOCAL /* " + tag + " */ " + SCHEMA + " FROM CURRENT";
     }
 
-    /**
-     * Cancels whatever the server is executing, including COPY and fetches. May be called by any thread.
-     *
-     * @return false if the driver is not pgJDBC, which this library does not depend on
-     */
-    boolean cancel() throws SQLException {
+    /** Also cancels COPY and fetches, if the driver is pgJDBC, which this library does not depend on. */
+    @Override
+    public boolean cancel() throws SQLException {
         try {
             Class<?> type = Class.forName(
                     "org.postgresql.PGConnection", false, connection.getClass().getClassLoader());

@@ -1,6 +1,6 @@
 package io.ratiskv.transactions.jdbc;
 
-import io.ratiskv.transactions.jdbc.PostgresSession.Assignment;
+import io.ratiskv.transactions.jdbc.SharedSession.Assignment;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,13 +15,16 @@ import org.jspecify.annotations.Nullable;
  * Costs no round trip until the application changes a setting.
  */
 final class SessionSettings {
-    private final PostgresSession session;
+    /** The settings that determine the current user, in the order in which they must be set. */
+    private static final List<String> USER_SETTINGS = List.of("session_authorization", "role");
+
+    private final SharedSession session;
     /** The original values of the settings that were changed. */
     private final Map<String, @Nullable String> originals = new LinkedHashMap<>();
     /** How the session differs from the originals; null if that is unknown. */
     private @Nullable Map<String, @Nullable String> applied;
 
-    SessionSettings(PostgresSession session) {
+    SessionSettings(SharedSession session) {
         this.session = session;
     }
 
@@ -36,7 +39,7 @@ final class SessionSettings {
         // The original user makes the changes: another role may lack the privilege.
         List<Assignment> assignments = userAssignments(originals);
         originals.forEach((name, original) -> {
-            if (!PostgresSession.USER_SETTINGS.contains(name)) {
+            if (!USER_SETTINGS.contains(name)) {
                 assignments.add(new Assignment(name, wanted.getOrDefault(name, original), true));
             }
         });
@@ -76,13 +79,13 @@ final class SessionSettings {
         applied = null;
     }
 
-    boolean hasChangedSearchPath() {
-        return originals.containsKey(PostgresSession.SEARCH_PATH);
+    boolean hasChanged(String name) {
+        return originals.containsKey(name);
     }
 
     private static List<Assignment> userAssignments(Map<String, @Nullable String> values) {
         List<Assignment> assignments = new ArrayList<>();
-        for (String name : PostgresSession.USER_SETTINGS) {
+        for (String name : USER_SETTINGS) {
             if (values.containsKey(name)) {
                 assignments.add(new Assignment(name, values.get(name), true));
             }

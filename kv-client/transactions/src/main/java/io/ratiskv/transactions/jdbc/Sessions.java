@@ -157,12 +157,19 @@ public final class Sessions {
         return () -> session.setNetworkTimeout(Runnable::run, before);
     }
 
+    /** Some drivers need a round trip even if the mode stays the same. */
+    static void setAutoCommit(Connection session, boolean on) throws SQLException {
+        if (session.getAutoCommit() != on) {
+            session.setAutoCommit(on);
+        }
+    }
+
     /** Runs the work with auto-commit on and with the timeout. The session must have no open transaction. */
     <T extends @Nullable Object> T autoCommitted(Connection session, Work<T> work) throws SQLException {
         try (Restore network = limit(session, timeout)) {
             boolean before = session.getAutoCommit();
-            session.setAutoCommit(true);
-            try (Restore mode = () -> session.setAutoCommit(before)) {
+            setAutoCommit(session, true);
+            try (Restore mode = () -> setAutoCommit(session, before)) {
                 return work.run(session);
             }
         }

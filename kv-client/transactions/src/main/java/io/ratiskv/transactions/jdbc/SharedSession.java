@@ -1,0 +1,103 @@
+package io.ratiskv.transactions.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The SQL that lets several connections share one session while the block of a transaction runs. The SQL that prepares
+ * and finishes a branch is in {@link Dialect}. Used by one thread at a time, except for {@link #cancel}.
+ */
+interface SharedSession {
+    /** The name of the setting that selects the schema. */
+    String SCHEMA = "search_path";
+
+    /** The savepoint at the start of a local transaction. */
+    String SAVEPOINT = "SAVEPOINT ratis_kv_local";
+
+    /** @param isLocal false if it is to outlast the server's transaction */
+    record Assignment(String name, @Nullable String value, boolean isLocal) {}
+
+    /** Returns the name of one of JDBC's isolation levels in SQL. */
+    static String isolationName(int level) throws SQLException {
+        return switch (level) {
+            case Connection.TRANSACTION_READ_UNCOMMITTED -> "READ UNCOMMITTED";
+            case Connection.TRANSACTION_READ_COMMITTED -> "READ COMMITTED";
+            case Connection.TRANSACTION_REPEATABLE_READ -> "REPEATABLE READ";
+            case Connection.TRANSACTION_SERIALIZABLE -> "SERIALIZABLE";
+            default -> throw new SQLException("isolation level " + level + " is not supported", "0A000");
+        };
+    }
+
+    /** @param parameters values for question marks, by JDBC index */
+    List<SqlCommand> commands(String sql, Map<Integer, String> parameters);
+
+    /**
+     * Called before the first work of the server's transaction.
+     *
+     * @param isolation {@link Connection#TRANSACTION_NONE} for the pool's level
+     */
+    void begin(int isolation) throws SQLException;
+
+    /** @param readOnly requires the savepoint, and ends with it */
+    void beginLocal(boolean setsSavepoint, boolean readOnly) throws SQLException;
+
+    /** Makes the application's call that executes these commands. */
+    @Nullable
+    Object execute(List<SqlCommand> commands, JdbcProxy.Call call) throws Throwable;
+
+    void releaseSavepoint() throws SQLException;
+
+    void rollBackToSavepoint() throws SQLException;
+
+    /** Fails as the use of another transaction's savepoint does on any connection. */
+    void useUnknownSavepoint() throws SQLException;
+
+    /** Commits the server's transaction in one phase, without an inbox row. */
+    void commit() throws SQLException;
+
+    /** Rolls back the server's transaction. */
+    void rollBack() throws SQLException;
+
+    /** Fails if an error has aborted the transaction. */
+    void checkNotAborted() throws SQLException;
+
+    /** Whether the error says that an earlier one has aborted the transaction. */
+    boolean isAborted(SQLException e);
+
+    /** Whether the local transaction, which has no savepoint, has written or locked rows. */
+    boolean hasWritten() throws SQLException;
+
+    /** Whether the local transaction has written or locked rows since its savepoint. May roll back to it. */
+    boolean hasWrittenSinceSavepoint() throws SQLException;
+
+    /** Whether the transaction has written, or holds a lock that must last until the decision. */
+    boolean needsDecision() throws SQLException;
+
+    int isolation() throws SQLException;
+
+    int defaultIsolation() throws SQLException;
+
+    /** Returns the value of {@link #SCHEMA} that {@link Connection#setSchema} means. */
+    @Nullable
+    String schemaValue(@Nullable String schema);
+
+    /** Returns the value of a setting, in the form that {@link #assign} accepts. */
+    @Nullable
+    String setting(String name) throws SQLException;
+
+    /** Makes the assignments in their order. */
+    void assign(List<Assignment> assignments) throws SQLException;
+
+    /** Rolls back what is neither committed nor prepared, and leaves the session as the pool has handed it out. */
+    void reset(SessionSettings settings) throws SQLException;
+
+    /**
+     * Cancels whatever the server is executing. May be called by any thread.
+     *
+     * @return false if only {@link java.sql.Statement#cancel} can do that
+     */
+    boolean cancel() throws SQLException;
+}
