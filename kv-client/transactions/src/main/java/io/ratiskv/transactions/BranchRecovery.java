@@ -87,7 +87,7 @@ final class BranchRecovery {
     }
 
     /**
-     * The prepared branches that carry the database's name. Other names in the same PostgreSQL database
+     * The prepared branches that carry the database's name. Other names in the same database
      * have records of their own in the store, and their branches must not be touched.
      */
     List<BranchName> prepared() throws SQLException {

@@ -93,6 +93,14 @@ public final class Branch {
         return isIndependent;
     }
 
+    /**
+     * Whether a call that fails in auto-commit mode keeps what it has done before, such as the first rows of a batch, as
+     * it does on the pool's own connections.
+     */
+    boolean keepsPartialWork() {
+        return parent == null && session().sql().undoesFailedStatements();
+    }
+
     private BranchSession session() {
         return Objects.requireNonNull(session, "the branch has no connection");
     }
@@ -175,11 +183,15 @@ public final class Branch {
         }
     }
 
-    /** After the timeout, there is nothing to do: the server rolls everything back. */
+    /**
+     * After the timeout, there is nothing to do: the server rolls everything back. If the server has rolled back earlier
+     * work too, the whole transaction fails, but this call does not, because its error would hide the cause.
+     */
     void rollBack(LocalTransaction local) throws SQLException {
+        boolean hasEarlierWork = work != Work.NONE;
         try {
-            if (!expired) {
-                local.rollBack(work != Work.NONE);
+            if (!expired && !(hasEarlierWork && session().sql().loss() != null)) {
+                local.rollBack(hasEarlierWork);
             }
         } catch (SQLException e) {
             throw failed(e);
@@ -263,6 +275,9 @@ public final class Branch {
         if (failure != null && refusal == null) {
             throw failure;
         }
+        if (refusal == null && work != Work.NONE) {
+            return session().sql().endWork(session().settings());
+        }
         return refusal;
     }
 
@@ -296,6 +311,7 @@ public final class Branch {
      *     prepared nevertheless
      */
     public void prepare(Duration timeLeft) throws SQLException {
+        session().sql().handOver();
         database.dialect(sealed()).prepare(sealed(), name.get(), timeLeft);
     }
 
@@ -306,6 +322,7 @@ public final class Branch {
      *     out whether the commit has happened
      */
     public void commit(Duration timeLeft) throws SQLException {
+        session().sql().handOver();
         database.dialect(sealed()).commit(sealed(), name.get(), timeLeft);
     }
 

@@ -103,13 +103,21 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
                 return isolation == Connection.TRANSACTION_NONE ? branch.defaultIsolation() : isolation;
             }
             case "getSchema" -> {
-                return execute(null, List::of, call);
+                return session.sql().hasTransactionalSettings() ? execute(null, List::of, call) : withSettings(call);
             }
             case "setSavepoint" -> {
                 return setSavepoint(args.length == 0 ? null : (String) args[0], call);
             }
             case "setAutoCommit" -> setAutoCommit((boolean) args[0]);
-            case "setSchema" -> setSchema((String) args[0]);
+            case "setSchema", "setCatalog" -> {
+                if (!session.sql().hasTransactionalSettings()) {
+                    selectDatabase(call);
+                } else if (method.getName().equals("setSchema")) {
+                    setSchema((String) args[0]);
+                } else {
+                    watch(call);
+                }
+            }
             case "setReadOnly" -> {
                 checkNoLocalTransaction("read-only mode");
                 readOnly = (boolean) args[0];
@@ -137,7 +145,7 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
                 useSavepoint(args[0], call).released(args[0]);
             }
             default -> {
-                return watch(call);
+                return withSettings(call);
             }
         }
         return null;
@@ -154,7 +162,7 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
         checkOpen();
         List<SqlCommand> commands = sql.get();
         for (SqlCommand command : commands) {
-            if (command.kind() == Kind.TRANSACTION_CONTROL) {
+            if (command.kind() == Kind.REFUSED) {
                 // Applications often ignore the error of a ROLLBACK, and the work would then commit.
                 throw branch.refuse(command.name());
             }
@@ -172,7 +180,11 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
             LocalTransaction transaction = begin(becomesReadOnly);
             return autoCommit
                     ? executeAndCommit(statement, () -> transaction.execute(commands, call))
-                    : watch(() -> transaction.execute(commands, call));
+                    : withSettings(() -> transaction.execute(commands, call));
+        } catch (UnpreparableException e) {
+            SQLException refusal = branch.refuse(String.valueOf(e.getMessage()));
+            refusal.initCause(e.getCause());
+            throw refusal;
         } finally {
             session.running(null);
         }
@@ -184,7 +196,11 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
             result = statement == null ? call.call() : fetchAll(statement, call);
             branch.checkAutoCommit(begin(false));
         } catch (SQLException | RuntimeException e) {
-            rollBackAfter(e);
+            if (branch.keepsPartialWork()) {
+                commitAfter(e);
+            } else {
+                rollBackAfter(e);
+            }
             throw e;
         }
         commit();
@@ -207,6 +223,25 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
         }
     }
 
+    /**
+     * Where settings are not transactional, another connection may have changed them at any time, and the driver binds
+     * a new statement to the current database.
+     */
+    private @Nullable Object withSettings(JdbcProxy.Call call) throws Throwable {
+        if (!session.sql().hasTransactionalSettings()) {
+            session.settings().apply(settings);
+        }
+        return watch(call);
+    }
+
+    /** The driver's configuration decides whether the call has an effect. */
+    private void selectDatabase(JdbcProxy.Call call) throws Throwable {
+        session.settings().changed(SharedSession.SCHEMA, session.settings().original(SharedSession.SCHEMA));
+        withSettings(call);
+        session.settings().invalidate();
+        settings.put(SharedSession.SCHEMA, session.sql().setting(SharedSession.SCHEMA));
+    }
+
     private @Nullable Object watch(JdbcProxy.Call call) throws Throwable {
         try {
             return call.call();
@@ -227,8 +262,9 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
         branch.checkTime();
         if (local == null) {
             boolean hasEarlierWork = branch.beforeLocalTransaction(isolation);
+            boolean needsSavepoint = hasEarlierWork && !(autoCommit && branch.keepsPartialWork());
             // Like the driver, this ignores the read-only mode while auto-commit is on.
-            local = new LocalTransaction(session, hasEarlierWork || becomesReadOnly, readOnly && !autoCommit, settings);
+            local = new LocalTransaction(session, needsSavepoint || becomesReadOnly, readOnly && !autoCommit, settings);
         }
         return local;
     }
@@ -263,6 +299,16 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
         local = null;
         if (transaction != null) {
             branch.rollBack(transaction);
+        }
+    }
+
+    private void commitAfter(Exception failure) {
+        failed();
+        try {
+            commit();
+        } catch (SQLException e) {
+            // Its cause may be the failure itself.
+            failure.addSuppressed(new SQLException(e.getMessage(), e.getSQLState()));
         }
     }
 

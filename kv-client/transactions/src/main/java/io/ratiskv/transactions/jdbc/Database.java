@@ -82,10 +82,14 @@ public final class Database {
 
     private Dialect detect(Connection session) throws SQLException {
         String product = session.getMetaData().getDatabaseProductName();
-        if (product.toLowerCase(Locale.ROOT).contains("postgresql")) {
+        String lowerCase = product.toLowerCase(Locale.ROOT);
+        if (lowerCase.contains("postgresql")) {
             return new PostgresDialect(this);
         }
-        throw cannotTakePart("it is " + product + "; only PostgreSQL can take part", null);
+        if (lowerCase.contains("mysql") || lowerCase.contains("mariadb")) {
+            return new MysqlDialect(this, session);
+        }
+        throw cannotTakePart("it is " + product + "; only PostgreSQL, MySQL and MariaDB can take part", null);
     }
 
     UnpreparableException cannotTakePart(String reason, @Nullable SQLException cause) {

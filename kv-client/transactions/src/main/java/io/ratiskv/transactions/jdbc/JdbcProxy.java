@@ -196,7 +196,8 @@ final class JdbcProxy implements InvocationHandler {
         String name = method.getName();
         if (target instanceof Statement executing && name.startsWith("execute")) {
             try {
-                return owner.execute(executing, () -> commands(name, args), call);
+                Object result = owner.execute(executing, () -> commands(name, args), call);
+                return result == null ? nothing(method.getReturnType()) : result;
             } finally {
                 if (name.endsWith("Batch")) {
                     batch.clear();
@@ -220,6 +221,12 @@ final class JdbcProxy implements InvocationHandler {
             recordInput(name, args);
         }
         return result;
+    }
+
+    /** The result of a statement that has returned no rows and changed none. */
+    private static @Nullable Object nothing(Class<?> type) {
+        return Map.<Class<?>, Object>of(boolean.class, false, int.class, 0, long.class, 0L)
+                .get(type);
     }
 
     private static boolean writes(String method, Object[] args) {

@@ -30,7 +30,10 @@ final class LocalTransaction {
             @Nullable Savepoint savepoint, @Nullable String name, Work work, Map<String, @Nullable String> settings) {}
 
     private final BranchSession session;
-    /** False for the first work of a branch, which is undone by rolling back the server's transaction. */
+    /**
+     * False for the first work of a branch, which is undone by rolling back the server's transaction, and for a single
+     * statement that the server undoes if it fails.
+     */
     private final boolean hasSavepoint;
 
     private final List<Mark> marks = new ArrayList<>();
@@ -47,7 +50,8 @@ final class LocalTransaction {
         this.session = session;
         this.hasSavepoint = usesSavepoint || readOnly;
         this.isReadOnly = readOnly;
-        this.settings = new HashMap<>(settings);
+        // Changes that no rollback undoes go directly to the connection.
+        this.settings = session.sql().hasTransactionalSettings() ? new HashMap<>(settings) : settings;
         session.settings().apply(settings);
         session.sql().beginLocal(hasSavepoint, readOnly);
     }
@@ -67,6 +71,7 @@ final class LocalTransaction {
 
     /** The application may work through the driver's own API, where neither writes nor errors are visible. */
     void exposed() {
+        session.sql().exposed();
         work = work.and(Work.QUERIES);
         mayBeAborted = true;
     }
@@ -85,7 +90,7 @@ final class LocalTransaction {
                         checkSavepoint(name);
                     }
                 }
-                case NEUTRAL, QUERY, WRITE, READ_ONLY, TRANSACTION_CONTROL, UNSUPPORTED -> {}
+                case NEUTRAL, READ, QUERY, WRITE, READ_ONLY, REFUSED, UNSUPPORTED -> {}
             }
         }
         Object result = session.sql().execute(commands, call);
@@ -93,14 +98,14 @@ final class LocalTransaction {
         for (SqlCommand command : commands) {
             String name = command.name();
             switch (command.kind()) {
-                case QUERY -> work = work.and(Work.QUERIES);
+                case READ, QUERY -> work = work.and(Work.QUERIES);
                 case WRITE -> work = Work.WRITES;
                 case SET -> settings.put(name, session.settings().localize(name));
                 case READ_ONLY -> isReadOnly = true;
                 case SAVEPOINT -> savepointSet(null, name);
                 case ROLLBACK_TO -> rolledBackTo(name);
                 case RELEASE -> released(name);
-                case NEUTRAL, SET_LOCAL, TRANSACTION_CONTROL, UNSUPPORTED -> {}
+                case NEUTRAL, SET_LOCAL, REFUSED, UNSUPPORTED -> {}
             }
         }
         return result;
@@ -133,8 +138,10 @@ final class LocalTransaction {
         Mark mark = marks.get(index);
         marks.subList(index + 1, marks.size()).clear();
         work = mark.work();
-        settings = new HashMap<>(mark.settings());
-        session.settings().invalidate();
+        if (session.sql().hasTransactionalSettings()) {
+            settings = new HashMap<>(mark.settings());
+            session.settings().invalidate();
+        }
     }
 
     void released(Object savepoint) {
@@ -166,6 +173,9 @@ final class LocalTransaction {
     /** @param hasEarlierWork whether the server's transaction contains anything else */
     void rollBack(boolean hasEarlierWork) throws SQLException {
         session.settings().invalidate();
+        if (hasEarlierWork && !hasSavepoint) {
+            throw new SQLException("a statement in auto-commit mode could be neither completed nor undone");
+        }
         if (hasEarlierWork) {
             session.sql().rollBackToSavepoint();
         } else {

@@ -1,5 +1,8 @@
 package io.ratiskv.transactions.jdbc;
 
+import static io.ratiskv.transactions.jdbc.SqlTokens.at;
+import static io.ratiskv.transactions.jdbc.SqlTokens.indexOf;
+
 import io.ratiskv.transactions.jdbc.SqlCommand.Kind;
 import io.ratiskv.transactions.jdbc.SqlTokens.Token;
 import io.ratiskv.transactions.jdbc.SqlTokens.TokenType;
@@ -14,16 +17,7 @@ import java.util.regex.Pattern;
 final class PostgresCommands {
     private static final Pattern SET_CONFIG = Pattern.compile("set_config", Pattern.CASE_INSENSITIVE);
     private static final Set<String> FALSE = Set.of("false", "f", "off", "no", "n", "0");
-    private static final Token END = new Token(TokenType.SYMBOL, ";");
 
-    private static final SqlCommand TRANSACTION_CONTROL = new SqlCommand(
-            Kind.TRANSACTION_CONTROL,
-            "SQL text cannot begin or end a transaction inside a distributed transaction:"
-                    + " call setAutoCommit, commit and rollback on the connection");
-    private static final SqlCommand TRANSACTION_DEFAULTS = new SqlCommand(
-            Kind.UNSUPPORTED,
-            "SQL text cannot change the session's transaction characteristics inside a distributed transaction:"
-                    + " call setTransactionIsolation and setReadOnly on the connection");
     private static final SqlCommand RESET_ALL = new SqlCommand(
             Kind.UNSUPPORTED,
             "RESET ALL is not supported inside a distributed transaction: reset each setting by name");
@@ -39,7 +33,7 @@ final class PostgresCommands {
     static List<SqlCommand> of(String sql, Map<Integer, String> parameters) {
         List<SqlCommand> commands = new ArrayList<>();
         boolean isInFunctionBody = false;
-        for (List<Token> tokens : SqlTokens.statements(sql, parameters)) {
+        for (List<Token> tokens : SqlTokens.ofPostgres(sql, parameters)) {
             if (isInFunctionBody) {
                 isInFunctionBody = !at(tokens, 0).is("end");
             } else if (at(tokens, 0).is("create")) {
@@ -57,9 +51,10 @@ final class PostgresCommands {
     private static SqlCommand command(List<Token> tokens) {
         String last = at(tokens, tokens.size() - 1).text();
         return switch (at(tokens, 0).text()) {
-            case "begin", "start", "commit", "end", "abort" -> TRANSACTION_CONTROL;
-            case "rollback" -> indexOf(tokens, "to") > 0 ? new SqlCommand(Kind.ROLLBACK_TO, last) : TRANSACTION_CONTROL;
-            case "prepare" -> at(tokens, 1).is("transaction") ? TRANSACTION_CONTROL : SqlCommand.QUERY;
+            case "begin", "start", "commit", "end", "abort" -> SqlCommand.TRANSACTION_CONTROL;
+            case "rollback" ->
+                indexOf(tokens, "to") > 0 ? new SqlCommand(Kind.ROLLBACK_TO, last) : SqlCommand.TRANSACTION_CONTROL;
+            case "prepare" -> at(tokens, 1).is("transaction") ? SqlCommand.TRANSACTION_CONTROL : SqlCommand.QUERY;
             case "savepoint" -> new SqlCommand(Kind.SAVEPOINT, last);
             case "release" -> new SqlCommand(Kind.RELEASE, last);
             case "set", "reset" -> set(tokens);
@@ -82,7 +77,7 @@ final class PostgresCommands {
         }
         return switch (name.toString()) {
             case "all" -> RESET_ALL;
-            case "characteristics" -> TRANSACTION_DEFAULTS;
+            case "characteristics" -> SqlCommand.TRANSACTION_DEFAULTS;
             case "constraints" -> SqlCommand.QUERY;
             case "transaction" ->
                 // The server accepts an isolation level only outside a savepoint.
@@ -102,7 +97,7 @@ final class PostgresCommands {
         String key = name.toLowerCase(Locale.ROOT);
         return switch (key) {
             case "default_transaction_isolation", "default_transaction_read_only", "default_transaction_deferrable" ->
-                TRANSACTION_DEFAULTS;
+                SqlCommand.TRANSACTION_DEFAULTS;
             case "transaction_read_only" -> new SqlCommand(Kind.READ_ONLY, "");
             // These cannot be set back to an earlier value.
             case "transaction_isolation", "transaction_deferrable", "seed" -> SqlCommand.NEUTRAL;
@@ -140,22 +135,5 @@ final class PostgresCommands {
             }
         }
         return at(tokens, last);
-    }
-
-    private static int indexOf(List<Token> tokens, String... words) {
-        for (int start = 0; start < tokens.size(); start++) {
-            int matched = 0;
-            while (matched < words.length && at(tokens, start + matched).is(words[matched])) {
-                matched++;
-            }
-            if (matched == words.length) {
-                return start;
-            }
-        }
-        return -1;
-    }
-
-    private static Token at(List<Token> tokens, int index) {
-        return index < tokens.size() ? tokens.get(index) : END;
     }
 }

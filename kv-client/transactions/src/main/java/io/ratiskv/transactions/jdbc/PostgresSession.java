@@ -30,6 +30,16 @@ final class PostgresSession implements SharedSession {
     }
 
     @Override
+    public boolean undoesFailedStatements() {
+        return false;
+    }
+
+    @Override
+    public boolean hasTransactionalSettings() {
+        return true;
+    }
+
+    @Override
     public List<SqlCommand> commands(String sql, Map<Integer, String> parameters) {
         return PostgresCommands.of(sql, parameters);
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each connection of a branch its own settings, such as the schema and the role, on the session that they share.
- * Every change is local to the server's transaction, so the session returns to the pool with its original settings.
+ * The session returns to the pool with its original settings: PostgreSQL limits each change to its transaction, and on MySQL they are restored.
  * Costs no round trip until the application changes a setting.
  */
 final class SessionSettings {

@@ -31,6 +31,12 @@ interface SharedSession {
         };
     }
 
+    /** Whether the transaction continues after a failed statement, whose effects the server has undone. */
+    boolean undoesFailedStatements();
+
+    /** Whether a rollback undoes changes of settings. */
+    boolean hasTransactionalSettings();
+
     /** @param parameters values for question marks, by JDBC index */
     List<SqlCommand> commands(String sql, Map<Integer, String> parameters);
 
@@ -44,9 +50,34 @@ interface SharedSession {
     /** @param readOnly requires the savepoint, and ends with it */
     void beginLocal(boolean setsSavepoint, boolean readOnly) throws SQLException;
 
-    /** Makes the application's call that executes these commands. */
+    /**
+     * Makes the application's call that executes these commands.
+     *
+     * @return null if the call was not needed
+     * @throws UnpreparableException if the whole transaction must fail
+     */
     @Nullable
     Object execute(List<SqlCommand> commands, JdbcProxy.Call call) throws Throwable;
+
+    /** The application may work through the driver's own API. */
+    default void exposed() {}
+
+    /** Set if the server has rolled back its whole transaction, until {@link #rollBack}. */
+    default @Nullable SQLException loss() {
+        return null;
+    }
+
+    /**
+     * Called after the last work.
+     *
+     * @return what the application must change before the transaction can commit; null if nothing
+     */
+    default @Nullable String endWork(SessionSettings settings) throws SQLException {
+        return null;
+    }
+
+    /** From now on, it is the {@link Dialect} that ends the server's transaction. */
+    default void handOver() {}
 
     void releaseSavepoint() throws SQLException;
 

@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Splits SQL into statements and tokens by PostgreSQL's lexical rules, so that comments and quoted text are never
+ * Splits SQL into statements and tokens by the lexical rules of PostgreSQL or of MySQL, so that comments and quoted text are never
  * mistaken for commands. Accepts any input: reporting syntax errors is left to the server.
  */
 final class SqlTokens {
@@ -26,12 +28,20 @@ final class SqlTokens {
         }
     }
 
+    private static final Token END = new Token(TokenType.SYMBOL, ";");
+
+    /** MySQL executes what such a comment contains. */
+    private static final Pattern EXECUTABLE_COMMENT = Pattern.compile("/\\*M?!\\d*");
+
+    private final boolean isMysql;
     private final String sql;
     private final Map<Integer, String> parameters;
     private int position;
     private int parameter;
+    private boolean isInExecutableComment;
 
-    private SqlTokens(String sql, Map<Integer, String> parameters) {
+    private SqlTokens(boolean isMysql, String sql, Map<Integer, String> parameters) {
+        this.isMysql = isMysql;
         this.sql = sql;
         this.parameters = parameters;
     }
@@ -41,12 +51,37 @@ final class SqlTokens {
      *
      * @param parameters values for question marks, by JDBC index
      */
-    static List<List<Token>> statements(String sql, Map<Integer, String> parameters) {
-        SqlTokens scanner = new SqlTokens(sql, parameters);
+    static List<List<Token>> ofPostgres(String sql, Map<Integer, String> parameters) {
+        return new SqlTokens(false, sql, parameters).statements();
+    }
+
+    /** As {@link #ofPostgres}, for the default SQL mode, in which a backslash escapes a quote. */
+    static List<List<Token>> ofMysql(String sql) {
+        return new SqlTokens(true, sql, Map.of()).statements();
+    }
+
+    static int indexOf(List<Token> tokens, String... words) {
+        for (int start = 0; start < tokens.size(); start++) {
+            int matched = 0;
+            while (matched < words.length && at(tokens, start + matched).is(words[matched])) {
+                matched++;
+            }
+            if (matched == words.length) {
+                return start;
+            }
+        }
+        return -1;
+    }
+
+    static Token at(List<Token> tokens, int index) {
+        return index < tokens.size() ? tokens.get(index) : END;
+    }
+
+    private List<List<Token>> statements() {
         List<List<Token>> statements = new ArrayList<>();
         List<Token> tokens = new ArrayList<>();
-        while (scanner.skipToToken()) {
-            Token token = scanner.token();
+        while (isMysql ? skipToMysqlToken() : skipToToken()) {
+            Token token = token();
             if (token.is(";")) {
                 tokens = new ArrayList<>();
             } else {
@@ -76,6 +111,38 @@ final class SqlTokens {
         return false;
     }
 
+    private boolean skipToMysqlToken() {
+        while (position < sql.length()) {
+            if (sql.charAt(position) <= ' ') {
+                position++;
+            } else if (sql.charAt(position) == '#'
+                    || (sql.startsWith("--", position)
+                            && (position + 2 == sql.length() || sql.charAt(position + 2) <= ' '))) {
+                skipPast("\n");
+            } else if (isInExecutableComment && sql.startsWith("*/", position)) {
+                isInExecutableComment = false;
+                position += 2;
+            } else if (sql.startsWith("/*", position)) {
+                Matcher executable = EXECUTABLE_COMMENT.matcher(sql).region(position, sql.length());
+                if (executable.lookingAt()) {
+                    isInExecutableComment = true;
+                    position = executable.end();
+                } else {
+                    position += 2;
+                    skipPast("*/");
+                }
+            } else {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void skipPast(String end) {
+        int index = sql.indexOf(end, position);
+        position = index < 0 ? sql.length() : index + end.length();
+    }
+
     private void skipBlockComment() {
         int depth = 0;
         do {
@@ -88,16 +155,16 @@ final class SqlTokens {
     private Token token() {
         int start = position;
         char first = sql.charAt(position++);
-        if (first == '\'') {
-            return new Token(TokenType.CONSTANT, quoted('\'', false));
+        if (first == '\'' || (first == '"' && isMysql)) {
+            return new Token(TokenType.CONSTANT, quoted(first, isMysql));
         }
-        if (first == '"') {
-            return new Token(TokenType.QUOTED_IDENTIFIER, quoted('"', false));
+        if (first == (isMysql ? '`' : '"')) {
+            return new Token(TokenType.QUOTED_IDENTIFIER, quoted(first, false));
         }
-        if ((first == 'e' || first == 'E') && skip('\'')) {
+        if (!isMysql && (first == 'e' || first == 'E') && skip('\'')) {
             return new Token(TokenType.CONSTANT, quoted('\'', true));
         }
-        if (first == '$') {
+        if (!isMysql && first == '$') {
             return dollarQuoted(start);
         }
         if (first == '?') {
@@ -105,7 +172,7 @@ final class SqlTokens {
             String value = skip('?') ? null : parameters.get(++parameter);
             return value == null ? new Token(TokenType.SYMBOL, "?") : new Token(TokenType.CONSTANT, value);
         }
-        if (!isWordPart(first)) {
+        if (!isWordPart(first) && first != '$') {
             return new Token(TokenType.SYMBOL, String.valueOf(first));
         }
         while (position < sql.length() && (isWordPart(sql.charAt(position)) || sql.charAt(position) == '$')) {

@@ -15,7 +15,7 @@ final class PostgresCommandsTest {
     private static String classify(String sql, Map<Integer, String> parameters) {
         return PostgresCommands.of(sql, parameters).stream()
                 .map(command -> switch (command.kind()) {
-                    case TRANSACTION_CONTROL, UNSUPPORTED -> command.kind().name();
+                    case REFUSED, UNSUPPORTED -> command.kind().name();
                     default -> (command.kind() + " " + command.name()).strip();
                 })
                 .collect(Collectors.joining(", "));
@@ -32,13 +32,13 @@ final class PostgresCommandsTest {
                         "BEGIN",
                         "START TRANSACTION",
                         "PREPARE TRANSACTION 'x'"))
-                .allSatisfy(sql -> assertThat(classify(sql)).isEqualTo("TRANSACTION_CONTROL"));
+                .allSatisfy(sql -> assertThat(classify(sql)).isEqualTo("REFUSED"));
         assertThat(List.of(
                         "SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY",
                         "SET default_transaction_isolation = 'serializable'",
                         "RESET ALL"))
                 .allSatisfy(sql -> assertThat(classify(sql)).isEqualTo("UNSUPPORTED"));
-        assertThat(classify("DELETE FROM t WHERE a = '\\';COMMIT")).isEqualTo("WRITE, TRANSACTION_CONTROL");
+        assertThat(classify("DELETE FROM t WHERE a = '\\';COMMIT")).isEqualTo("WRITE, REFUSED");
     }
 
     @Test
@@ -58,7 +58,7 @@ final class PostgresCommandsTest {
     @Test
     void the_end_of_a_function_body_is_not_a_commit() {
         assertThat(classify("CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT 1; SELECT 2; END; END"))
-                .isEqualTo("WRITE, TRANSACTION_CONTROL");
+                .isEqualTo("WRITE, REFUSED");
     }
 
     @Test

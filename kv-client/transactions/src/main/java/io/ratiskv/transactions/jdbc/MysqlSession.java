@@ -1,0 +1,484 @@
+package io.ratiskv.transactions.jdbc;
+
+import io.ratiskv.transactions.jdbc.SqlCommand.Kind;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.sql.BatchUpdateException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shares a MySQL or MariaDB session. All work runs in an XA transaction, in which the server refuses every statement
+ * that would commit, also in stored procedures.
+ *
+ * <p>The server does not report what a transaction has written, so that is inferred from the statements. In doubt they
+ * count as writes.
+ */
+final class MysqlSession implements SharedSession {
+    private static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
+
+    private static final String ROLE = "role";
+    private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
+    private static final String READ_ONLY_TRANSACTION = "25006";
+    private static final String TRANSACTION_ROLLBACK = "40000";
+
+    private static final String NOT_TRANSACTIONAL =
+            "it has changed a table that does not support transactions, such as a"
+                    + " MyISAM table. That change is permanent, and all others are undone: convert the table with ALTER TABLE ..."
+                    + " ENGINE=InnoDB, or write to it through the pool directly";
+
+    private final String database;
+    private final Connection connection;
+    private final String xid;
+
+    /** Whether the session is in the XA transaction, and this object must end it. */
+    private boolean isActive;
+    /** Why the server has rolled back the XA transaction. */
+    private @Nullable SQLException loss;
+
+    private Effects ofTransaction = new Effects();
+    private Effects ofLocal = new Effects();
+    private boolean isReadOnly;
+    private boolean hasReachedReplica;
+
+    /** {@link Connection#TRANSACTION_NONE} until it is needed. */
+    private int poolIsolation = Connection.TRANSACTION_NONE;
+    /** {@link Connection#TRANSACTION_NONE} while the session has the pool's level. */
+    private int changedIsolation = Connection.TRANSACTION_NONE;
+
+    /** What statements may have done. */
+    private static final class Effects {
+        boolean hasWritten;
+        /** The names that queries have used like functions. */
+        final Set<String> functions = new HashSet<>();
+
+        void add(SqlCommand command) {
+            hasWritten |= command.kind() == Kind.WRITE || command.kind() == Kind.QUERY;
+            if (command.kind() == Kind.READ && !command.name().isEmpty()) {
+                functions.add(command.name());
+            }
+        }
+    }
+
+    MysqlSession(String database, Connection connection, String xid) {
+        this.database = database;
+        this.connection = connection;
+        this.xid = xid;
+    }
+
+    @Override
+    public boolean undoesFailedStatements() {
+        return true;
+    }
+
+    @Override
+    public boolean hasTransactionalSettings() {
+        return false;
+    }
+
+    @Override
+    public List<SqlCommand> commands(String sql, Map<Integer, String> parameters) {
+        return MysqlCommands.of(sql);
+    }
+
+    @Override
+    public void begin(int isolation) throws SQLException {
+        rollBack();
+        setIsolation(isolation);
+        try {
+            update("XA START " + xid);
+        } catch (SQLException e) {
+            if (e.getErrorCode() != MysqlErrors.XA_OUTSIDE) {
+                throw e;
+            }
+            // The driver or the pool has begun a transaction for a query of its own.
+            connection.rollback();
+            update("XA START " + xid);
+        }
+        isActive = true;
+    }
+
+    /** For the whole session: preparing a transaction does not reliably end a level that was set for it alone. */
+    private void setIsolation(int level) throws SQLException {
+        int wanted = level == Connection.TRANSACTION_NONE || level == defaultIsolation()
+                ? Connection.TRANSACTION_NONE
+                : level;
+        if (wanted != changedIsolation) {
+            connection.setTransactionIsolation(wanted == Connection.TRANSACTION_NONE ? poolIsolation : wanted);
+            changedIsolation = wanted;
+        }
+    }
+
+    @Override
+    public void beginLocal(boolean setsSavepoint, boolean readOnly) throws SQLException {
+        checkNotAborted();
+        if (setsSavepoint) {
+            // Replaces the previous one.
+            update(SAVEPOINT);
+        }
+        ofLocal = new Effects();
+        isReadOnly = readOnly;
+    }
+
+    @Override
+    public @Nullable Object execute(List<SqlCommand> commands, JdbcProxy.Call call) throws Throwable {
+        checkNotAborted();
+        // The server cannot make a part of a transaction read-only.
+        if (commands.size() == 1 && commands.get(0).kind() == Kind.READ_ONLY) {
+            isReadOnly = true;
+            return null;
+        }
+        if (isReadOnly && commands.contains(SqlCommand.WRITE)) {
+            throw new SQLException("cannot execute the statement in a read-only transaction", READ_ONLY_TRANSACTION);
+        }
+        // A statement that the driver reports as failed may have succeeded, for example just before its timeout.
+        commands.forEach(ofTransaction::add);
+        Object result;
+        try {
+            result = call.call();
+        } catch (SQLException e) {
+            if (e instanceof BatchUpdateException || !commands.equals(List.of(SqlCommand.WRITE))) {
+                commands.forEach(ofLocal::add);
+            }
+            throw explained(e);
+        }
+        commands.forEach(ofLocal::add);
+        return result;
+    }
+
+    private SQLException explained(SQLException e) {
+        int code = e.getErrorCode();
+        if (code == MysqlErrors.XA_WRONG_STATE && String.valueOf(e.getMessage()).contains("ACTIVE")) {
+            return new UnpreparableException(
+                    "a statement that commits implicitly, such as DDL, TRUNCATE, LOCK TABLES or a procedure with COMMIT, was"
+                            + " not executed: run it outside the distributed transaction",
+                    e);
+        }
+        if (code == MysqlErrors.XA_TEMPORARY_TABLE) {
+            return new UnpreparableException(MysqlCommands.TEMPORARY_TABLE.name(), e);
+        }
+        hasReachedReplica |= MysqlErrors.isReadOnlyServer(e);
+        if (rollsBackTransaction(e)) {
+            loss = e;
+        }
+        return e;
+    }
+
+    /** If this misses an error, the transaction still cannot commit: the server then refuses {@code XA END}. */
+    private boolean rollsBackTransaction(SQLException e) {
+        return switch (e.getErrorCode()) {
+            case MysqlErrors.DEADLOCK,
+                    MysqlErrors.LOCK_TABLE_FULL,
+                    MysqlErrors.RECORD_CHANGED,
+                    MysqlErrors.XA_WRONG_STATE -> true;
+            case MysqlErrors.LOCK_WAIT_TIMEOUT -> {
+                try {
+                    yield !"0".equals(value(connection, "SELECT @@global.innodb_rollback_on_timeout"));
+                } catch (SQLException again) {
+                    e.addSuppressed(again);
+                    yield true;
+                }
+            }
+            // A driver may reconnect on its own.
+            default -> String.valueOf(e.getSQLState()).startsWith("08");
+        };
+    }
+
+    @Override
+    public void exposed() {
+        ofTransaction.hasWritten = true;
+    }
+
+    @Override
+    public @Nullable SQLException loss() {
+        SQLException cause = loss;
+        return cause == null
+                ? null
+                : new SQLTransactionRollbackException(
+                        "the server has rolled back all work of this transaction in the database: "
+                                + cause.getMessage(),
+                        Objects.requireNonNullElse(cause.getSQLState(), TRANSACTION_ROLLBACK),
+                        cause.getErrorCode(),
+                        cause);
+    }
+
+    @Override
+    public void checkNotAborted() throws SQLException {
+        SQLException lost = loss();
+        if (lost != null) {
+            throw lost;
+        }
+    }
+
+    @Override
+    public boolean isAborted(SQLException e) {
+        return loss != null;
+    }
+
+    /** Only checks the transaction: the next savepoint replaces this one. */
+    @Override
+    public void releaseSavepoint() throws SQLException {
+        checkNotAborted();
+    }
+
+    @Override
+    public void rollBackToSavepoint() throws SQLException {
+        try {
+            update("ROLLBACK TO " + SAVEPOINT);
+        } catch (SQLException e) {
+            if (e.getErrorCode() != MysqlErrors.UNKNOWN_SAVEPOINT && e.getErrorCode() != MysqlErrors.XA_WRONG_STATE) {
+                throw e;
+            }
+            loss = e;
+        }
+    }
+
+    @Override
+    public void useUnknownSavepoint() throws SQLException {
+        update("RELEASE SAVEPOINT `(not set in this local transaction)`");
+    }
+
+    @Override
+    public void commit() throws SQLException {
+        checkNotAborted();
+        update("XA END " + xid);
+        update("XA COMMIT " + xid + " ONE PHASE");
+        ended();
+    }
+
+    @Override
+    public void rollBack() throws SQLException {
+        if (isActive) {
+            if (!rollBack(connection, xid)) {
+                LOG.log(
+                        Level.WARNING,
+                        "a transaction in database '" + database + "' is rolled back, but " + NOT_TRANSACTIONAL);
+            }
+            ended();
+        }
+    }
+
+    private void ended() {
+        isActive = false;
+        loss = null;
+        ofTransaction = new Effects();
+    }
+
+    /**
+     * Rolls back an XA transaction that is not prepared, in any state.
+     *
+     * @return false if changes remain in tables without transactions
+     */
+    static boolean rollBack(Connection session, String xid) throws SQLException {
+        try (Statement statement = session.createStatement()) {
+            try {
+                statement.executeUpdate("XA END " + xid);
+            } catch (SQLException e) {
+                if (e.getErrorCode() != MysqlErrors.XA_WRONG_STATE && !MysqlErrors.isXaRollback(e)) {
+                    throw e;
+                }
+            }
+            try {
+                statement.executeUpdate("XA ROLLBACK " + xid);
+                return isComplete(statement);
+            } catch (SQLException e) {
+                int code = e.getErrorCode();
+                if (code != MysqlErrors.XA_UNKNOWN_XID
+                        && code != MysqlErrors.XA_OUTSIDE
+                        && !MysqlErrors.isXaRollback(e)) {
+                    throw e;
+                }
+                // The XA transaction has ended, and later statements may have begun an ordinary one.
+                session.rollback();
+                return true;
+            }
+        }
+    }
+
+    private static boolean isComplete(Statement rollback) throws SQLException {
+        for (SQLWarning warning = rollback.getWarnings(); warning != null; warning = warning.getNextWarning()) {
+            if (warning.getErrorCode() == MysqlErrors.INCOMPLETE_ROLLBACK) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Only a rollback reveals changes that cannot be rolled back, so this rolls back nothing. */
+    @Override
+    public @Nullable String endWork(SessionSettings settings) throws SQLException {
+        checkNotAborted();
+        // The pool's role inserts the inbox row.
+        settings.apply(Map.of());
+        if (!ofTransaction.hasWritten && ofTransaction.functions.isEmpty()) {
+            return null;
+        }
+        try (Statement statement = connection.createStatement()) {
+            statement.executeUpdate(SAVEPOINT);
+            statement.executeUpdate("ROLLBACK TO " + SAVEPOINT);
+            return isComplete(statement) ? null : NOT_TRANSACTIONAL;
+        }
+    }
+
+    @Override
+    public void handOver() {
+        ended();
+    }
+
+    @Override
+    public boolean hasWritten() throws SQLException {
+        return mayHaveWritten(ofLocal);
+    }
+
+    @Override
+    public boolean hasWrittenSinceSavepoint() throws SQLException {
+        return mayHaveWritten(ofLocal);
+    }
+
+    /** At level SERIALIZABLE, reads take locks. */
+    @Override
+    public boolean needsDecision() throws SQLException {
+        return mayHaveWritten(ofTransaction) || isolation() == Connection.TRANSACTION_SERIALIZABLE;
+    }
+
+    /** Any stored function may write, whatever its declaration says. A user sees those that it may call. */
+    private boolean mayHaveWritten(Effects effects) throws SQLException {
+        if (effects.hasWritten || effects.functions.isEmpty()) {
+            return effects.hasWritten;
+        }
+        try (PreparedStatement select = connection.prepareStatement(
+                "SELECT 1 FROM information_schema.routines WHERE routine_type <> 'PROCEDURE' AND routine_name IN ("
+                        + String.join(", ", Collections.nCopies(effects.functions.size(), "?")) + ")")) {
+            int index = 0;
+            for (String function : effects.functions) {
+                select.setString(++index, function);
+            }
+            try (ResultSet found = select.executeQuery()) {
+                return found.next();
+            }
+        }
+    }
+
+    @Override
+    public int isolation() throws SQLException {
+        return changedIsolation == Connection.TRANSACTION_NONE ? defaultIsolation() : changedIsolation;
+    }
+
+    @Override
+    public int defaultIsolation() throws SQLException {
+        if (poolIsolation == Connection.TRANSACTION_NONE) {
+            poolIsolation = connection.getTransactionIsolation();
+        }
+        return poolIsolation;
+    }
+
+    @Override
+    public @Nullable String schemaValue(@Nullable String schema) {
+        return schema;
+    }
+
+    @Override
+    public @Nullable String setting(String name) throws SQLException {
+        return value(
+                connection,
+                switch (name) {
+                    case SCHEMA -> "SELECT DATABASE()";
+                    case ROLE -> "SELECT CURRENT_ROLE()";
+                    default -> "SELECT @@session." + MysqlInbox.quote(name);
+                });
+    }
+
+    /** Every setting lasts for the session, so it is {@link #reset} that restores the original values. */
+    @Override
+    public void assign(List<Assignment> assignments) throws SQLException {
+        for (Assignment assignment : assignments) {
+            if (assignment.isLocal()) {
+                assign(assignment.name(), assignment.value());
+            }
+        }
+    }
+
+    private void assign(String name, @Nullable String value) throws SQLException {
+        switch (name) {
+            case SCHEMA -> use(value);
+            case ROLE -> update("SET ROLE " + roles(value));
+            default -> update("SET SESSION " + MysqlInbox.quote(name) + " = " + literal(value));
+        }
+    }
+
+    /** MySQL returns a list that is quoted as the SQL mode demands, and MariaDB one name. */
+    private static String roles(@Nullable String current) {
+        if (current == null || current.equals("NONE")) {
+            return "NONE";
+        }
+        return current.startsWith("`") || current.startsWith("\"") ? current : MysqlInbox.quote(current);
+    }
+
+    /** A session cannot return to having no default database. */
+    private void use(@Nullable String schema) throws SQLException {
+        if (schema != null) {
+            // A driver keeps a copy, which a USE statement may not have changed. It ignores one of these two calls.
+            connection.setCatalog(schema);
+            connection.setSchema(schema);
+            update("USE " + MysqlInbox.quote(schema));
+        }
+    }
+
+    private static String literal(@Nullable String value) {
+        if (value == null || NUMBER.matcher(value).matches()) {
+            return String.valueOf(value);
+        }
+        return "CONVERT(X'" + HexFormat.of().formatHex(value.getBytes(StandardCharsets.UTF_8)) + "' USING utf8mb4)";
+    }
+
+    @Override
+    public void reset(SessionSettings settings) throws SQLException {
+        if (hasReachedReplica) {
+            // After a failover, a new connection may reach the new primary.
+            throw new WrongServerException(
+                    "a connection for database '" + database + "' reaches a read-only server", null);
+        }
+        rollBack();
+        settings.apply(Map.of());
+        setIsolation(Connection.TRANSACTION_NONE);
+        if (!connection.getAutoCommit()) {
+            // A query outside the XA transaction may have begun an ordinary one.
+            connection.rollback();
+        }
+    }
+
+    @Override
+    public boolean cancel() {
+        return false;
+    }
+
+    /** Returns the first value of the query's only row. */
+    static @Nullable String value(Connection session, String query) throws SQLException {
+        try (Statement statement = session.createStatement();
+                ResultSet row = statement.executeQuery(query)) {
+            row.next();
+            return row.getString(1);
+        }
+    }
+
+    /** MySQL's driver needs a second round trip for {@link Statement#execute}. */
+    private void update(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.executeUpdate(sql);
+        }
+    }
+}
