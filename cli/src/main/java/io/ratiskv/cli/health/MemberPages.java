@@ -59,6 +59,11 @@ public final class MemberPages {
                 .orElse(null);
     }
 
+    /** Returns whether pages are fetched with TLS. */
+    public boolean isSecure() {
+        return secure != null;
+    }
+
     /**
      * Returns the URL of a page.
      *

@@ -99,7 +99,7 @@ public final class PlanCommand implements Callable<Integer> {
         try (KvClient db = session.connect()) {
             views = MemberView.ask(db, endpoints);
         }
-        List<String> addresses = http.of(views);
+        List<String> addresses = http.of(views, pages);
         List<MetricsText> before = scrape(pages, addresses);
         report(addresses, before);
         long began = System.nanoTime();

@@ -54,7 +54,7 @@ public final class DoctorCommand implements Callable<Integer> {
         List<Finding> waiting = new ArrayList<>();
         try (KvClient db = session.connect()) {
             List<MemberView> views = MemberView.ask(db, endpoints);
-            List<String> pages = http.of(views);
+            List<String> pages = http.of(views, members);
             for (int i = 0; i < views.size(); i++) {
                 String page = pages.get(i);
                 reports.add(MemberReport.of(views.get(i), members.url(page, "/metrics"), scrape(page, members)));

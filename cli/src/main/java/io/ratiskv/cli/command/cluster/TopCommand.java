@@ -83,7 +83,7 @@ public final class TopCommand implements Callable<Integer> {
     }
 
     private List<Row> sample(MemberPages members, List<MemberView> views) {
-        List<String> pages = http.of(views);
+        List<String> pages = http.of(views, members);
         List<Row> rows = new ArrayList<>();
         for (int i = 0; i < views.size(); i++) {
             MemberView view = views.get(i);

@@ -1,5 +1,6 @@
 package io.ratiskv.cli.command.common;
 
+import io.ratiskv.cli.health.MemberPages;
 import io.ratiskv.cli.health.MemberView;
 import io.ratiskv.cli.session.UsageException;
 import java.util.List;
@@ -13,7 +14,8 @@ public final class HttpOptions {
     private static final int PORTS_AWAY = 200;
 
     private static final int PORT_MAX = 65_535;
-    private static final Pattern ADDRESS = Pattern.compile("(https://)?([\\w.-]+|\\[[\\w:.%]+]):(?<port>[0-9]{1,5})");
+    private static final Pattern ADDRESS =
+            Pattern.compile("(?<tls>https://)?([\\w.-]+|\\[[\\w:.%]+])(:(?<port>[0-9]{1,5}))?(?<path>(/[\\w.~-]*)+)?");
 
     @Option(
             names = "--http",
@@ -25,8 +27,8 @@ public final class HttpOptions {
     private List<String> addresses = List.of();
 
     /** Returns the HTTP address of each member, in the same order. */
-    public List<String> of(List<MemberView> views) {
-        addresses.forEach(HttpOptions::check);
+    public List<String> of(List<MemberView> views, MemberPages pages) {
+        addresses.forEach(address -> check(address, pages.isSecure()));
         if (!addresses.isEmpty() && addresses.size() != views.size()) {
             throw new UsageException(
                     "--http has " + addresses.size() + " addresses, but there are " + views.size() + " members");
@@ -36,9 +38,14 @@ public final class HttpOptions {
                 : addresses;
     }
 
-    private static void check(String address) {
+    /** Without TLS, the address can be that of a proxy: the port defaults to 80, and a path can follow. */
+    private static void check(String address, boolean isSecure) {
         Matcher parts = ADDRESS.matcher(address);
-        if (!parts.matches() || Integer.parseInt(parts.group("port")) > PORT_MAX) {
+        boolean isValid = parts.matches()
+                && (parts.group("port") == null || Integer.parseInt(parts.group("port")) <= PORT_MAX)
+                && ((!isSecure && parts.group("tls") == null)
+                        || (parts.group("port") != null && parts.group("path") == null));
+        if (!isValid) {
             throw new UsageException(
                     "--http needs HOST:PORT, or https://HOST:PORT for a member's http.tls-listen, but got '" + address
                             + "'");
