@@ -98,17 +98,21 @@ public final class SyncFindings {
                 "start its service, or run " + command("run") + "; if the job is no longer needed, remove it" + MANUAL);
     }
 
+    /** A decision can delete rows or duplicate messages, so it is offered only if the job asks for it. */
     private Finding blocked() {
-        String decision = switch (job.type()) {
-            case OUTBOX -> command("resume") + " with --send or --discard";
-            case CAPTURE -> command("resume") + " with --send";
-            case FOLLOW -> command("repair");
-        };
+        String advice;
+        if (job.problem().contains("'kvctl sync resume")) {
+            advice = "if the change is intended, run " + command("resume") + " with --send"
+                    + (job.type() == Job.Type.OUTBOX ? " or --discard" : "") + "; otherwise undo it";
+        } else if (job.problem().contains("'kvctl sync repair")) {
+            advice = "if the table's rows may be replaced, run " + command("repair") + "; otherwise correct the job";
+        } else {
+            advice = "fix that cause, and the job continues automatically";
+        }
         return finding(
                 Severity.CRITICAL,
                 "is blocked: " + job.problem(),
-                command("check") + " lists the causes; the job continues when they are fixed, or after " + decision
-                        + " if it waits for that decision" + MANUAL);
+                advice + "; " + command("check") + " shows what remains" + MANUAL);
     }
 
     private Finding retrying() {

@@ -2,6 +2,7 @@ package io.ratiskv.cli.sync;
 
 import java.sql.SQLException;
 import java.util.Objects;
+import java.util.Set;
 
 /** Thrown when a database is unreachable or rejects the login. The message names the database, cause and remedy. */
 public final class ConnectionFailedException extends SQLException {
@@ -9,6 +10,15 @@ public final class ConnectionFailedException extends SQLException {
 
     /** The standard state for a failed connection, which jobs retry. */
     private static final String UNABLE_TO_CONNECT = "08001";
+
+    /**
+     * The driver or the server lacks the user's authentication plugin. MySQL picks a random one for an unknown user, to
+     * conceal which users exist.
+     */
+    private static final Set<Integer> PLUGIN_ERRORS = Set.of(1251, 1524);
+
+    /** Rejections that have a generic SQL state: no user for this host, an expired password, a locked account. */
+    private static final Set<Integer> ACCOUNT_ERRORS = Set.of(1130, 1820, 1862, 3118, 3955, 4151);
 
     private final boolean isRejected;
 
@@ -29,14 +39,25 @@ public final class ConnectionFailedException extends SQLException {
                 .replaceFirst("\\.$", "");
         String state = Objects.requireNonNullElse(cause.getSQLState(), "");
         boolean needsKey = reason.contains("RSA public key");
+        boolean lacksPlugin = PLUGIN_ERRORS.contains(cause.getErrorCode());
         // Invalid authorization, unknown database, no access to it, and PostgreSQL's demand for a password.
-        boolean isRejected = needsKey || state.matches("28...|3D...|42...|08004");
-        String remedy = needsKey
-                ? "MySQL needs TLS or its public key for this login: add sslMode=verify-full or"
-                        + " serverRsaPublicKeyFile=FILE to the url, or allowPublicKeyRetrieval=true on a trusted network"
-                : isRejected
-                        ? "check its user, its password-file and the database name in its url"
-                        : "check its url, and that the server is running";
+        boolean isRejected = needsKey
+                || lacksPlugin
+                || ACCOUNT_ERRORS.contains(cause.getErrorCode())
+                || state.matches("28...|3D...|42...|08004");
+        String remedy;
+        if (needsKey) {
+            remedy = "check that its user exists; if so, MySQL needs TLS or its public key for this login: add"
+                    + " sslMode=verify-full or serverRsaPublicKeyFile=FILE to the url, or allowPublicKeyRetrieval=true"
+                    + " on a trusted network";
+        } else if (lacksPlugin) {
+            remedy = "check that its user exists, because MySQL also responds like this to an unknown user; if so, give"
+                    + " the user the server's default authentication plugin";
+        } else if (isRejected) {
+            remedy = "check its user, its password-file and the database name in its url";
+        } else {
+            remedy = "check its url, and that the server is running";
+        }
         return new ConnectionFailedException(
                 "cannot connect to database " + database + ": " + reason + "; " + remedy, isRejected, cause);
     }

@@ -9,11 +9,18 @@ import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ratiskv.cli.health.Finding.Severity;
+import io.ratiskv.client.Kv;
+import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.memory.MemoryKv;
+import io.ratiskv.sync.Job;
+import io.ratiskv.sync.JobStatus;
 import io.ratiskv.sync.JobStatus.State;
+import io.ratiskv.sync.TableSync;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class SyncFindingsTest {
@@ -52,17 +59,47 @@ final class SyncFindingsTest {
     }
 
     @Test
-    void a_blocked_job_is_critical_and_is_offered_the_command_that_its_type_has() {
-        report(db, "job", CAPTURE, State.BLOCKED, "column name is gone", LATE);
-        assertThat(only(Severity.CRITICAL, "capture job is blocked: column name is gone")
-                        .advice())
-                .contains("'kvctl sync check FILE job'", "'kvctl sync resume FILE job' with --send");
-
-        report(db, "job", FOLLOW, State.BLOCKED, "the table is not empty", LATE);
-        assertThat(only(Severity.CRITICAL, "follower job is blocked: the table is not empty")
-                        .advice())
+    void a_blocked_job_is_critical_and_is_offered_a_decision_only_if_it_asks_for_one() {
+        assertThat(adviceFor(CAPTURE, "capture", "column name is gone; run 'kvctl sync resume FILE job --send'"))
+                .contains("'kvctl sync check FILE job'", "'kvctl sync resume FILE job' with --send;");
+        assertThat(adviceFor(OUTBOX, "outbox", "rows are in doubt; run 'kvctl sync resume'"))
+                .contains("with --send or --discard");
+        assertThat(adviceFor(FOLLOW, "follower", "the table is not empty; run 'kvctl sync repair FILE job'"))
                 .contains("'kvctl sync repair FILE job'")
                 .doesNotContain("resume");
+        assertThat(adviceFor(FOLLOW, "follower", "the value does not fit column n"))
+                .startsWith("fix that cause")
+                .doesNotContain("repair");
+        assertThat(adviceFor(OUTBOX, "outbox", "permission denied")).doesNotContain("resume");
+    }
+
+    private String adviceFor(Job.Type type, String kind, String problem) {
+        report(db, "job", type, State.BLOCKED, problem, LATE);
+        return only(Severity.CRITICAL, kind + " job is blocked: " + problem).advice();
+    }
+
+    @Test
+    void large_folders_of_other_applications_are_skipped_and_hide_no_job() {
+        for (int i = 0; i < 3_000; i++) {
+            db.put("sync/b/" + i, "");
+        }
+        for (int i = 0; i < 600; i++) {
+            db.put("sync/c" + i, "");
+        }
+        List<String> names = List.of("a", "a-1", "b", "b0", "d");
+        names.forEach(name -> report(db, name, OUTBOX, State.RUNNING, "", ZERO));
+        AtomicInteger keys = new AtomicInteger();
+        Kv counting = (Kv) Proxy.newProxyInstance(
+                Kv.class.getClassLoader(), new Class<?>[] {Kv.class}, (proxy, method, arguments) -> {
+                    Object result = method.invoke(db, arguments);
+                    if (result instanceof RangeResult page) {
+                        keys.addAndGet(page.entries().size());
+                    }
+                    return result;
+                });
+
+        assertThat(TableSync.reported(counting)).map(JobStatus::name).isEqualTo(names);
+        assertThat(keys.get()).isBetween(600, 1_200);
     }
 
     @Test

@@ -73,10 +73,9 @@ final class SyncDatabase implements AutoCloseable {
                     "CREATE TABLE " + table + " (id BIGINT PRIMARY KEY, amount BIGINT NOT NULL)",
                     "GRANT SELECT, INSERT, UPDATE, DELETE ON " + table + " TO app"));
         }
-        try (HikariDataSource pool = pool(url());
-                TableSync sync = TableSync.of(db)) {
+        try (HikariDataSource pool = pool(url())) {
             for (Job job : new Jobs(name(), name(), pool).all()) {
-                administer(sync.ddl(job));
+                administer(TableSync.ddl(job));
             }
         }
         db.queues().declare(QueueSpec.of(name()));

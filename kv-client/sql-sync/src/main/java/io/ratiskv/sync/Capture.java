@@ -60,7 +60,11 @@ public final class Capture implements Job {
         return with(copy -> copy.table = TableRef.parse(tableName));
     }
 
-    /** Sets the columns that the values contain. The default is all columns, including those that are added later. */
+    /**
+     * Sets the columns that the values contain. The default is all columns, including those that are added later. If
+     * one of them is renamed or dropped, the capture is blocked until the list changes, or with the default, until
+     * {@link TableSync#resume}.
+     */
     public Capture columns(String... names) {
         return with(copy -> copy.columns = Names.columns(names));
     }

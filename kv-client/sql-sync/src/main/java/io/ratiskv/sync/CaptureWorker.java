@@ -11,6 +11,7 @@ import io.ratiskv.sync.sql.Dialect;
 import io.ratiskv.sync.sql.TableName;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,9 @@ final class CaptureWorker implements TableCopy {
 
     /** A repair that is not part of a running job fails if its marks are not relayed within this time. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(10);
+
+    /** The SQL state of a conflict that a retry resolves. */
+    private static final String SERIALIZATION_FAILURE = "40001";
 
     private static final System.Logger LOG = System.getLogger("io.ratiskv.sync");
 
@@ -78,6 +82,8 @@ final class CaptureWorker implements TableCopy {
     private Open inspect() throws SQLException {
         // A capture that is refused must not leave triggers, whose marks nothing would delete.
         requireEmptyPrefixIfNew();
+        CapturedColumns columns = CapturedColumns.read(db, capture);
+        // After a key column was renamed, the application's writes need new triggers even if the capture is blocked.
         Installed installed = install();
         CapturePlan plan = installed.plan();
         Bookmark bookmark = installed.bookmark();
@@ -89,6 +95,8 @@ final class CaptureWorker implements TableCopy {
                 new CapturedRows(database, plan.source(), plan.changes(), settings.topic),
                 memory);
         relay.reconcile();
+        columns.requireKept(plan);
+        record(columns, plan);
         if (!database.autoCommit(bookmark::read).definition().equals(definition)) {
             database.update(session -> {
                 if (!bookmark.lock(session).definition().equals(definition)) {
@@ -105,6 +113,13 @@ final class CaptureWorker implements TableCopy {
         Open opened = new Open(plan, bookmark, relay, installed.triggerProblem());
         open = opened;
         return opened;
+    }
+
+    private void record(CapturedColumns columns, CapturePlan plan) throws SQLException {
+        if (!columns.replace(plan) && !CapturedColumns.read(db, capture).matches(plan)) {
+            throw new SQLTransientException(
+                    "another process has just changed the columns of capture " + capture.name(), SERIALIZATION_FAILURE);
+        }
     }
 
     private record Installed(CapturePlan plan, Bookmark bookmark, String triggerProblem) {}
@@ -218,11 +233,15 @@ final class CaptureWorker implements TableCopy {
 
     @Override
     public Differences verify(LongConsumer progress) throws SQLException {
-        return CaptureVerification.run(db, database, capture.name(), plan(), progress);
+        CapturedColumns columns = CapturedColumns.read(db, capture);
+        CapturePlan plan = plan();
+        columns.requireKept(plan);
+        return CaptureVerification.run(db, database, capture.name(), plan, progress);
     }
 
     @Override
-    public void repair(LongConsumer progress) throws SQLException, InterruptedException {
+    public void repair(TableSync.ForeignRows foreignRows, LongConsumer progress)
+            throws SQLException, InterruptedException {
         Open current = inspect();
         if (!current.triggerProblem().isEmpty()) {
             throw new SyncException(current.triggerProblem());
@@ -250,7 +269,18 @@ final class CaptureWorker implements TableCopy {
     }
 
     void resume() throws SQLException {
-        ReceiptChain chain = chain(install());
+        CapturedColumns columns = CapturedColumns.read(db, capture);
+        Installed installed = install();
+        // An operator who decides on another database or prefix has not been told of a lost column yet.
+        if (db.get(Names.receiptKey(capture.name()))
+                .map(Receipt::decode)
+                .filter(receipt ->
+                        receipt.identity().equals(installed.bookmark().identity())
+                                && receipt.prefix().equals(settings.prefix))
+                .isPresent()) {
+            record(columns, installed.plan());
+        }
+        ReceiptChain chain = chain(installed);
         chain.startIfNew();
         chain.resume(true, false);
         // The new definition stops the processes that still have the previous prefix.
@@ -278,9 +308,9 @@ final class CaptureWorker implements TableCopy {
         });
     }
 
-    @Override
-    public List<String> ddl() throws SQLException {
-        return database.transaction(session -> {
+    static List<String> ddl(Capture capture) throws SQLException {
+        Capture.Settings settings = capture.settings();
+        return new Database(capture.pool()).transaction(session -> {
             CapturePlan plan = CapturePlan.read(session, capture);
             RelayTable changes = plan.changes().table();
             List<String> statements = new ArrayList<>(Bookmark.ddl(session, changes.name()));
@@ -327,6 +357,7 @@ final class CaptureWorker implements TableCopy {
                     .ifPresent(previous -> checks.add("job " + job + " has so far written to the prefix " + previous
                             + "; to let it replace the keys under " + settings.prefix
                             + " instead, run 'kvctl sync resume' with --send"));
+            CapturedColumns.read(db, capture).requireKept(plan());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ratiskv.sync;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,9 @@ final class Holds {
 
     /** With more held groups than this, their whole destination is held. */
     private static final int CHILDREN_MAX = 100;
+
+    /** Bounds the length of a job's status. */
+    private static final int REASONS_MAX = 10;
 
     private static final long RETRY_MIN_MILLIS = 100;
     private static final long RETRY_MAX_MILLIS = 5_000;
@@ -67,16 +71,25 @@ final class Holds {
         return new Filter(String.join(" OR ", conditions), parameters);
     }
 
-    /** Returns the reason of the hold with the lowest text, so that it does not change with the turns. */
+    /**
+     * Returns the reasons of the holds, in an order that does not change with the turns. Whole destinations come first,
+     * so that many malformed rows do not hide a missing queue.
+     */
     synchronized Optional<String> reason() {
-        List<String> reasons = holds.values().stream()
-                .map(Hold::reason)
-                .filter(reason -> !reason.isEmpty())
-                .sorted()
+        List<String> reasons = holds.entrySet().stream()
+                .filter(hold -> !hold.getValue().reason().isEmpty())
+                .sorted(Comparator.comparing(
+                                (Map.Entry<Lane, Hold> hold) -> hold.getKey().parent() != null)
+                        .thenComparing(hold -> hold.getValue().reason()))
+                .map(hold -> hold.getValue().reason())
+                .distinct()
                 .toList();
-        return reasons.stream()
-                .findFirst()
-                .map(first -> reasons.size() == 1 ? first : first + " (and " + (reasons.size() - 1) + " more)");
+        if (reasons.isEmpty()) {
+            return Optional.empty();
+        }
+        int named = Math.min(reasons.size(), REASONS_MAX);
+        return Optional.of(String.join(". Also, ", reasons.subList(0, named))
+                + (named < reasons.size() ? " (and " + (reasons.size() - named) + " more)" : ""));
     }
 
     /** Returns the rejected or the accepted lane whose turn it is, if any is due. */

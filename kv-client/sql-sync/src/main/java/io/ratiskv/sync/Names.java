@@ -62,6 +62,10 @@ final class Names {
         return ROOT + job + "/receipt";
     }
 
+    static String columnsKey(String job) {
+        return ROOT + job + "/columns";
+    }
+
     static String followerKey(String job) {
         return ROOT + job + "/follower";
     }

@@ -63,9 +63,8 @@ final class OutboxWorker implements Worker {
         });
     }
 
-    @Override
-    public List<String> ddl() throws SQLException {
-        return database.autoCommit(session -> {
+    static List<String> ddl(OutboxTable outbox) throws SQLException {
+        return new Database(outbox.pool()).autoCommit(session -> {
             RelayTable table = new RelayTable(outbox.tableRef().resolve(session));
             List<String> statements = new ArrayList<>(Bookmark.ddl(session, table.name()));
             statements.add(OutboxRows.createTable(session.dialect(), table));

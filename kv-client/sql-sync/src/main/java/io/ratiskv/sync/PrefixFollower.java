@@ -168,11 +168,12 @@ final class PrefixFollower implements TableCopy {
                         target.isEmpty(session),
                         bookmark.isPresent() ? bookmark.get().read(session).definition() : ""));
         Optional<String> anchor = db.get(Names.followerKey(follow.name())).map(KeyValue::valueText);
+        String remedy = ", run 'kvctl sync repair FILE " + follow.name() + "', which replaces the table's rows";
         String reason;
         if (anchor.isPresent() && !anchor.equals(bookmark.map(Bookmark::identity))) {
             throw SyncException.nameTaken("the name " + follow.name()
                     + " belongs to a follower in another database; choose another name, or if"
-                    + " this database replaces that one, run 'kvctl sync repair', which replaces the table's rows");
+                    + " this database replaces that one" + remedy);
         } else if (found.isEmpty() && (anchor.isPresent() || found.definition().isEmpty())) {
             return;
         } else if (!found.definition().startsWith(target.prefixDigest())) {
@@ -184,7 +185,7 @@ final class PrefixFollower implements TableCopy {
         } else {
             return;
         }
-        throw new SyncException(reason + ", run 'kvctl sync repair', which replaces the table's rows");
+        throw new SyncException(reason + remedy);
     }
 
     private TargetTable target() throws SQLException {
@@ -294,7 +295,10 @@ final class PrefixFollower implements TableCopy {
     }
 
     @Override
-    public void repair(LongConsumer progress) throws SQLException {
+    public void repair(TableSync.ForeignRows foreignRows, LongConsumer progress) throws SQLException {
+        if (foreignRows == TableSync.ForeignRows.REFUSE) {
+            inspect(false);
+        }
         finishLoad(inspect(true), progress);
     }
 
@@ -321,9 +325,9 @@ final class PrefixFollower implements TableCopy {
         return new Backlog(waiting, 0, lag, 0, 0);
     }
 
-    @Override
-    public List<String> ddl() throws SQLException {
-        return database.autoCommit(session -> {
+    static List<String> ddl(Follow follow) throws SQLException {
+        Follow.Settings settings = follow.settings();
+        return new Database(follow.pool()).autoCommit(session -> {
             TableName table = settings.table.resolve(session);
             List<String> statements = new ArrayList<>(Bookmark.ddl(session, table));
             statements.add(OwnTables.grant(session, "SELECT, INSERT, UPDATE, DELETE", table));

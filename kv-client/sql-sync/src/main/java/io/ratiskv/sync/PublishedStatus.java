@@ -1,11 +1,13 @@
 package io.ratiskv.sync;
 
 import io.ratiskv.client.Bytes;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KeyValue;
 import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.Txn;
 import io.ratiskv.sync.sql.Json;
 import java.lang.System.Logger.Level;
@@ -16,11 +18,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Stores the status of jobs in the cluster as JSON, where tools can read it without access to the databases. */
 final class PublishedStatus {
     /** Running jobs report every {@link JobMonitor#REPORT_INTERVAL}; the rest allows for clock skew. */
     private static final Duration STALE_AFTER = Duration.ofMinutes(1);
+
+    private static final int PAGE_KEYS_MAX = 500;
 
     private static final System.Logger LOG = System.getLogger("io.ratiskv.sync");
 
@@ -55,12 +61,39 @@ final class PublishedStatus {
         return db.get(Names.statusKey(job)).flatMap(entry -> parse(job, entry.value(), readDifferences(db, job)));
     }
 
+    /** Applications of earlier releases may have many keys under the root. At most a page of each folder is read. */
     static List<JobStatus> readAll(Kv db) {
-        return db.scan(Range.prefix(Names.ROOT).withKeysOnly())
-                .map(entry -> entry.keyText().substring(Names.ROOT.length()))
-                .filter(rest -> rest.endsWith(Names.STATUS) && rest.indexOf('/') == rest.lastIndexOf('/'))
-                .flatMap(rest -> read(db, rest.substring(0, rest.indexOf('/'))).stream())
-                .toList();
+        Set<String> jobs = new TreeSet<>();
+        Bytes end = Bytes.of(Names.ROOT).prefixEnd();
+        Bytes from = Bytes.of(Names.ROOT);
+        while (from != null) {
+            RangeResult page = db.range(
+                    Range.of(KeyRange.between(from, end)).withKeysOnly().limit(PAGE_KEYS_MAX));
+            from = null;
+            for (KeyValue entry : page.entries()) {
+                folderOf(entry)
+                        .filter(job -> entry.key().equals(Bytes.of(Names.statusKey(job))))
+                        .ifPresent(jobs::add);
+            }
+            if (page.more()) {
+                KeyValue last = page.entries().get(page.entries().size() - 1);
+                Optional<String> unfinished = folderOf(last);
+                unfinished.ifPresent(jobs::add);
+                from = unfinished
+                        .map(job -> Bytes.of(Names.ROOT + job + "/").prefixEnd())
+                        .orElse(last.key().next());
+            }
+        }
+        return jobs.stream().flatMap(job -> read(db, job).stream()).toList();
+    }
+
+    /** Returns the part of the key between the root and the next slash, if there is one and it is text. */
+    private static Optional<String> folderOf(KeyValue entry) {
+        String key = entry.key().utf8();
+        int slash = key.indexOf('/', Names.ROOT.length());
+        return slash >= 0 && entry.key().startsWith(Bytes.of(key.substring(0, slash)))
+                ? Optional.of(key.substring(Names.ROOT.length(), slash))
+                : Optional.empty();
     }
 
     private static Optional<JobStatus> parse(String job, Bytes value, OptionalLong differences) {

@@ -244,9 +244,9 @@ final class QueueFollower implements Worker {
                 .orElse(Backlog.NONE);
     }
 
-    @Override
-    public List<String> ddl() throws SQLException {
-        return database.autoCommit(session -> {
+    static List<String> ddl(Follow follow) throws SQLException {
+        Follow.Settings settings = follow.settings();
+        return new Database(follow.pool()).autoCommit(session -> {
             TableName inboxTable = INBOX.resolve(session);
             return List.of(
                     createInbox(session.dialect(), inboxTable),

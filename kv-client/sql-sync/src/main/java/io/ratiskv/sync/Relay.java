@@ -226,7 +226,7 @@ final class Relay<R> {
                     // Nothing was applied, so the bookmark is still valid. Halving finds the rejected row.
                     size /= 2;
                 } else if (!(e instanceof DuplicateMessageException)) {
-                    return hold(lane, rows.get(0), e, String.valueOf(e.getMessage()));
+                    return hold(lane, rows.get(0), e, Remedies.explain(e));
                 } else if (commit(first, rows.subList(0, 1), batch, List.of())) {
                     memory.duplicates().incrementAndGet();
                     LOG.log(

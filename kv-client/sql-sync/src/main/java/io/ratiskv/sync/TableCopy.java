@@ -8,5 +8,5 @@ interface TableCopy extends Worker {
     Differences verify(LongConsumer progress) throws SQLException;
 
     /** Corrects all differences, whether or not the job is running elsewhere. */
-    void repair(LongConsumer progress) throws SQLException, InterruptedException;
+    void repair(TableSync.ForeignRows foreignRows, LongConsumer progress) throws SQLException, InterruptedException;
 }

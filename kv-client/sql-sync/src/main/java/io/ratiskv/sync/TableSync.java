@@ -10,8 +10,10 @@ import io.ratiskv.sync.sql.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +43,14 @@ public final class TableSync implements AutoCloseable {
         SEND,
         /** Deletes them, although some may never have been sent. */
         DISCARD
+    }
+
+    /** What a repair does if a follower's table has not been filled by that follower, from its prefix and cluster. */
+    public enum ForeignRows {
+        /** Overwrites or deletes the rows. */
+        REPLACE,
+        /** Throws {@link SyncException}, and keeps the rows. */
+        REFUSE
     }
 
     private final KvClient db;
@@ -96,15 +106,23 @@ public final class TableSync implements AutoCloseable {
      * an administrator or a migration. They have no trailing semicolon, and are safe to run again. Does not call the
      * store.
      */
-    public List<String> ddl(Job job) throws SQLException {
-        return OwnThread.call(job, () -> {
-            try (Worker worker = worker(job)) {
-                return List.copyOf(worker.ddl());
+    public static List<String> ddl(Job job) throws SQLException {
+        return List.copyOf(OwnThread.call(job, () -> {
+            if (job instanceof OutboxTable outbox) {
+                return OutboxWorker.ddl(outbox);
             }
-        });
+            if (job instanceof Capture capture) {
+                return CaptureWorker.ddl(capture);
+            }
+            Follow follow = (Follow) job;
+            return followsQueue(follow) ? QueueFollower.ddl(follow) : PrefixFollower.ddl(follow);
+        }));
     }
 
-    /** Returns what keeps the job from running, each problem with its remedy. Changes nothing. */
+    /**
+     * Returns what keeps the job from running, each problem with its remedy. If the setup has none, returns why a
+     * running process has last reported the job as blocked or holding rows. Changes nothing.
+     */
     public List<String> check(Job job) throws SQLException {
         return OwnThread.call(job, () -> problemsOf(job));
     }
@@ -120,6 +138,15 @@ public final class TableSync implements AutoCloseable {
                 throw e;
             }
             checks.add(Dialect.message(e));
+        }
+        if (checks.problems().isEmpty()) {
+            // Only the running job meets a value that does not fit, or a row that the store rejects.
+            PublishedStatus.read(db, job.name())
+                    .filter(status ->
+                            status.state() == JobStatus.State.BLOCKED || status.state() == JobStatus.State.HOLDING)
+                    .ifPresent(status -> checks.add("at " + status.reported().truncatedTo(ChronoUnit.SECONDS)
+                            + ", the running job was " + status.state().name().toLowerCase(Locale.ROOT) + ": "
+                            + status.problem()));
         }
         return checks.problems();
     }
@@ -173,7 +200,10 @@ public final class TableSync implements AutoCloseable {
                 return copy.verify(progress);
             }
         });
-        PublishedStatus.writeDifferences(db, job.name(), found.different());
+        // An incomplete verification cannot show that earlier differences are gone.
+        if (found.isEqual() || found.different() > 0) {
+            PublishedStatus.writeDifferences(db, job.name(), found.different());
+        }
         return found;
     }
 
@@ -191,9 +221,18 @@ public final class TableSync implements AutoCloseable {
      * @throws IllegalArgumentException for an outbox or the follower of a queue
      */
     public Differences repair(Job job, LongConsumer progress) throws SQLException, InterruptedException {
+        return repair(job, ForeignRows.REPLACE, progress);
+    }
+
+    /**
+     * Like {@link #repair(Job, LongConsumer)}, but can refuse to take over a follower's table. A capture never takes over
+     * a prefix without {@link #resume}.
+     */
+    public Differences repair(Job job, ForeignRows foreignRows, LongConsumer progress)
+            throws SQLException, InterruptedException {
         return OwnThread.callInterruptibly(job, () -> {
             try (TableCopy copy = copy(job)) {
-                copy.repair(progress);
+                copy.repair(foreignRows, progress);
             }
             return verify(job, progress);
         });
@@ -201,8 +240,9 @@ public final class TableSync implements AutoCloseable {
 
     /**
      * Lets an outbox or capture continue that has stopped for an operator's decision: its database was restored beyond
-     * the store's history or replaces another one, or its prefix has changed or was not empty. Otherwise this does
-     * nothing. A capture has no rows in doubt; it replaces the keys under its prefix.
+     * the store's history or replaces another one, its prefix has changed or was not empty, or a captured column is
+     * gone. Otherwise this does nothing. A capture has no rows in doubt; it replaces the keys under its prefix. If a
+     * column is gone and another decision is due as well, the first call throws {@link SyncException} with its name.
      *
      * @return the number of discarded rows
      * @throws IllegalArgumentException for a follower, which {@link #repair(Job, LongConsumer)} lets continue
@@ -278,12 +318,13 @@ public final class TableSync implements AutoCloseable {
             return new CaptureWorker(db, capture);
         }
         Follow follow = (Follow) job;
-        if (!follow.settings().queue.isEmpty()) {
-            return new QueueFollower(db, follow);
-        }
-        if (follow.settings().prefix.isEmpty()) {
+        return followsQueue(follow) ? new QueueFollower(db, follow) : new PrefixFollower(db, follow);
+    }
+
+    private static boolean followsQueue(Follow follow) {
+        if (follow.settings().queue.isEmpty() && follow.settings().prefix.isEmpty()) {
             throw new IllegalArgumentException("follower " + follow.name() + " needs a prefix or a queue");
         }
-        return new PrefixFollower(db, follow);
+        return !follow.settings().queue.isEmpty();
     }
 }

@@ -2,7 +2,6 @@ package io.ratiskv.sync;
 
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 
 /**
  * The behavior of one kind of job. {@link RunningJob} calls {@link #step} in a loop; commands such as a verification use
@@ -50,8 +49,6 @@ interface Worker extends AutoCloseable {
 
     /** Measures the backlog, without changing anything. */
     Backlog measure() throws SQLException;
-
-    List<String> ddl() throws SQLException;
 
     void check(Checks checks) throws SQLException;
 

@@ -47,17 +47,15 @@ final class CaptureIT {
     }
 
     @OnEachServer
-    void added_renamed_retyped_and_dropped_columns_reach_the_store(Engine engine) throws Exception {
+    void added_and_retyped_columns_reach_the_store(Engine engine) throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, engine, ITEMS);
         SteppedJob capture = tables.stepped(tables.capture()).drain();
 
         for (Map.Entry<String, String> change : List.of(
                 Map.entry("ADD m INT DEFAULT 5", "{'id':1,'n':0,'m':5}"),
-                Map.entry("RENAME COLUMN m TO k", "{'id':1,'n':0,'k':5}"),
                 Map.entry(
-                        engine.isPostgres() ? "ALTER k TYPE DECIMAL(3, 1)" : "MODIFY k DECIMAL(3, 1)",
-                        "{'id':1,'n':0,'k':'5.0'}"),
-                Map.entry("DROP n", "{'id':1,'k':'5.0'}"))) {
+                        engine.isPostgres() ? "ALTER m TYPE DECIMAL(3, 1)" : "MODIFY m DECIMAL(3, 1)",
+                        "{'id':1,'n':0,'m':'5.0'}"))) {
             tables.execute("ALTER TABLE items " + change.getKey(), "UPDATE items SET id = id + 1 WHERE id > 1");
             capture.inspect().drain();
             assertThat(tables.stored()).hasSize(2).containsEntry("1", change.getValue());
@@ -96,10 +94,10 @@ final class CaptureIT {
         tables.execute("ALTER TABLE items RENAME COLUMN id TO code");
         assertThatThrownBy(() -> tables.execute("DELETE FROM items")).isInstanceOf(SQLException.class);
 
-        capture.inspect().drain();
+        assertThat(capture.inspect().blocked()).contains("captured column id");
         tables.execute("DELETE FROM items WHERE code = 2");
-        capture.drain();
-        assertThat(tables.stored()).containsOnly(entry("1", "{'code':1,'n':0}"));
+        tables.sync().resume(tables.capture(), TableSync.RowsInDoubt.SEND);
+        capture.until(() -> assertThat(tables.stored()).containsOnly(entry("1", "{'code':1,'n':0}")));
     }
 
     @Test
@@ -107,11 +105,11 @@ final class CaptureIT {
         SyncedTables tables = SyncedTables.on(fixture, Engine.MARIADB, ITEMS);
         SteppedJob capture = tables.stepped(tables.capture()).drain();
         tables.execute("ALTER TABLE items RENAME COLUMN id TO code");
-        tables.execute(tables.sync().ddl(tables.capture()).stream()
+        tables.execute(TableSync.ddl(tables.capture()).stream()
                 .filter(statement -> statement.startsWith("CREATE TRIGGER"))
                 .toArray(String[]::new));
 
-        capture.inspect().drain();
+        capture.inspect().blocked();
 
         assertThat(triggers(tables)).hasSize(3);
     }
@@ -137,7 +135,7 @@ final class CaptureIT {
         } else {
             dropTriggers(tables);
             tables.execute("UPDATE items SET n = 1");
-            tables.database().executeAsAdministrator(tables.sync().ddl(tables.capture()));
+            tables.database().executeAsAdministrator(TableSync.ddl(tables.capture()));
         }
         capture.inspect().drain();
         assertThat(tables.stored()).containsOnly(entry("1", "{'id':1,'n':1}"));

@@ -34,8 +34,8 @@ final class EndToEndIT {
         TableSync sync = fixture.newSync();
         // The DDL depends on the primary key, which the user must be able to see.
         shop.executeAsAdministrator(List.of("GRANT SELECT ON customers TO " + shop.limitedUser()));
-        shop.executeAsAdministrator(sync.ddl(capture));
-        billing.executeAsAdministrator(sync.ddl(follow));
+        shop.executeAsAdministrator(TableSync.ddl(capture));
+        billing.executeAsAdministrator(TableSync.ddl(follow));
         assertThat(sync.check(capture)).isEmpty();
         assertThat(sync.check(follow)).isEmpty();
 
@@ -69,8 +69,8 @@ final class EndToEndIT {
                 .queue(shop.name())
                 .toTable("payments");
         TableSync sync = fixture.newSync();
-        shop.executeAsAdministrator(sync.ddl(table));
-        billing.executeAsAdministrator(sync.ddl(follow));
+        shop.executeAsAdministrator(TableSync.ddl(table));
+        billing.executeAsAdministrator(TableSync.ddl(follow));
         assertThat(sync.check(table)).isEmpty();
         assertThat(sync.check(follow)).isEmpty();
         Outbox outbox = fixture.closeLater(Outbox.of(fixture.db(), table));

@@ -51,6 +51,19 @@ final class HoldsTest {
         assertThat(holds.filter(null).parameters()).containsExactly("points");
     }
 
+    @Test
+    void up_to_ten_reasons_are_named_and_those_of_destinations_first() {
+        for (int group = 10; group < 30; group++) {
+            holds.reject(null, lane("group" + group, points), "a malformed row " + group);
+        }
+        holds.reject(null, lane("mails", null), "mails is missing");
+        holds.reject(null, lane("audit", null), "audit is full");
+
+        assertThat(holds.reason().orElseThrow())
+                .startsWith("audit is full. Also, mails is missing. Also, a malformed row 10.")
+                .endsWith("row 17 (and 12 more)");
+    }
+
     private static Holds.Lane lane(String name, Holds.Lane parent) {
         return new Holds.Lane(new Holds.Filter("name = ?", List.of(name)), parent);
     }

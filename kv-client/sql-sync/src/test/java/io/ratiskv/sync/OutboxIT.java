@@ -285,7 +285,7 @@ final class OutboxIT {
         TableSync sync = fixture.newSync();
 
         Outbox.withoutRelay(recorded);
-        sync.ddl(recorded);
+        TableSync.ddl(recorded);
         sync.check(recorded);
         sync.status(recorded);
         sync.discard(recorded, 1);
@@ -340,9 +340,14 @@ final class OutboxIT {
         eventually(() -> assertThat(bodiesOf(queue)).isEqualTo(numbers));
         eventually(() -> assertThat(relay.status()).satisfies(status -> {
             assertThat(status.state()).isEqualTo(JobStatus.State.HOLDING);
-            assertThat(status.problem()).containsAnyOf(full, missing).contains("and 1 more");
+            assertThat(status.problem())
+                    .contains(full + " is full", "raise its limit", missing + " does not exist; create it");
             assertThat(status.held()).isEqualTo(298);
         }));
+        eventually(() -> assertThat(fixture.newSync().check(table))
+                .singleElement()
+                .asString()
+                .contains("was holding", full, missing));
         fixture.db().queues().define(QueueSpec.of(full).messagesMax(1_000));
         fixture.db().queues().declare(QueueSpec.of(missing));
         awaitEmptyTable();
@@ -608,7 +613,7 @@ final class OutboxIT {
                 .hasMessageContainingAll("kv_outbox", "kvctl sync ddl");
         assertThat(sync.check(limited)).hasSize(2).allMatch(problem -> problem.contains("CREATE"));
 
-        shop.executeAsAdministrator(sync.ddl(limited));
+        shop.executeAsAdministrator(TableSync.ddl(limited));
         shop.executeAsAdministrator(List.of("REVOKE DELETE ON kv_outbox FROM " + shop.limitedUser()));
         List<String> problems = sync.check(limited);
         assertThat(problems).singleElement().asString().startsWith("DELETE on table");

@@ -299,6 +299,63 @@ final class PrefixFollowerIT {
     }
 
     @Test
+    void a_repair_that_refuses_foreign_rows_corrects_only_a_table_that_the_follower_has_filled() throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES, "INSERT INTO copies VALUES (9, 9)");
+        tables.put("1", "{'n':1}");
+        assertThatThrownBy(() -> repairOwn(tables, tables.follow()))
+                .hasMessageContaining(
+                        "'kvctl sync repair FILE " + tables.follow().name() + "'");
+        assertThat(tables.copies()).containsExactly("9|9");
+
+        tables.execute("DELETE FROM copies");
+        assertEqual(repairOwn(tables, tables.follow()), 1);
+        tables.execute("INSERT INTO copies VALUES (9, 9)");
+        assertEqual(repairOwn(tables, tables.follow()), 1);
+
+        assertThatThrownBy(() -> repairOwn(tables, tables.follow().prefix("other/" + tables.prefix())))
+                .hasMessageContaining("do not come from the prefix");
+        fixture.db().delete(Names.followerKey(tables.follow().name()));
+        assertThatThrownBy(() -> repairOwn(tables, tables.follow())).hasMessageContaining("does not know follower");
+        assertThat(tables.copies()).containsExactly("1|1");
+    }
+
+    private static Differences repairOwn(SyncedTables tables, Follow follow) throws Exception {
+        return tables.sync().repair(follow, TableSync.ForeignRows.REFUSE, compared -> {});
+    }
+
+    @Test
+    void check_names_the_value_that_blocks_a_running_follower() throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
+        tables.put("1", "{'n':'many'}");
+        tables.sync().run(tables.follow());
+
+        SyncFixture.eventually(() -> assertThat(tables.sync().check(tables.follow()))
+                .singleElement()
+                .asString()
+                .contains("was blocked", "key " + tables.prefix() + "1", "column n"));
+
+        tables.put("1", "{'n':1}");
+        SyncFixture.eventually(
+                () -> assertThat(tables.sync().check(tables.follow())).isEmpty());
+    }
+
+    @Test
+    void an_incomplete_verification_does_not_clear_the_differences_of_an_earlier_one() throws Exception {
+        SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
+        tables.put("1", "{'n':1}");
+        tables.repair(tables.follow());
+        tables.execute("UPDATE copies SET n = 2");
+        assertThat(tables.verify(tables.follow()).different()).isEqualTo(1);
+
+        tables.execute("ALTER TABLE copies ADD m INT");
+        assertThat(tables.verify(tables.follow()).incomplete()).isPresent();
+        assertThat(tables.sync().status(tables.follow()).differences()).hasValue(1);
+
+        tables.repair(tables.follow());
+        assertThat(tables.sync().status(tables.follow()).differences()).hasValue(0);
+    }
+
+    @Test
     void a_key_in_another_order_than_the_sources_blocks_instead_of_swapping_values() throws Exception {
         SyncedTables tables =
                 SyncedTables.on(fixture, Engine.POSTGRESQL, "CREATE TABLE copies (a INT, b INT, PRIMARY KEY (b, a))");

@@ -62,7 +62,7 @@ final class QueueFollowerIT {
     void the_message_ids_of_another_cluster_are_not_taken_for_duplicates() throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
         Follow follow = follow(tables);
-        tables.execute(tables.sync().ddl(follow).toArray(String[]::new));
+        tables.execute(TableSync.ddl(follow).toArray(String[]::new));
         long id = fixture.db().queues().send(Message.to(follow.name()).body("{\"n\":1}"));
         tables.execute("INSERT INTO kv_sync_inbox VALUES ('message/" + id + "', 'DONE', NULL, " + Long.MAX_VALUE + ")");
 
@@ -245,7 +245,7 @@ final class QueueFollowerIT {
     void the_inbox_keeps_an_id_for_seven_days() throws Exception {
         SyncedTables tables = SyncedTables.on(fixture, Engine.POSTGRESQL, COPIES);
         Follow follow = follow(tables);
-        tables.execute(tables.sync().ddl(follow).toArray(String[]::new));
+        tables.execute(TableSync.ddl(follow).toArray(String[]::new));
         for (int days : List.of(6, 8)) {
             tables.update(
                     "INSERT INTO kv_sync_inbox VALUES (?, 'DONE', '', ?)",

@@ -50,8 +50,8 @@ final class TablePrivilegesIT {
                 .hasSize(3)
                 .allMatch(problem -> problem.contains("kvctl sync ddl"))
                 .anyMatch(problem -> problem.contains("the triggers of table"));
-        tables.database().executeAsAdministrator(tables.sync().ddl(capture));
-        tables.database().executeAsAdministrator(tables.sync().ddl(follow));
+        tables.database().executeAsAdministrator(TableSync.ddl(capture));
+        tables.database().executeAsAdministrator(TableSync.ddl(follow));
 
         for (Map.Entry<String, Job> needed : List.<Map.Entry<String, Job>>of(
                 Map.entry("SELECT ON items", capture),
@@ -98,7 +98,7 @@ final class TablePrivilegesIT {
                 .asString()
                 .contains("SUPER");
         assertThat(capture.blocked()).contains("log_bin_trust_function_creators", "kvctl sync ddl");
-        tables.database().executeAsAdministrator(tables.sync().ddl(tables.capture()));
+        tables.database().executeAsAdministrator(TableSync.ddl(tables.capture()));
 
         capture.inspect().drain();
         assertEqual(tables.verify(tables.capture()), 1);
@@ -111,7 +111,7 @@ final class TablePrivilegesIT {
         Capture limited = Capture.of(tables.database().name(), tables.database().newLimitedPool())
                 .table("items");
         administer(tables, "GRANT SELECT, TRIGGER ON items TO $user");
-        tables.database().executeAsAdministrator(tables.sync().ddl(limited.triggers(false)));
+        tables.database().executeAsAdministrator(TableSync.ddl(limited.triggers(false)));
         administer(tables, "REVOKE INSERT ON " + changes + " FROM $user");
 
         assertThat(tables.stepped(limited).blocked()).contains("INSERT", changes);
@@ -142,7 +142,7 @@ final class TablePrivilegesIT {
                 engine,
                 "CREATE TABLE items (a INT, b INT, n INT, secret INT, PRIMARY KEY (a, b))",
                 "INSERT INTO items VALUES (1, 2, 3, 4)");
-        tables.database().executeAsAdministrator(tables.sync().ddl(tables.capture()));
+        tables.database().executeAsAdministrator(TableSync.ddl(tables.capture()));
         Capture capture = Capture.of(tables.database().name(), tables.database().newLimitedPool())
                 .table("items")
                 .columns("n");
@@ -180,7 +180,7 @@ final class TablePrivilegesIT {
         assertThat(tables.stepped(capture).blocked()).contains("create-tables is off");
         assertThat(tables.stepped(follow).blocked()).contains("create-tables is off");
 
-        tables.execute(tables.sync().ddl(capture).toArray(String[]::new));
+        tables.execute(TableSync.ddl(capture).toArray(String[]::new));
         assertEqual(tables.repair(capture), 1);
         assertEqual(tables.repair(follow), 1);
     }

@@ -85,7 +85,7 @@ final class VerificationIT {
         Capture capture = source.capture();
         Follow follow = target.follow().prefix(source.prefix()).key("shelf", "name");
         // The triggers exist first, because the writer could otherwise delay them by an inspection interval.
-        source.database().executeAsAdministrator(source.sync().ddl(capture));
+        source.database().executeAsAdministrator(TableSync.ddl(capture));
         Random random = new Random(6);
         List<String> changes = List.of(
                 "UPDATE items SET n = n + 1",

@@ -30,7 +30,8 @@ final class JobLog extends Handler implements AutoCloseable {
     @Override
     public void publish(LogRecord entry) {
         console.note(entry.getInstant().truncatedTo(ChronoUnit.SECONDS) + " "
-                + entry.getLevel().getName().toLowerCase(Locale.ROOT) + ": " + formatter.formatMessage(entry));
+                + entry.getLevel().getName().toLowerCase(Locale.ROOT) + ": "
+                + SyncCommand.printable(formatter.formatMessage(entry)));
         // Jobs attach only exceptions that they do not expect.
         if (entry.getThrown() != null) {
             entry.getThrown().printStackTrace(console.err());

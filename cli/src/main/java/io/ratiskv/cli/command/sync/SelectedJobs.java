@@ -58,7 +58,10 @@ final class SelectedJobs implements AutoCloseable {
 
     /** Like {@link #forEach(Task, BiConsumer)}, and prints the failures on standard error. */
     int forEach(Task task) throws InterruptedException {
-        return forEach(task, (job, problem) -> session.console().note("kvctl: job " + job.name() + ": " + problem));
+        return forEach(
+                task,
+                (job, problem) ->
+                        session.console().note("kvctl: job " + job.name() + ": " + SyncCommand.printable(problem)));
     }
 
     /**

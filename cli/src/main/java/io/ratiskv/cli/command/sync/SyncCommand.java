@@ -72,13 +72,19 @@ public final class SyncCommand extends CommandGroup {
 
     /** Adds a sentence, whose quotes and backslashes must stay as they are because it can contain SQL to copy. */
     static Row sentence(Row row, String name, String text) {
-        return row.text(name, text, text.replaceAll("[\\p{Cc}\\p{Cf}]", "?"));
+        return row.text(name, text, printable(text));
+    }
+
+    /** Returns one line that cannot control a terminal. Problems quote keys, names and values that others have written. */
+    static String printable(String text) {
+        return text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
     }
 
     @Command(
             name = "check",
-            description = "Lists each missing privilege, permission or table and each unsupported column, with its"
-                    + " remedy. Changes nothing. Exits with 1 if there is a problem.",
+            description =
+                    "Lists each missing privilege, permission or table and each unsupported column, with its"
+                            + " remedy, or why the running job is blocked or holds rows. Changes nothing. Exits with 1 if there is a problem.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl sync check sync.yaml", "  kvctl sync check sync.yaml customers -o json"})
     static final class Check implements Callable<Integer> {
@@ -197,7 +203,8 @@ public final class SyncCommand extends CommandGroup {
     @Command(
             name = "resume",
             description = "Lets an outbox or capture continue that is blocked until an operator decides, for example"
-                    + " after a restore of its database. Does nothing to a job that needs no decision.",
+                    + " after a restore of its database, or after a captured column was renamed or dropped. Does nothing to"
+                    + " a job that needs no decision.",
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl sync resume sync.yaml orders --send", "  kvctl sync resume sync.yaml orders --discard"})
     static final class Resume implements Callable<Integer> {

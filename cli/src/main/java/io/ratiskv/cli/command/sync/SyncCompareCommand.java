@@ -45,6 +45,10 @@ abstract class SyncCompareCommand implements Callable<Integer> {
         this.activity = activity;
     }
 
+    final boolean areJobsNamed() {
+        return !names.isEmpty();
+    }
+
     abstract Differences compare(TableSync sync, Job job, LongConsumer progress)
             throws SQLException, InterruptedException;
 
@@ -137,8 +141,8 @@ abstract class SyncCompareCommand implements Callable<Integer> {
             name = "repair",
             description = {
                 "Corrects the store from a capture's table, or a follower's table from the store, and then verifies.",
-                "This deletes the rows of a follower's table that have no key under its prefix, even before the"
-                        + " follower's first start."
+                "This deletes the rows of a follower's table that have no key under its prefix. A table that the"
+                        + " follower has not filled itself is replaced only if you name the job."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  kvctl sync repair sync.yaml customers"})
@@ -149,7 +153,8 @@ abstract class SyncCompareCommand implements Callable<Integer> {
 
         @Override
         Differences compare(TableSync sync, Job job, LongConsumer progress) throws SQLException, InterruptedException {
-            return sync.repair(job, progress);
+            return sync.repair(
+                    job, areJobsNamed() ? TableSync.ForeignRows.REPLACE : TableSync.ForeignRows.REFUSE, progress);
         }
     }
 }

@@ -9,11 +9,9 @@ import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.cli.sync.DatabasePool;
 import io.ratiskv.cli.sync.FileJob;
 import io.ratiskv.cli.text.JsonValue;
-import io.ratiskv.client.KvClient;
 import io.ratiskv.sync.TableSync;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -69,11 +67,10 @@ final class SyncDdlCommand implements Callable<Integer> {
         selected.forEach(job ->
                 scripts.computeIfAbsent(job.database(), Script::new).failedJobs.add(job.name()));
         int code;
-        try (SelectedJobs jobs = new SelectedJobs(session, selected, true);
-                TableSync sync = TableSync.of(noCluster())) {
+        try (SelectedJobs jobs = new SelectedJobs(session, selected, true)) {
             code = jobs.forEach(job -> {
                 Script script = scripts.computeIfAbsent(job.database(), Script::new);
-                script.statements.addAll(sync.ddl(job.job()));
+                script.statements.addAll(TableSync.ddl(job.job()));
                 script.failedJobs.remove(job.name());
                 script.jobs.add(job.name());
                 return ExitCode.OK;
@@ -134,13 +131,5 @@ final class SyncDdlCommand implements Callable<Integer> {
     private static JsonValue texts(Collection<String> texts) {
         return new JsonValue.Array(
                 texts.stream().<JsonValue>map(JsonValue.Text::new).toList());
-    }
-
-    /** {@link TableSync#ddl} does not call the store, and a real client would need endpoints and certificates. */
-    private static KvClient noCluster() {
-        return (KvClient) Proxy.newProxyInstance(
-                KvClient.class.getClassLoader(), new Class<?>[] {KvClient.class}, (proxy, method, arguments) -> {
-                    throw new IllegalStateException("ddl has no cluster, but called " + method.getName());
-                });
     }
 }

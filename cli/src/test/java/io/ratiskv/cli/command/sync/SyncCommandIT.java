@@ -146,6 +146,13 @@ final class SyncCommandIT {
         assertThat(offline("sync ddl other.yaml orders").expect(ExitCode.USAGE).err)
                 .contains("database shop", "allowPublicKeyRetrieval=true");
 
+        // MySQL responds to each unknown user with a random one of its three authentication plugins.
+        for (int i = 0; i < 15; i++) {
+            Files.writeString(other, file.replaceFirst("user: sync", "user: misspelt" + i));
+            assertThat(offline("sync ddl other.yaml orders").expect(ExitCode.USAGE).err)
+                    .containsAnyOf("check its user", "check that its user exists");
+        }
+
         Files.writeString(directory.resolve("wrong"), "hunter3");
         Files.writeString(other, file.replaceAll("[a-z]+\\.password", "wrong"));
         assertThat(offline("sync ddl other.yaml").expect(ExitCode.USAGE).err)
@@ -178,6 +185,21 @@ final class SyncCommandIT {
         assertThat(as("sync", "sync status sync.yaml orders").expect(0).out).contains("stopped");
         assertThat(as("sync", "sync verify sync.yaml billing-customers").expect(ExitCode.NO).err)
                 .contains("job billing-customers: ");
+
+        execute(billing, "INSERT INTO customers VALUES (9, 'precious')");
+        Files.writeString(
+                directory.resolve("follower.yaml"),
+                printed("sync.yaml").replaceFirst("(?s)outboxes:.*follows:", "follows:"));
+        assertThat(as("sync", "sync repair follower.yaml").expect(ExitCode.NO).err)
+                .contains("'kvctl sync repair FILE billing-customers'");
+        assertThat(column(billing, "SELECT name FROM customers")).containsExactly("precious");
+        as("sync", "sync repair follower.yaml billing-customers").expect(0);
+        assertThat(column(billing, "SELECT name FROM customers")).isEmpty();
+
+        as("admin", "put tables/customers/a\u009b\u202e\nb {}").expect(0);
+        assertThat(as("sync", "sync repair follower.yaml").expect(ExitCode.NO).err)
+                .contains("key tables/customers/a???b cannot be written");
+        as("admin", "del tables/customers/a\u009b\u202e\nb").expect(0);
     }
 
     private void rowsAndMessagesArrive() throws SQLException {
@@ -195,6 +217,8 @@ final class SyncCommandIT {
         execute(shop, payment(2, "'not JSON'") + payment(3, "NULL"));
         eventually(() -> assertThat(as("sync", "sync status").expect(ExitCode.NO).out)
                 .contains("holding", "'kvctl sync discard' and its id 2", "billing-payments"));
+        assertThat(as("sync", "sync check sync.yaml orders").expect(ExitCode.NO).out)
+                .contains("was holding: row 2");
         eventually(() -> assertThat(printed("run.out")).contains("orders\tholding"));
         try (InputStream page = URI.create("http://127.0.0.1:" + ports.get(4) + "/metrics")
                 .toURL()
