@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The table of an outbox: inserts messages as rows, and turns rows into messages for the relay. Thread-safe. */
 final class OutboxRows implements RelaySource<OutboxRows.Row> {
-    /** Larger rows are fetched one by one, so that a round reads about {@link #BATCH_BYTES_MAX} at most. */
+    /** Larger rows are fetched one by one, so that the query of a round returns about 8 MiB at most. */
     private static final int INLINE_BYTES_MAX = 8 * 1024;
 
     /** The largest body, and the largest headers with every character escaped. */

@@ -24,8 +24,14 @@ import java.util.Optional;
  * it is ahead. Every method is safe to call from any number of processes at once.
  */
 final class ReceiptChain {
-    /** The rows that one statement deletes. MariaDB turns a list of 1,000 values into a subquery. */
+    /** After a rewind, each database transaction but the last deletes at least this many rows. */
     private static final int DELETE_ROWS_MIN = 300;
+
+    /**
+     * By default, a transaction of the store has up to 128 operations. Each transaction that is nested in it may have as
+     * many as the outer one leaves unused.
+     */
+    private static final int NESTED_OPERATIONS_MAX = 100;
 
     private static final System.Logger LOG = System.getLogger("io.ratiskv.sync");
 
@@ -54,7 +60,11 @@ final class ReceiptChain {
 
     /** Commits the operations with the receipt, if the latest receipt has the given revision, and completes it. */
     boolean append(long latestRevision, Receipt receipt, List<Op> operations) throws SQLException {
-        List<Op> all = new ArrayList<>(operations);
+        List<Op> all = new ArrayList<>();
+        for (int from = 0; from < operations.size(); from += NESTED_OPERATIONS_MAX) {
+            int to = Math.min(operations.size(), from + NESTED_OPERATIONS_MAX);
+            all.add(new Txn(List.of(), operations.subList(from, to), List.of()));
+        }
         all.add(Put.of(Bytes.of(key), receipt.encode()));
         TxnResult result =
                 Store.commit(db, new Txn(List.of(Compare.modRevision(key).equalTo(latestRevision)), all, List.of()));

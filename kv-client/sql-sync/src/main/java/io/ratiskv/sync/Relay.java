@@ -36,8 +36,14 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread calls the methods of an instance.
  */
 final class Relay<R> {
-    /** A transaction of the store has up to 128 operations by default, and the receipt is one. */
-    private static final int OPERATIONS_MAX = 127;
+    /**
+     * A round mostly waits for the store's commit, so its size determines the throughput. The store's other writes wait
+     * while it is applied.
+     */
+    private static final int OPERATIONS_MAX = 1_000;
+
+    /** The first round does not know how large the rows are. */
+    private static final int FIRST_ROWS_MAX = 100;
 
     private static final long IDLE_PAUSE_MILLIS = 200;
 
@@ -94,7 +100,7 @@ final class Relay<R> {
     private int lastRows;
 
     /** Lower while the rows are large, because InnoDB reads a whole body to determine its length. */
-    private int rowsMax = OPERATIONS_MAX;
+    private int rowsMax = FIRST_ROWS_MAX;
 
     Relay(Parts parts, RelaySource<R> source, Memory memory) {
         this.parts = parts;

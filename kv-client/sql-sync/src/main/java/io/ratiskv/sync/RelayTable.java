@@ -16,6 +16,9 @@ record RelayTable(TableName name) {
     /** Bounds the cost of a status report. */
     private static final int COUNT_MAX = 1_000_000;
 
+    /** MariaDB turns a list of 1,000 values into a subquery, and the time for {@link #matching} grows quadratically. */
+    private static final int STATEMENT_ROWS_MAX = 500;
+
     String createTable(Dialect dialect, String... furtherColumns) {
         List<String> columns = new ArrayList<>(List.of(
                 "id " + dialect.type(Dialect.Type.SERIAL),
@@ -30,7 +33,12 @@ record RelayTable(TableName name) {
 
     /** Deletes exactly these rows, and returns how many existed. */
     int delete(Session session, List<RowId> rows) throws SQLException {
-        return rows.isEmpty() ? 0 : session.execute(session.dialect().deleteByKey(name) + matching(rows));
+        int deleted = 0;
+        for (int from = 0; from < rows.size(); from += STATEMENT_ROWS_MAX) {
+            List<RowId> part = rows.subList(from, Math.min(rows.size(), from + STATEMENT_ROWS_MAX));
+            deleted += session.execute(session.dialect().deleteByKey(name) + matching(part));
+        }
+        return deleted;
     }
 
     boolean containsAll(Session session, List<RowId> rows) throws SQLException {

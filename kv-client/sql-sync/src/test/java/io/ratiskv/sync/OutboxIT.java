@@ -163,16 +163,66 @@ final class OutboxIT {
         }
     }
 
-    @Test
-    void a_backlog_is_relayed_with_one_commit_for_127_rows() throws Exception {
-        prepare(Engine.POSTGRESQL);
-        commit(Collections.nCopies(254, message("x")).toArray(Message[]::new));
+    @OnEachServer
+    void a_backlog_is_relayed_in_order_with_100_rows_in_the_first_commit_and_1000_in_each_later_one(Engine engine)
+            throws Exception {
+        prepare(engine);
+        List<String> numbers = numbers(2_100);
+        commit(numbers.stream().map(this::message).toArray(Message[]::new));
+        OutboxWorker worker = fixture.closeLater(new OutboxWorker(fixture.db(), table));
 
-        startRelay();
+        for (int relayed : List.of(100, 1_100, 2_100)) {
+            worker.step();
+
+            assertThat(bodiesOf(queue)).isEqualTo(numbers.subList(0, relayed));
+            assertThat(shop.count("kv_outbox")).isEqualTo(numbers.size() - relayed);
+        }
+        assertThat(fixture.db().get(Names.receiptKey(shop.name())).orElseThrow().version())
+                .isEqualTo(3);
+        assertThat(worker.measure().rewinds()).isZero();
+    }
+
+    @Test
+    void a_rejection_in_the_last_nested_transaction_of_a_commit_duplicates_no_earlier_message() throws Exception {
+        prepare(Engine.POSTGRESQL);
+        List<String> numbers = numbers(550);
+        commit(numbers.stream().map(n -> message(n).messageId(n)).toArray(Message[]::new));
+        commit(message("again").messageId("150"));
+
+        RunningJob relay = startRelay();
 
         awaitEmptyTable();
-        assertThat(fixture.db().get(Names.receiptKey(shop.name())).orElseThrow().version())
-                .isEqualTo(2);
+        assertThat(bodiesOf(queue)).isEqualTo(numbers);
+        eventually(() -> assertThat(relay.status().duplicates()).isEqualTo(1));
+    }
+
+    @OnEachServer
+    void a_restore_that_undoes_several_large_rounds_sends_nothing_again_and_waits_for_no_open_sender(Engine engine)
+            throws Exception {
+        prepare(engine);
+        List<String> numbers = numbers(1_399);
+        commit(numbers.stream().map(this::message).toArray(Message[]::new));
+        shop.execute("CREATE TABLE backup AS SELECT * FROM kv_outbox");
+        try (RunningJob before = startRelay()) {
+            awaitEmptyTable();
+        }
+        shop.execute(
+                "INSERT INTO kv_outbox" + (engine.isPostgres() ? " OVERRIDING SYSTEM VALUE" : "")
+                        + " SELECT * FROM backup",
+                "UPDATE kv_bookmarks SET revision = 0");
+
+        try (Connection open = shop.begin()) {
+            outbox.send(open, message("uncommitted"));
+            fixture.closeLater(new OutboxWorker(fixture.db(), table)).step();
+            open.rollback();
+        }
+
+        assertThat(shop.count("kv_outbox")).isZero();
+        assertThat(bodiesOf(queue)).isEqualTo(numbers);
+    }
+
+    private static List<String> numbers(int count) {
+        return IntStream.range(0, count).mapToObj(Integer::toString).toList();
     }
 
     @ParameterizedTest
@@ -328,8 +378,7 @@ final class OutboxIT {
         String full = queue + "-full";
         String missing = queue + "-missing";
         fixture.db().queues().declare(QueueSpec.of(full).messagesMax(2));
-        List<String> numbers =
-                IntStream.range(0, 150).mapToObj(Integer::toString).toList();
+        List<String> numbers = numbers(150);
         commit(numbers.stream()
                 .flatMap(n ->
                         Stream.of(Message.to(full).body(n), Message.to(missing).body(n), message(n)))
@@ -413,8 +462,10 @@ final class OutboxIT {
     void a_backlog_of_large_bodies_is_relayed_with_a_smaller_heap() throws Exception {
         prepare(Engine.POSTGRESQL);
         fixture.db().queues().define(QueueSpec.of(queue).bytesMax(200_000_000));
-        shop.execute("INSERT INTO kv_outbox (destination, body) SELECT '" + queue
-                + "', convert_to(repeat('x', 1048576), 'UTF8') FROM generate_series(1, 80)");
+        String insert = "INSERT INTO kv_outbox (destination, body) SELECT '" + queue
+                + "', convert_to(repeat('x', %d), 'UTF8') FROM generate_series(1, %d)";
+        // After the small rows, the relay reads as many as it can of the largest rows that it does not fetch singly.
+        shop.execute(insert.formatted(1, 100), insert.formatted(8_192, 1_000), insert.formatted(1_048_576, 80));
 
         Process relay = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -434,7 +485,7 @@ final class OutboxIT {
         fixture.closeLater(() -> relay.destroyForcibly().waitFor());
 
         awaitEmptyTable();
-        assertThat(fixture.db().queues().deleteWithMessages(queue)).isEqualTo(80);
+        assertThat(fixture.db().queues().deleteWithMessages(queue)).isEqualTo(1_180);
     }
 
     @Test
