@@ -48,6 +48,9 @@ public final class OutboxCommand extends ClusterBenchmark {
     /** After the first database, most of the code is compiled, and the warm-up is divided by this number. */
     private static final int LATER_WARM_UP_SHARE = 4;
 
+    /** Transactions per second in the unmeasured run before the latency measurements. */
+    private static final int LATENCY_WARM_UP_RATE = 200;
+
     private enum Variant {
         LIMIT(ThroughputComparison.LIMIT),
         OURS("ours"),
@@ -225,6 +228,10 @@ public final class OutboxCommand extends ClusterBenchmark {
     private void compareLatency(AccountDatabase database, KvClient store) throws Exception {
         Timing timing =
                 new Timing(Duration.ZERO, timing().settle(), timing().measured().multipliedBy(2));
+        // No consumer has run during the throughput rounds, so the first sender would be measured with cold code.
+        try (Sender sender = open(Variant.OURS, database, store)) {
+            HandlerLatency.measure(sender, store.queues(), LATENCY_WARM_UP_RATE, timing);
+        }
         for (Variant variant : LATENCY_VARIANTS) {
             try (Sender sender = open(variant, database, store)) {
                 Sample sample = HandlerLatency.measure(sender, store.queues(), rate, timing);
