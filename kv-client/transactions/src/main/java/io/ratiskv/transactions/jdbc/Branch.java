@@ -232,6 +232,11 @@ public final class Branch {
         return new SQLException(reason, ACTIVE_TRANSACTION);
     }
 
+    /** What the application must change before the transaction can commit, as far as that is known; null if nothing. */
+    public @Nullable String refusal() {
+        return refusal;
+    }
+
     private void recordRefusal(String reason) {
         if (parent != null) {
             parent.recordRefusal(reason);

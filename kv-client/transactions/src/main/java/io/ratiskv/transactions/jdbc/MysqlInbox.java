@@ -68,6 +68,7 @@ final class MysqlInbox {
         String schemaName = schema(session);
         List<String> found = lookUp(session, schemaName);
         if (found.isEmpty() && !creates) {
+            checkAccess(session, schemaName);
             return Optional.empty();
         }
         if (found.isEmpty()) {
@@ -98,6 +99,17 @@ final class MysqlInbox {
             id = row(session, select);
         }
         return id.isEmpty() ? Optional.empty() : Optional.of(new Identity(id.get(0), server, found.get(0), name, ""));
+    }
+
+    /** The server checks privileges before it looks for the table. Migrations may still create it. */
+    private void checkAccess(Connection session, String schemaName) throws SQLException {
+        try {
+            row(session, "SELECT 1 FROM " + quote(schemaName) + "." + quote(table) + " LIMIT 0");
+        } catch (SQLException e) {
+            if (e.getErrorCode() != MysqlErrors.UNKNOWN_TABLE && e.getErrorCode() != MysqlErrors.UNKNOWN_DATABASE) {
+                throw e;
+            }
+        }
     }
 
     /** Returns the table's schema, name and engine. */
