@@ -29,6 +29,8 @@
         <!-- The outbox and table sync under faults. MariaDB's driver also connects to MySQL. -->
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-sql-sync</artifactId></dependency>
         <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>${mariadb-driver.version}</version><scope>runtime</scope></dependency>
+        <!-- Transfers use each server's own driver. This module is never distributed. -->
+        <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><version>${mysql-driver.version}</version><scope>runtime</scope></dependency>
         <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><scope>test</scope></dependency>
         <!-- Started as processes, never imported. -->

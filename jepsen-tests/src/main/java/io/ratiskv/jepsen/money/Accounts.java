@@ -7,8 +7,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/** Stores the accounts of one service, and records each change in a row written by the same local transaction. */
+/** Stores the accounts of one place, and records each change in a row written by the same local transaction. */
 final class Accounts {
     static final int COUNT = 20;
     static final long BALANCE = 1_000;
@@ -24,36 +27,41 @@ final class Accounts {
         }
     }
 
-    static void create(Connection connection, String schema) throws SQLException {
+    static void create(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute("CREATE SCHEMA " + schema);
-            connection.setSchema(schema);
             statement.execute("CREATE TABLE account (id int PRIMARY KEY, balance bigint NOT NULL)");
-            // No primary key, so that a duplicate effect is visible.
-            statement.execute(
-                    "CREATE TABLE movement (transfer text NOT NULL, step text NOT NULL, amount bigint NOT NULL)");
-            statement.execute("INSERT INTO account SELECT id, " + BALANCE + " FROM generate_series(0, " + (COUNT - 1)
-                    + ") AS id");
+            // The key is random, so that a duplicate effect is visible.
+            statement.execute("CREATE TABLE movement (id bigint PRIMARY KEY, transfer text NOT NULL,"
+                    + " step text NOT NULL, amount bigint NOT NULL)");
+            statement.execute(IntStream.range(0, COUNT)
+                    .mapToObj(id -> "(" + id + ", " + BALANCE + ")")
+                    .collect(Collectors.joining(",", "INSERT INTO account VALUES ", "")));
         }
+    }
+
+    /** Returns the account that a transfer changes in each of its places. */
+    static int of(String transfer) {
+        return Math.floorMod(transfer.hashCode(), COUNT);
     }
 
     /** Changes the account of this transfer. An undo may overdraw it, because its owner may have spent the money. */
     static void move(Connection connection, String transfer, String step, long amount) throws SQLException {
-        int account = Math.floorMod(transfer.hashCode(), COUNT);
+        int account = of(transfer);
         try (PreparedStatement update = connection.prepareStatement(
                 "UPDATE account SET balance = balance + ? WHERE id = ? AND (? OR balance + ? >= 0)")) {
             update.setLong(1, amount);
             update.setInt(2, account);
-            update.setBoolean(3, step.startsWith(Participant.UNDO));
+            update.setBoolean(3, amount >= 0 || step.startsWith(Participant.UNDO));
             update.setLong(4, amount);
             if (update.executeUpdate() == 0) {
                 throw new RefusedException("account " + account + " has less than " + -amount);
             }
         }
-        try (PreparedStatement insert = connection.prepareStatement("INSERT INTO movement VALUES (?, ?, ?)")) {
-            insert.setString(1, transfer);
-            insert.setString(2, step);
-            insert.setLong(3, amount);
+        try (PreparedStatement insert = connection.prepareStatement("INSERT INTO movement VALUES (?, ?, ?, ?)")) {
+            insert.setLong(1, ThreadLocalRandom.current().nextLong(Long.MAX_VALUE));
+            insert.setString(2, transfer);
+            insert.setString(3, step);
+            insert.setLong(4, amount);
             insert.executeUpdate();
         }
     }
@@ -77,11 +85,10 @@ final class Accounts {
         return all;
     }
 
-    /** Names of branches that are prepared. */
-    static List<String> prepared(Connection connection) throws SQLException {
+    static List<String> movementIds(Connection connection) throws SQLException {
         List<String> all = new ArrayList<>();
         try (Statement statement = connection.createStatement();
-                ResultSet found = statement.executeQuery("SELECT gid FROM pg_prepared_xacts")) {
+                ResultSet found = statement.executeQuery("SELECT id FROM movement")) {
             while (found.next()) {
                 all.add(found.getString(1));
             }

@@ -9,7 +9,7 @@ import java.sql.SQLException;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * Opens each connection at the current address of a {@link ReplicatedDatabase}, whatever the role of that server is.
+ * Opens each connection at the current address of a {@link MoneyDatabase}, whatever the role of that server is.
  */
 final class AddressFileDataSource extends PGSimpleDataSource {
     private static final long serialVersionUID = 1;
@@ -25,7 +25,10 @@ final class AddressFileDataSource extends PGSimpleDataSource {
     @Override
     public Connection getConnection() throws SQLException {
         try {
-            return DriverManager.getConnection(Files.readString(Path.of(addressFile)) + "&currentSchema=" + schema);
+            String url = Files.readString(Path.of(addressFile));
+            // The URL of MySQL and MariaDB already names the schema.
+            return DriverManager.getConnection(
+                    url.startsWith("jdbc:postgresql:") ? url + "&currentSchema=" + schema : url);
         } catch (IOException e) {
             throw new SQLException("cannot read the database's address from " + addressFile, e);
         }

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
  * <ul>
  *   <li>{@code conserved}: the total is unchanged, and no transfer created or lost money.
  *   <li>{@code none-prepared}: a minute after the last fault, no branch is prepared and no saga is unfinished.
+ *       If another service has the same database, a branch also ends within a minute while its owner hangs.
  *   <li>{@code once}: no step of a transfer took effect twice.
  *   <li>{@code never-both}: no transfer was committed in one place and rolled back in another, or both confirmed and
  *       cancelled.
@@ -53,6 +54,14 @@ public final class MoneyChecks {
                 checks.reportsTrue(),
                 checks.compensateObeyed(),
                 checks.signalObeyed());
+    }
+
+    /** Checks that the store has a key for each captured row, and none for a row that was rolled back. */
+    static Verdict captured(Set<String> rows, Set<String> keys) {
+        List<String> found = new ArrayList<>();
+        rows.stream().filter(row -> !keys.contains(row)).forEach(row -> found.add(row + " is missing in the store"));
+        keys.stream().filter(key -> !rows.contains(key)).forEach(key -> found.add(key + " has no row"));
+        return verdict("captured", rows.size(), "captured rows", found);
     }
 
     private Verdict conserved() {
@@ -113,7 +122,8 @@ public final class MoneyChecks {
         long checked = 0;
         for (Transfer transfer : history.transfers()) {
             List<Movement> movements = byTransfer.getOrDefault(transfer.id(), List.of());
-            Map<String, Long> gained = new HashMap<>(Map.of(Transfer.A, 0L, Transfer.B, 0L, Transfer.STORE, 0L));
+            Map<String, Long> gained = new HashMap<>();
+            transfer.gains().keySet().forEach(place -> gained.put(place, 0L));
             movements.forEach(movement -> gained.merge(movement.place(), movement.amount(), Long::sum));
             boolean isDone = gained.equals(transfer.gains());
             boolean isNotDone = gained.values().stream().allMatch(amount -> amount == 0);

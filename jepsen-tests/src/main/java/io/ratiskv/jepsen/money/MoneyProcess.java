@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.money;
 
+import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.jepsen.holder.EventFile;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,14 +23,14 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Runs one service, and restarts it whenever it has halted itself. Each process halts at another step, and every second
- * one has a pool with auto-commit off.
+ * Runs one service, and restarts it whenever it has halted itself. Each process halts at the next step, in the next
+ * place, and every second one has a pool with auto-commit off.
  */
 final class MoneyProcess implements AutoCloseable {
-    /** How often a step is passed before the process halts there, at most. */
+    /** How often a step is passed before the process halts there, at most, in all places together. */
     private static final int COUNT_MAX = 25;
 
-    private static final int STOP_COUNT = 5;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     private final ServerProcess process;
     private final Settings settings;
@@ -38,39 +40,49 @@ final class MoneyProcess implements AutoCloseable {
     private final List<Path> events = new ArrayList<>();
     private final Map<String, Integer> deaths = new TreeMap<>();
     private String step = "";
+    private int halts;
 
     MoneyProcess(Settings settings, Sabotage sabotage, Path directory, long seed) {
-        this.process = new ServerProcess(settings.database(), directory.resolve("service-" + settings.database()));
+        this.process = new ServerProcess(settings.name(), directory.resolve("service-" + settings.name()));
         this.settings = settings;
         this.sabotage = sabotage;
-        this.steps = settings.database().equals(Transfer.A) ? NamedStep.OF_ROOT : NamedStep.OF_PARTICIPANT;
+        this.steps = new ArrayList<>(NamedStep.of(settings.name()));
         this.random = new Random(seed);
+        Collections.shuffle(steps, random);
     }
 
-    /** Starts it; it halts at a step that is chosen at random. */
+    /** Starts it; it halts at the next step. In each round through the steps, a step has another place. */
     void start() {
-        start(steps.get(random.nextInt(steps.size())), 1 + random.nextInt(COUNT_MAX), settings.tellers());
+        startToStop("");
     }
 
-    /** Starts it so that, once it is busy, it pauses at this step until it is resumed. */
-    void startToStop(String at) {
-        start(NamedStep.STOPS + at, STOP_COUNT, settings.tellers());
+    /** Like {@link #start}, but once it is busy, it first pauses at this step until it is resumed. */
+    void startToStop(String stopStep) {
+        List<String> places = settings.places();
+        int index = halts % steps.size();
+        String place = places.get((index + halts / steps.size()) % places.size());
+        start(
+                NamedStep.at(steps.get(index), place),
+                1 + random.nextInt(COUNT_MAX / places.size()),
+                stopStep,
+                settings.tellers());
     }
 
     /** Kills it and restarts it only to recover unfinished work, without new transfers. */
     void restartToFinish() {
         process.kill();
-        start("none", 0, 0);
+        start("none", 0, "", 0);
     }
 
-    private void start(String at, int count, int tellers) {
+    private void start(String at, int count, String stopStep, int tellers) {
         step = at;
-        String run = settings.database() + events.size();
+        String run = settings.name() + events.size();
         Path file = process.directory().resolve("events-" + run).toAbsolutePath();
         events.add(file);
         Settings now = new Settings(
-                settings.database(),
-                settings.addressFile(),
+                settings.name(),
+                settings.databases(),
+                settings.addresses(),
                 events.size() % 2 == 0,
                 settings.endpoints(),
                 settings.portA(),
@@ -84,6 +96,7 @@ final class MoneyProcess implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-Xshare:auto",
                 sabotage.jvmFlag(),
+                "-D" + NamedStep.STOP_PROPERTY + "=" + stopStep,
                 "-D" + NamedStep.MARKERS_PROPERTY + "=" + process.directory().toAbsolutePath(),
                 "-D" + NamedStep.PROPERTY + "=" + at + ":" + count));
         flags.addAll(Identity.jvmFlags());
@@ -102,9 +115,10 @@ final class MoneyProcess implements AutoCloseable {
             int code = process.awaitExit(Duration.ofSeconds(1)).orElseThrow();
             if (code != NamedStep.EXIT_CODE) {
                 throw new IllegalStateException(
-                        "service " + settings.database() + " has ended with " + code + ", see " + process.logFile());
+                        "service " + settings.name() + " has ended with " + code + ", see " + process.logFile());
             }
             deaths.merge(step, 1, Integer::sum);
+            halts++;
             start();
         }
     }
@@ -112,8 +126,32 @@ final class MoneyProcess implements AutoCloseable {
     /** Kills it wherever it is, and starts the next one. */
     void kill() {
         process.kill();
-        deaths.merge("anywhere", 1, Integer::sum);
+        deaths.merge("any moment", 1, Integer::sum);
         start();
+    }
+
+    /** Returns how many processes have been started. */
+    int starts() {
+        return events.size();
+    }
+
+    Breakpoint breakpoint(String at) {
+        return new Breakpoint(process.directory(), at);
+    }
+
+    /** Sends SIGSTOP. Returns false if the process has just halted. */
+    boolean pause() {
+        try {
+            process.pause();
+        } catch (IllegalStateException e) {
+            if (process.awaitExit(Duration.ofSeconds(1)).isEmpty()) {
+                throw e;
+            }
+        }
+        return Poll.until(
+                "service " + settings.name() + " to stop",
+                STOP_TIMEOUT,
+                () -> process.isStopped() || !process.isAlive() ? Optional.of(process.isAlive()) : Optional.empty());
     }
 
     boolean isStopped() {
@@ -129,12 +167,27 @@ final class MoneyProcess implements AutoCloseable {
         return deaths;
     }
 
-    /** Steps that no process of this service has reached: {@link Observed} may no longer recognize them. */
+    /** Returns the steps at which it has not halted yet in any place. */
+    List<String> missingHalts() {
+        return steps.stream()
+                .skip(halts)
+                .map(name -> "halt service " + settings.name() + " at " + name)
+                .toList();
+    }
+
+    /** Steps that no process of this service has reached in a place: {@link Observed} may no longer recognize them. */
     List<String> unreachedSteps() {
         return steps.stream()
+                .flatMap(name -> settings.places().stream().map(place -> NamedStep.at(name, place)))
+                .distinct()
                 .filter(name -> !Files.exists(NamedStep.marker(process.directory(), name)))
-                .map(name -> settings.database() + " " + name)
+                .map(name -> settings.name() + " " + name)
                 .toList();
+    }
+
+    /** Returns the lines that its processes have logged with this prefix. */
+    List<String> logged(String prefix) {
+        return process.log().lines().filter(line -> line.startsWith(prefix)).toList();
     }
 
     /** What its tellers have reported. */
@@ -143,7 +196,8 @@ final class MoneyProcess implements AutoCloseable {
                 .map(call -> new Transfer(
                         call.arguments().get(0),
                         Protocol.valueOf(call.arguments().get(1)),
-                        Long.parseLong(call.arguments().get(2)),
+                        List.of(call.arguments().get(2).split(",", -1)),
+                        Long.parseLong(call.arguments().get(3)),
                         call.result().map(Report::valueOf).orElse(Report.UNKNOWN)))
                 .toList();
     }

@@ -9,7 +9,6 @@ import io.ratiskv.client.Range;
 import io.ratiskv.jepsen.checker.Verdict;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
 import io.ratiskv.jepsen.cluster.LocalCluster;
-import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.Ports;
 import io.ratiskv.jepsen.money.MoneyService.Settings;
@@ -21,7 +20,9 @@ import io.ratiskv.transactions.Transactions;
 import io.ratiskv.transactions.saga.SagaStatus;
 import io.ratiskv.transactions.saga.Sagas;
 import io.ratiskv.transactions.saga.UnknownSagaException;
+import io.ratiskv.transactions.testing.MysqlServer.Product;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -30,13 +31,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Moves money between two services and a cluster while the services halt at named steps, databases and leaders are
+ * Moves money between databases and a cluster while two services halt at named steps, databases and leaders are
  * killed, and databases switch over to their replicas. The services then get time to finish, and {@link MoneyChecks}
  * examines the result.
  */
@@ -59,44 +60,68 @@ public final class MoneyRun implements AutoCloseable {
     /** Each check reads all event files. */
     private static final Duration PROGRESS_CHECK_INTERVAL = Duration.ofMillis(500);
 
+    private static final String UNCAUGHT = "Exception in thread";
     private static final String DAMAGED = "tx/x/tx/";
     private static final long TICK_MILLIS = 50;
 
     private final Plan plan;
     private final LocalCluster cluster;
     private final KvClient store;
-    private final List<ReplicatedDatabase> databases = new ArrayList<>();
-    private final Map<String, ReplicatedDatabase> databaseOfService = new TreeMap<>();
+    private final List<MoneyDatabase> servers = new ArrayList<>();
+    private final List<ReplicatedDatabase> replicated = new ArrayList<>();
+    private final Map<String, MoneyDatabase> databaseOfPlace = new TreeMap<>();
     private final Map<String, MoneyProcess> services = new TreeMap<>();
-    private final Random random;
-    private int faults;
-    private int databaseKills;
-    private int switchovers;
-    private int leaderKills;
+    private final MovementCapture capture;
+    private final MoneyFaults faults;
     private int pauses;
 
-    /** Where the services have their schemas. */
+    /** Where the accounts are. */
     public enum Databases {
-        /** In one database. */
+        /** Each service has its own schema in one PostgreSQL database. */
         SHARED,
-        /** On one server each. */
-        SEPARATE
+        /** Each service has its own PostgreSQL server. */
+        SEPARATE,
+        /** Both services use MySQL and MariaDB, so that a defect cannot show on PostgreSQL instead. */
+        XA,
+        /** Both services use PostgreSQL, MySQL and MariaDB. */
+        ALL;
+
+        List<String> places() {
+            return switch (this) {
+                case SHARED, SEPARATE -> Transfer.SERVICES;
+                case XA -> Transfer.XA_PLACES;
+                case ALL -> List.of(Transfer.POSTGRESQL, Transfer.MYSQL, Transfer.MARIADB);
+            };
+        }
+
+        /** Returns whether the run needs MySQL and MariaDB. */
+        public boolean usesXa() {
+            return places().containsAll(Transfer.XA_PLACES);
+        }
+
+        List<String> placesOf(String service) {
+            return usesXa() ? places() : List.of(service);
+        }
+
+        Path addressFile(Path directory, String place) {
+            return directory.resolve("address-" + (this == SHARED ? Transfer.A : place));
+        }
     }
 
     /**
      * The parameters of a run.
      *
-     * @param lasting how long transfers and faults continue
+     * @param lasting how long transfers and faults continue, at least
      * @param interval the time between two faults
-     * @param pauses whether the root is also paused once, between the last vote and its decision, for longer than its
-     *     lease
+     * @param isExhaustive whether the run is extended until every fault has occurred, and each service has halted at
+     *     each of its steps
      */
     public record Plan(
             Databases databases,
             Duration lasting,
             Duration interval,
             int tellers,
-            boolean pauses,
+            boolean isExhaustive,
             long seed,
             Sabotage sabotage) {}
 
@@ -104,19 +129,45 @@ public final class MoneyRun implements AutoCloseable {
      * The result of a run.
      *
      * @param deaths how often services halted at each step
+     * @param faults how often each of the other faults was injected
+     * @param missingFaults the faults and halts that never occurred
      * @param unreachedSteps the named steps that a service never reached, so that it could not halt there
+     * @param deadlocks the number of payments that were the victim of a provoked deadlock
+     * @param uncaught the exceptions that ended a thread of a service. Such a thread may leave locks behind, which no
+     *     checker sees, because the services restart before the end
+     * @param lasted the duration of the transfers and faults
      * @param finished the time from the last restart until no branch was prepared
      */
     public record Outcome(
             MoneyHistory history,
             List<Verdict> verdicts,
             Map<String, Integer> deaths,
+            Map<String, Integer> faults,
+            List<String> missingFaults,
             List<String> unreachedSteps,
-            int databaseKills,
-            int switchovers,
-            int leaderKills,
-            int pauses,
+            int deadlocks,
+            List<String> uncaught,
+            Duration lasted,
             Duration finished) {
+        /** Returns the counts and the verdicts, one on each line. */
+        public String summary() {
+            List<String> lines = new ArrayList<>();
+            lines.add("lasted " + lasted.toSeconds() + " s, finished in " + finished.toSeconds() + " s");
+            for (Protocol protocol : Protocol.values()) {
+                lines.add(Stream.of(Report.values())
+                        .map(report -> count(protocol, report) + " " + report)
+                        .collect(Collectors.joining(", ", protocol + ": ", "")));
+            }
+            lines.add("deadlocks: " + deadlocks);
+            lines.addAll(uncaught);
+            deaths.forEach((step, count) -> lines.add("halt service " + step + ": " + count));
+            faults.forEach((fault, count) -> lines.add(fault + ": " + count));
+            missingFaults.forEach(fault -> lines.add(fault + ": never"));
+            verdicts.forEach(
+                    verdict -> lines.add(verdict.checker() + ": " + verdict.result() + ", " + verdict.summary()));
+            return String.join("\n", lines);
+        }
+
         public long count(Protocol protocol, Report report) {
             return history.transfers().stream()
                     .filter(transfer -> transfer.protocol() == protocol && transfer.report() == report)
@@ -124,26 +175,17 @@ public final class MoneyRun implements AutoCloseable {
         }
     }
 
-    private MoneyRun(Plan plan, ClusterSpec spec) throws IOException, InterruptedException, SQLException {
+    private MoneyRun(Plan plan, ClusterSpec spec) {
         this.plan = plan;
-        this.random = new Random(plan.seed());
         this.cluster = LocalCluster.start(spec);
         this.store = Clients.open(cluster.endpoints(), "money");
-        for (String name : List.of(Transfer.A, Transfer.B)) {
-            if (databases.isEmpty() || plan.databases() == Databases.SEPARATE) {
-                databases.add(new ReplicatedDatabase(cluster.directory().resolve("address-" + name)));
-            }
-            ReplicatedDatabase database = databases.get(databases.size() - 1);
-            databaseOfService.put(name, database);
-            try (Connection connection = database.connectToPrimary()) {
-                Accounts.create(connection, name);
-            }
-        }
+        this.capture = new MovementCapture(store);
         List<Integer> ports = Ports.free(2);
-        databaseOfService.forEach((name, database) -> {
+        for (String name : Transfer.SERVICES) {
             Settings settings = new Settings(
                     name,
-                    database.addressFile(),
+                    plan.databases(),
+                    cluster.directory().toAbsolutePath(),
                     true,
                     cluster.endpoints(),
                     ports.get(0),
@@ -151,42 +193,59 @@ public final class MoneyRun implements AutoCloseable {
                     "",
                     name.equals(Transfer.A) ? plan.tellers() : 0,
                     cluster.directory());
-            services.put(
-                    name,
-                    new MoneyProcess(
-                            settings,
-                            plan.sabotage(),
-                            cluster.directory(),
-                            plan.seed() * 31 + ports.indexOf(name.equals(Transfer.A) ? ports.get(0) : ports.get(1))));
-        });
+            long seed = plan.seed() * 31 + Transfer.SERVICES.indexOf(name);
+            services.put(name, new MoneyProcess(settings, plan.sabotage(), cluster.directory(), seed));
+        }
+        this.faults = new MoneyFaults(plan.databases(), cluster, databaseOfPlace, services, plan.seed());
     }
 
     public static Outcome run(Plan plan, ClusterSpec spec) throws IOException, InterruptedException, SQLException {
         try (MoneyRun run = new MoneyRun(plan, spec)) {
-            run.disturb();
-            return run.finish();
+            run.startDatabases();
+            return run.finish(run.disturb());
         }
+    }
+
+    private void startDatabases() throws IOException, InterruptedException, SQLException {
+        for (String place : plan.databases().places()) {
+            if (servers.isEmpty() || plan.databases() != Databases.SHARED) {
+                servers.add(startServer(place));
+            }
+            MoneyDatabase database = servers.get(servers.size() - 1);
+            databaseOfPlace.put(place, database);
+            database.install(place);
+            if (plan.databases().usesXa()) {
+                capture.start(place, database);
+            }
+        }
+    }
+
+    private MoneyDatabase startServer(String place) throws IOException, InterruptedException, SQLException {
+        Path addressFile = plan.databases().addressFile(cluster.directory(), place);
+        if (Transfer.XA_PLACES.contains(place)) {
+            return new StandaloneDatabase(place.equals(Transfer.MYSQL) ? Product.MYSQL : Product.MARIADB, addressFile);
+        }
+        ReplicatedDatabase database = new ReplicatedDatabase(addressFile);
+        replicated.add(database);
+        return database;
     }
 
     private MoneyProcess service(String name) {
         return requireNonNull(services.get(name));
     }
 
-    private void disturb() throws IOException, InterruptedException, SQLException {
+    /** Returns how long the transfers and faults have lasted. */
+    private Duration disturb() throws IOException, InterruptedException, SQLException {
         MoneyProcess root = service(Transfer.A);
         service(Transfer.B).start();
-        if (plan.pauses()) {
-            root.startToStop("before-decision");
-        } else {
-            root.start();
-        }
+        root.startToStop("before-decision");
         awaitServices();
         long begun = System.nanoTime();
         long nextFault = begun + plan.interval().toNanos();
         long doneBefore = 0;
         long resumeNanos = 0;
         while (isAnyAddressStale() || !isEnough(System.nanoTime() - begun)) {
-            for (ReplicatedDatabase database : databases) {
+            for (ReplicatedDatabase database : replicated) {
                 database.updateAddressIfDue();
             }
             services.values().forEach(MoneyProcess::keepAlive);
@@ -197,12 +256,18 @@ public final class MoneyRun implements AutoCloseable {
                 root.resume();
                 pauses++;
             }
-            if (System.nanoTime() > nextFault && !isAnyAddressStale()) {
-                long done = done().values().stream().mapToLong(Long::longValue).sum();
+            if (faults.isWaiting()) {
+                if (!root.isStopped()) {
+                    faults.injectIfHit();
+                    doneBefore = faults.isWaiting() ? doneBefore : doneInAll();
+                }
+                nextFault = System.nanoTime() + plan.interval().toNanos();
+            } else if (System.nanoTime() > nextFault && !isAnyAddressStale()) {
+                long done = doneInAll();
                 // The next fault waits until the services have recovered from the last one.
                 if (done >= doneBefore + DONE_MIN) {
                     doneBefore = done;
-                    injectFault();
+                    faults.next();
                     nextFault = System.nanoTime() + plan.interval().toNanos();
                 } else {
                     nextFault = System.nanoTime() + PROGRESS_CHECK_INTERVAL.toNanos();
@@ -210,10 +275,11 @@ public final class MoneyRun implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(TICK_MILLIS);
         }
+        return Duration.ofNanos(System.nanoTime() - begun);
     }
 
     private boolean isAnyAddressStale() {
-        return databases.stream().anyMatch(ReplicatedDatabase::isAddressStale);
+        return replicated.stream().anyMatch(ReplicatedDatabase::isAddressStale);
     }
 
     private void awaitServices() {
@@ -231,10 +297,14 @@ public final class MoneyRun implements AutoCloseable {
         if (lastedNanos < wanted || lastedNanos > wanted * LONGER_MAX) {
             return lastedNanos > wanted;
         }
+        boolean lacksFaults = plan.isExhaustive()
+                ? !missingFaults().isEmpty()
+                : faults.injected().isEmpty();
+        if (lacksFaults) {
+            return false;
+        }
         Map<Protocol, Long> done = done();
-        return switchovers > 0
-                && done.size() == Protocol.values().length
-                && done.values().stream().allMatch(count -> count >= DONE_MIN);
+        return done.size() == Protocol.values().length && done.values().stream().allMatch(count -> count >= DONE_MIN);
     }
 
     private Map<Protocol, Long> done() {
@@ -243,27 +313,14 @@ public final class MoneyRun implements AutoCloseable {
                 .collect(Collectors.groupingBy(Transfer::protocol, Collectors.counting()));
     }
 
-    private void injectFault() throws IOException, InterruptedException, SQLException {
-        String place = random.nextBoolean() ? Transfer.A : Transfer.B;
-        ReplicatedDatabase database = requireNonNull(databaseOfService.get(place));
-        switch (faults++ % 4) {
-            // The switchover comes first, so that a short run on a slow machine has one.
-            case 0 -> {
-                database.switchOver();
-                switchovers++;
-            }
-            case 1 -> {
-                database.crashPrimary();
-                databaseKills++;
-            }
-            case 2 -> {
-                Member leader = cluster.awaitLeader(LocalCluster.START_TIMEOUT);
-                leader.kill();
-                leader.start();
-                leaderKills++;
-            }
-            default -> service(place).kill();
-        }
+    private long doneInAll() {
+        return done().values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private List<String> missingFaults() {
+        List<String> missing = new ArrayList<>(faults.missing());
+        services.values().forEach(service -> missing.addAll(service.missingHalts()));
+        return missing;
     }
 
     /**
@@ -282,7 +339,7 @@ public final class MoneyRun implements AutoCloseable {
         }
     }
 
-    private Outcome finish() throws InterruptedException, SQLException {
+    private Outcome finish(Duration lasted) throws InterruptedException, SQLException {
         services.values().forEach(MoneyProcess::restartToFinish);
         awaitServices();
         long begun = System.nanoTime();
@@ -300,31 +357,44 @@ public final class MoneyRun implements AutoCloseable {
         }
         open = new ArrayList<>(open);
         open.addAll(sagas);
+        open.addAll(faults.abandoned());
         MoneyHistory history = history(transfers, open);
         Map<String, Integer> deaths = new TreeMap<>();
         services.forEach(
-                (name, service) -> service.deaths().forEach((step, count) -> deaths.put(name + " " + step, count)));
+                (name, service) -> service.deaths().forEach((step, count) -> deaths.put(name + " at " + step, count)));
         List<String> unreached = services.values().stream()
                 .flatMap(service -> service.unreachedSteps().stream())
                 .toList();
+        List<Verdict> verdicts = new ArrayList<>(MoneyChecks.verdicts(history));
+        if (plan.databases().usesXa()) {
+            verdicts.add(capture.verdict());
+        }
+        Map<String, Integer> injected = new TreeMap<>(faults.injected());
+        injected.put("pause service a at before-decision", pauses);
+
         return new Outcome(
                 history,
-                MoneyChecks.verdicts(history),
+                verdicts,
                 deaths,
+                injected,
+                missingFaults(),
                 unreached,
-                databaseKills,
-                switchovers,
-                leaderKills,
-                pauses,
+                logged(Deadlocks.LOGGED).size(),
+                logged(UNCAUGHT),
+                lasted,
                 finished);
+    }
+
+    private List<String> logged(String prefix) {
+        return services.values().stream()
+                .flatMap(service -> service.logged(prefix).stream())
+                .toList();
     }
 
     private List<String> prepared() throws SQLException {
         List<String> all = new ArrayList<>();
-        for (ReplicatedDatabase database : databases) {
-            try (Connection connection = database.connectToPrimary()) {
-                Accounts.prepared(connection).forEach(name -> all.add("branch " + name));
-            }
+        for (MoneyDatabase server : servers) {
+            server.prepared().forEach(name -> all.add("branch " + name));
         }
         return all;
     }
@@ -353,9 +423,8 @@ public final class MoneyRun implements AutoCloseable {
     private MoneyHistory history(List<Transfer> transfers, List<String> open) throws SQLException {
         Map<String, Long> balances = new HashMap<>(Map.of(Transfer.STORE, Fees.total(store)));
         List<Movement> movements = new ArrayList<>(Fees.movements(store));
-        for (Map.Entry<String, ReplicatedDatabase> database : databaseOfService.entrySet()) {
-            try (Connection connection = database.getValue().connectToPrimary()) {
-                connection.setSchema(database.getKey());
+        for (Map.Entry<String, MoneyDatabase> database : databaseOfPlace.entrySet()) {
+            try (Connection connection = database.getValue().connect(database.getKey())) {
                 balances.put(database.getKey(), Accounts.total(connection));
                 movements.addAll(Accounts.movements(connection, database.getKey()));
             }
@@ -364,7 +433,7 @@ public final class MoneyRun implements AutoCloseable {
                 .map(KeyValue::keyText)
                 .toList();
         return new MoneyHistory(
-                Accounts.BALANCE * Accounts.COUNT * services.size(),
+                Accounts.BALANCE * Accounts.COUNT * databaseOfPlace.size(),
                 balances,
                 transfers,
                 service(Transfer.A).inputs(),
@@ -376,8 +445,9 @@ public final class MoneyRun implements AutoCloseable {
     @Override
     public void close() throws IOException, InterruptedException {
         services.values().forEach(MoneyProcess::close);
-        for (ReplicatedDatabase database : databases) {
-            database.close();
+        capture.close();
+        for (MoneyDatabase server : servers) {
+            server.close();
         }
         store.close();
         cluster.close();

@@ -4,16 +4,19 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.jepsen.holder.EventFile;
+import io.ratiskv.jepsen.money.MoneyRun.Databases;
 import io.ratiskv.jepsen.workload.Clients;
 import io.ratiskv.transactions.Transactions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 /**
- * A service with its own database schema that runs as a separate process. Service {@code a} also starts the transfers.
+ * A service that runs as a separate process. Service {@code a} also starts the transfers.
  *
  * <p>The arguments are the components of {@link Settings}, in order. Runs until it is killed.
  */
@@ -30,19 +33,20 @@ public final class MoneyService {
     /**
      * What a service is started with.
      *
-     * @param database its name and that of its schema, {@code a} or {@code b}
-     * @param addressFile see {@link ReplicatedDatabase}
+     * @param name {@code a} or {@code b}
+     * @param addresses the directory of the {@linkplain #addressFile address files}
      * @param autoCommit the setting of the connection pool
      * @param endpoints of the store
-     * @param portA where the service of database {@code a} listens
+     * @param portA where service {@code a} listens
      * @param portB likewise
      * @param run unique for each process
      * @param tellers threads that make transfers; 0: none
      * @param events file for what they report; made when the service is ready
      */
     record Settings(
-            String database,
-            Path addressFile,
+            String name,
+            Databases databases,
+            Path addresses,
             boolean autoCommit,
             String endpoints,
             int portA,
@@ -52,8 +56,9 @@ public final class MoneyService {
             Path events) {
         String[] toArguments() {
             return new String[] {
-                database,
-                addressFile.toString(),
+                name,
+                databases.name(),
+                addresses.toString(),
                 Boolean.toString(autoCommit),
                 endpoints,
                 Integer.toString(portA),
@@ -67,24 +72,34 @@ public final class MoneyService {
         static Settings parse(String[] args) {
             return new Settings(
                     args[0],
-                    Path.of(args[1]),
-                    Boolean.parseBoolean(args[2]),
-                    args[3],
-                    Integer.parseInt(args[4]),
+                    Databases.valueOf(args[1]),
+                    Path.of(args[2]),
+                    Boolean.parseBoolean(args[3]),
+                    args[4],
                     Integer.parseInt(args[5]),
-                    args[6],
-                    Integer.parseInt(args[7]),
-                    Path.of(args[8]));
+                    Integer.parseInt(args[6]),
+                    args[7],
+                    Integer.parseInt(args[8]),
+                    Path.of(args[9]));
+        }
+
+        List<String> places() {
+            return databases.placesOf(name);
+        }
+
+        Path addressFile(String place) {
+            return databases.addressFile(addresses, place);
         }
     }
 
     public static void main(String[] args) throws IOException, InterruptedException {
         Settings settings = Settings.parse(args);
-        KvClient store = Observed.store(Clients.open(settings.endpoints(), "money-" + settings.database()));
+        KvClient store = Observed.store(Clients.open(settings.endpoints(), "money-" + settings.name()));
         Transactions transactions = Transactions.of(store, GROUP);
-        DataSource database = transactions.database(settings.database(), Observed.pool(pool(settings)));
-        Participant participant = new Participant(transactions, database);
-        boolean isA = settings.database().equals(Transfer.A);
+        Map<String, DataSource> pools = new HashMap<>();
+        settings.places().forEach(place -> pools.put(place, Observed.pool(pool(settings, place), place)));
+        Participant participant = new Participant(transactions, pools);
+        boolean isA = settings.name().equals(Transfer.A);
         participant.listen(isA ? settings.portA() : settings.portB());
         Teller teller = new Teller(
                 store, transactions, participant, Map.of(Transfer.A, settings.portA(), Transfer.B, settings.portB()));
@@ -92,16 +107,17 @@ public final class MoneyService {
         EventFile events = new EventFile(settings.events());
         for (int i = 0; i < settings.tellers(); i++) {
             String name = settings.run() + "-" + i;
-            new Thread(() -> teller.work(name, name.hashCode(), events), "teller-" + i).start();
+            new Thread(() -> teller.work(settings.databases(), name, name.hashCode(), events), "teller-" + i).start();
         }
         TimeUnit.DAYS.sleep(1);
     }
 
-    private static DataSource pool(Settings settings) {
+    private static DataSource pool(Settings settings, String place) {
         HikariConfig config = new HikariConfig();
-        config.setDataSource(new AddressFileDataSource(settings.addressFile(), settings.database()));
+        config.setDataSource(new AddressFileDataSource(settings.addressFile(place), place));
         config.setAutoCommit(settings.autoCommit());
         config.setMaximumPoolSize(CONNECTIONS);
+        config.setMinimumIdle(1);
         config.setConnectionTimeout(CONNECT_TIMEOUT_MILLIS);
         // The database may be down just now.
         config.setInitializationFailTimeout(-1);

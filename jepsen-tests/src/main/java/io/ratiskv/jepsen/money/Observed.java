@@ -29,17 +29,19 @@ final class Observed {
     private static final String HAS_COMMITTED = " AND state = 'DONE'";
 
     private static final Pattern WRITE = Pattern.compile("INSERT|UPDATE");
+    private static final Pattern PREPARE = Pattern.compile("PREPARE TRANSACTION|XA PREPARE");
+    private static final Pattern COMMIT_PREPARED = Pattern.compile("COMMIT PREPARED|XA COMMIT(?!.*ONE PHASE)");
 
     private Observed() {}
 
-    static DataSource pool(DataSource pool) {
+    static DataSource pool(DataSource pool, String place) {
         return proxy(DataSource.class, (method, args) -> {
             Object result = call(pool, method, args);
-            return result instanceof Connection connection ? connection(connection) : result;
+            return result instanceof Connection connection ? connection(connection, place) : result;
         });
     }
 
-    private static Connection connection(Connection connection) {
+    private static Connection connection(Connection connection, String place) {
         // The service's transactions start with a prepared write. The library's own short transactions are not steps.
         AtomicBoolean isUsedByService = new AtomicBoolean();
         return proxy(Connection.class, (method, args) -> {
@@ -48,28 +50,28 @@ final class Observed {
                 isUsedByService.set(true);
             }
             if (method.getName().equals("commit") && isUsedByService.get()) {
-                return around("local-commit", () -> call(connection, method, args));
+                return around("local-commit", place, () -> call(connection, method, args));
             }
             Object result = call(connection, method, args);
             return result instanceof Statement made
                             && !(made instanceof PreparedStatement)
                             && !(made instanceof CallableStatement)
-                    ? statement(made)
+                    ? statement(made, place)
                     : result;
         });
     }
 
-    private static Statement statement(Statement statement) {
+    private static Statement statement(Statement statement, String place) {
         return proxy(Statement.class, (method, args) -> {
             String sql = args.length > 0 && args[0] instanceof String text ? text : "";
             if (Sabotage.ERRORS_BELIEVED.here() && sql.contains(HAS_COMMITTED)) {
                 args[0] = sql.replace(HAS_COMMITTED, " AND false");
             }
-            if (sql.contains("PREPARE TRANSACTION")) {
-                return around("prepare", () -> call(statement, method, args));
+            if (PREPARE.matcher(sql).find()) {
+                return around("prepare", place, () -> call(statement, method, args));
             }
-            if (sql.startsWith("COMMIT PREPARED")) {
-                return around("commit-prepared", () -> call(statement, method, args));
+            if (COMMIT_PREPARED.matcher(sql).lookingAt()) {
+                return around("commit-prepared", place, () -> call(statement, method, args));
             }
             return call(statement, method, args);
         });
@@ -82,7 +84,7 @@ final class Observed {
     private static @Nullable Object onStore(Object store, Method method, Object[] args) throws Throwable {
         if (args.length == 1 && args[0] instanceof Txn txn && decides(txn)) {
             Object[] sent = {Sabotage.FENCE_IGNORED.here() ? withoutFence(txn) : txn};
-            return around("decision", () -> call(store, method, sent));
+            return around("decision", Transfer.STORE, () -> call(store, method, sent));
         }
         Object result = call(store, method, args);
         return result instanceof Kv view && method.getName().startsWith("with")
@@ -120,10 +122,10 @@ final class Observed {
         Object handle(Method method, Object[] args) throws Throwable;
     }
 
-    private static @Nullable Object around(String step, Action action) throws Throwable {
-        NamedStep.reached("before-" + step);
+    private static @Nullable Object around(String step, String place, Action action) throws Throwable {
+        NamedStep.reached("before-" + step, place);
         Object result = action.run();
-        NamedStep.reached("after-" + step);
+        NamedStep.reached("after-" + step, place);
         return result;
     }
 

@@ -1,5 +1,7 @@
 package io.ratiskv.jepsen.money;
 
+import static java.util.Objects.requireNonNull;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ratiskv.client.recipes.JdbcInbox;
@@ -13,13 +15,15 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import javax.sql.DataSource;
 
 /**
- * Handles calls to a service: {@code POST /STEP} with a transfer, the key of the saga step and the amount to credit.
- * The step {@value #PAY} joins the caller's transaction. The other steps belong to sagas and use the key to be
+ * Handles calls to a service: {@code POST /STEP} with a transfer, the key of the saga step, the amount to credit and
+ * the place. The step {@value #PAY} joins the caller's transaction. The other steps belong to sagas and use the key to be
  * idempotent.
  */
 final class Participant {
@@ -37,13 +41,23 @@ final class Participant {
     /** One payment in this many runs as code that was written for auto-commit. */
     private static final int WITHOUT_COMMIT_EVERY = 10;
 
+    /** One payment in this many on MySQL and MariaDB runs into a deadlock. */
+    private static final int DEADLOCK_EVERY = 12;
+
     private final Transactions transactions;
-    private final DataSource database;
+    private final Map<String, DataSource> pools;
+    private final Map<String, DataSource> databases = new HashMap<>();
     private final JdbcInbox inbox = JdbcInbox.inTable("inbox");
 
-    Participant(Transactions transactions, DataSource database) {
+    /** @param pools by place */
+    Participant(Transactions transactions, Map<String, DataSource> pools) {
         this.transactions = transactions;
-        this.database = database;
+        this.pools = Map.copyOf(pools);
+        pools.forEach((place, pool) -> databases.put(place, transactions.database(place, pool)));
+    }
+
+    private Connection connect(String place) throws SQLException {
+        return requireNonNull(databases.get(place)).getConnection();
     }
 
     void listen(int port) throws IOException {
@@ -59,6 +73,7 @@ final class Participant {
         String transfer = words[0];
         String key = words[1];
         long gain = Long.parseLong(words[2]);
+        String place = words[3];
         int status = OK;
         String text = "";
         try {
@@ -66,13 +81,13 @@ final class Participant {
                 String header = exchange.getRequestHeaders().getFirst(TransactionHeaders.TRANSACTION);
                 String vote = transactions
                         .join(header, t -> {
-                            pay(transfer, gain);
+                            pay(place, transfer, gain);
                             return true;
                         })
                         .vote();
                 exchange.getResponseHeaders().add(TransactionHeaders.VOTE, vote);
             } else {
-                move(step, transfer, key, gain);
+                move(place, step, transfer, key, gain);
             }
         } catch (RefusedException | TooLateException e) {
             status = REFUSED;
@@ -82,7 +97,7 @@ final class Participant {
             text = e.toString();
             System.out.println(step + " " + transfer + ": " + e);
         }
-        NamedStep.reached("before-answer");
+        NamedStep.reached("before-answer", place);
         try (exchange) {
             byte[] body = text.getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
@@ -94,20 +109,42 @@ final class Participant {
      * Runs within a transaction of {@link Transactions}. Some payments never call {@code commit}. With a pool that has
      * auto-commit off, they must fail the whole transfer instead of being dropped from it.
      */
-    void pay(String transfer, long gain) throws SQLException {
-        try (Connection connection = database.getConnection()) {
+    void pay(String place, String transfer, long gain) throws SQLException {
+        try (Connection connection = connect(place)) {
             if (ThreadLocalRandom.current().nextInt(WITHOUT_COMMIT_EVERY) == 0) {
                 Accounts.move(connection, transfer, PAY, gain);
                 return;
             }
             connection.setAutoCommit(false);
             Accounts.move(connection, transfer, PAY, gain);
+            if (Transfer.XA_PLACES.contains(place)
+                    && ThreadLocalRandom.current().nextInt(DEADLOCK_EVERY) == 0) {
+                continueAfterDeadlock(connection, place, transfer, gain);
+            }
             connection.commit();
         }
     }
 
-    private void move(String step, String transfer, String key, long gain) throws SQLException {
-        try (Connection connection = database.getConnection()) {
+    /**
+     * Handles a deadlock as an application would: it rolls back, and repeats only what it had not committed. If it had
+     * committed the payment, the database has lost it nevertheless, and the whole transfer must fail.
+     */
+    private void continueAfterDeadlock(Connection connection, String place, String transfer, long gain)
+            throws SQLException {
+        boolean isCommitted = ThreadLocalRandom.current().nextBoolean();
+        if (isCommitted) {
+            connection.commit();
+        }
+        if (Deadlocks.provoke(connection, requireNonNull(pools.get(place)), transfer)) {
+            connection.rollback();
+            if (!isCommitted) {
+                Accounts.move(connection, transfer, PAY, gain);
+            }
+        }
+    }
+
+    private void move(String place, String step, String transfer, String key, long gain) throws SQLException {
+        try (Connection connection = connect(place)) {
             connection.setAutoCommit(false);
             try {
                 // A debit is reserved immediately; a credit becomes available only when the transfer is confirmed.

@@ -6,14 +6,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Runs a PostgreSQL primary and its replica. Services find the primary through an address file, which acts as a DNS
  * name: after a switchover it points to the old primary, now a standby, until {@link #updateAddressIfDue} changes it.
  */
-final class ReplicatedDatabase implements AutoCloseable {
+final class ReplicatedDatabase implements MoneyDatabase {
     private static final int PREPARED_MAX = 200;
 
     /** Long enough for the services to reconnect and for recovery to query the standby. */
@@ -28,20 +33,50 @@ final class ReplicatedDatabase implements AutoCloseable {
     ReplicatedDatabase(Path addressFile) throws IOException, InterruptedException, SQLException {
         this.addressFile = addressFile.toAbsolutePath();
         this.primary = PostgresServer.start(PREPARED_MAX);
+        primary.execute("CREATE USER " + USER);
         this.standby = primary.startReplica();
         publishAddress();
     }
 
-    /** Contains a JDBC URL. */
-    Path addressFile() {
+    @Override
+    public void install(String place) throws SQLException {
+        primary.execute("CREATE SCHEMA " + place, "GRANT USAGE, CREATE ON SCHEMA " + place + " TO " + USER);
+        try (Connection connection = connect(place)) {
+            Accounts.create(connection);
+        }
+        primary.execute("GRANT SELECT, INSERT, UPDATE ON ALL TABLES IN SCHEMA " + place + " TO " + USER);
+    }
+
+    @Override
+    public Path addressFile() {
         return addressFile;
     }
 
-    Connection connectToPrimary() throws SQLException {
-        return primary.dataSource().getConnection();
+    @Override
+    public Connection connect(String place) throws SQLException {
+        return DriverManager.getConnection(primary.url() + "&currentSchema=" + place);
     }
 
-    void crashPrimary() throws IOException, InterruptedException {
+    @Override
+    public List<String> prepared() throws SQLException {
+        List<String> all = new ArrayList<>();
+        try (Connection connection = primary.dataSource().getConnection();
+                Statement statement = connection.createStatement();
+                ResultSet found = statement.executeQuery("SELECT gid FROM pg_prepared_xacts")) {
+            while (found.next()) {
+                all.add(found.getString(1));
+            }
+        }
+        return all;
+    }
+
+    @Override
+    public void kill() throws InterruptedException {
+        primary.kill();
+    }
+
+    @Override
+    public void restart() throws IOException, InterruptedException {
         primary.restart();
     }
 
@@ -69,7 +104,8 @@ final class ReplicatedDatabase implements AutoCloseable {
     }
 
     private void publishAddress() throws IOException {
-        Path next = Files.writeString(Path.of(addressFile + ".next"), primary.url());
+        String url = primary.url().replace("user=postgres", "user=" + USER);
+        Path next = Files.writeString(Path.of(addressFile + ".next"), url);
         Files.move(next, addressFile, StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -5,6 +5,7 @@ import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Outcome;
 import io.ratiskv.jepsen.holder.EventFile;
+import io.ratiskv.jepsen.money.MoneyRun.Databases;
 import io.ratiskv.jepsen.money.SagaInput.Kind;
 import io.ratiskv.jepsen.money.SagaInput.Response;
 import io.ratiskv.jepsen.money.Transfer.Protocol;
@@ -75,7 +76,7 @@ final class Teller {
     private final Saga<String> tcc;
     private final Saga<String> saga;
 
-    /** @param ports of the services, by the names of their databases */
+    /** @param ports of the services, by name */
     Teller(KvClient store, Transactions transactions, Participant own, Map<String, Integer> ports) {
         this.transactions = transactions;
         this.sagas = Sagas.of(store);
@@ -120,7 +121,7 @@ final class Teller {
     }
 
     /** Makes transfers until the process ends. */
-    void work(String name, long seed, EventFile events) {
+    void work(Databases databases, String name, long seed, EventFile events) {
         Random random = new Random(seed);
         Protocol[] protocols = Protocol.values();
         for (int i = 0; ; i++) {
@@ -128,13 +129,38 @@ final class Teller {
             amount = random.nextBoolean() ? amount : -amount;
             String id = name + "-" + i;
             Protocol protocol = protocols[i % protocols.length];
-            long call = events.begin(TRANSFER_EVENT, id, protocol.name(), Long.toString(amount));
-            Transfer transfer = new Transfer(id, protocol, amount, Report.UNKNOWN);
+            List<String> places = places(databases, protocol, random);
+            long call =
+                    events.begin(TRANSFER_EVENT, id, protocol.name(), String.join(",", places), Long.toString(amount));
+            Transfer transfer = new Transfer(id, protocol, places, amount, Report.UNKNOWN);
             Report report = protocol == Protocol.TWO_PHASE
-                    ? twoPhase(transfer)
+                    ? twoPhase(transfer, ownPlaces(databases, random))
                     : bySaga(protocol == Protocol.TCC ? tcc : saga, transfer, inputs(protocol, random), events);
             events.end(call, report.name());
         }
+    }
+
+    /**
+     * Two-phase commit uses all places, always in the same order, because no database detects a deadlock that spans
+     * several. A saga uses two: the first in service {@code a}, the second in {@code b}.
+     */
+    private static List<String> places(Databases databases, Protocol protocol, Random random) {
+        if (protocol == Protocol.TWO_PHASE || !databases.usesXa()) {
+            return databases.places();
+        }
+        return shuffled(databases.places(), random).subList(0, 2);
+    }
+
+    /** Chooses the places that this service changes itself in two-phase commit: at least one, and never all. */
+    private static List<String> ownPlaces(Databases databases, Random random) {
+        List<String> possible = shuffled(databases.placesOf(Transfer.A), random);
+        return possible.subList(0, 1 + random.nextInt(databases.places().size() - 1));
+    }
+
+    private static List<String> shuffled(List<String> places, Random random) {
+        List<String> copy = new ArrayList<>(places);
+        Collections.shuffle(copy, random);
+        return copy;
     }
 
     private record DelayedInput(Kind kind, Duration delay) {}
@@ -155,11 +181,16 @@ final class Teller {
                 .toList();
     }
 
-    private Report twoPhase(Transfer transfer) {
+    private Report twoPhase(Transfer transfer, List<String> ownPlaces) {
         try {
             transactions.run(TRANSACTION_TIMEOUT, t -> {
-                own.pay(transfer.id(), transfer.gain(Transfer.A));
-                call(Transfer.B, Participant.PAY, transfer.id(), "", transfer.gain(Transfer.B), t);
+                for (String place : transfer.places()) {
+                    if (ownPlaces.contains(place)) {
+                        own.pay(place, transfer.id(), transfer.gain(place));
+                    } else {
+                        call(Transfer.B, Participant.PAY, body(transfer, "", place), t);
+                    }
+                }
                 Fees.pay(t, transfer.id());
             });
             return Report.DONE;
@@ -177,7 +208,8 @@ final class Teller {
     private Report bySaga(Saga<String> definition, Transfer transfer, List<DelayedInput> inputs, EventFile events) {
         SagaHandle saga;
         try {
-            saga = sagas.start(definition, transfer.id(), Long.toString(transfer.amount()));
+            saga = sagas.start(
+                    definition, transfer.id(), transfer.amount() + " " + String.join(" ", transfer.places()));
         } catch (KvException e) {
             return e.outcome() == Outcome.NOT_APPLIED ? Report.NOT_DONE : Report.UNKNOWN;
         }
@@ -217,26 +249,32 @@ final class Teller {
         }
     }
 
-    private void step(String place, String step, SagaStep<String> s)
+    private void step(String service, String step, SagaStep<String> s)
             throws IOException, InterruptedException, StepRefusedException {
-        Transfer transfer = new Transfer(s.id(), Protocol.SAGA, Long.parseLong(s.input()), Report.UNKNOWN);
-        call(place, step, s.id(), s.key(), transfer.gain(place), null);
+        List<String> input = List.of(s.input().split(" ", -1));
+        List<String> places = input.subList(1, input.size());
+        Transfer transfer = new Transfer(s.id(), Protocol.SAGA, places, Long.parseLong(input.get(0)), Report.UNKNOWN);
+        call(service, step, body(transfer, s.key(), places.get(Transfer.SERVICES.indexOf(service))), null);
     }
 
-    private void undo(String begun, String place, String step, SagaStep<String> s)
+    private static String body(Transfer transfer, String key, String place) {
+        return transfer.id() + " " + key + " " + transfer.gain(place) + " " + place;
+    }
+
+    private void undo(String begun, String service, String step, SagaStep<String> s)
             throws IOException, InterruptedException, StepRefusedException {
         if (!Sabotage.BEGUN_NOT_UNDONE.here() || s.findAnswer(begun).isPresent()) {
-            step(place, step, s);
+            step(service, step, s);
         }
     }
 
     /** @param t the transaction in which the service shall take part */
-    private void call(String place, String step, String transfer, String key, long gain, @Nullable GlobalTransaction t)
+    private void call(String service, String step, String body, @Nullable GlobalTransaction t)
             throws IOException, InterruptedException, StepRefusedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + ports.get(place) + "/" + step))
+                        URI.create("http://127.0.0.1:" + ports.get(service) + "/" + step))
                 .timeout(CALL_TIMEOUT)
-                .POST(BodyPublishers.ofString(transfer + " " + key + " " + gain));
+                .POST(BodyPublishers.ofString(body));
         if (t != null) {
             TransactionHeaders.write(t, request::header);
         }
@@ -245,7 +283,7 @@ final class Teller {
             throw new StepRefusedException(answer.body());
         }
         if (answer.statusCode() != Participant.OK) {
-            throw new IOException(place + " has failed: " + answer.body());
+            throw new IOException(service + " has failed: " + answer.body());
         }
         if (t != null) {
             TransactionHeaders.readVote(

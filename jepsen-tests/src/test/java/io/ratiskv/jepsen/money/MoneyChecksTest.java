@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Each checker reports the violations that it is meant for, and no others. */
@@ -61,6 +62,25 @@ final class MoneyChecksTest {
         move(STORE, "1", "fee", 1);
 
         assertThat(objecting()).containsExactlyInAnyOrder("conserved", "never-both", "reports-true");
+    }
+
+    @Test
+    void a_transfer_over_three_databases_is_whole_only_with_the_one_in_between() {
+        transfers.add(new Transfer("1", Protocol.TWO_PHASE, List.of(A, "between", B), 10, Report.DONE));
+        move(A, "1", "pay", -10);
+        move(B, "1", "pay", 8);
+        move(STORE, "1", "fee", 1);
+        assertThat(objecting()).containsExactlyInAnyOrder("conserved", "never-both", "reports-true");
+
+        move("between", "1", "pay", 1);
+        assertThat(objecting()).isEmpty();
+    }
+
+    @Test
+    void a_row_without_a_captured_key_and_a_key_without_a_row_are_found() {
+        assertThat(MoneyChecks.captured(Set.of("1"), Set.of("1")).result()).isEqualTo(Result.VALID);
+        assertThat(MoneyChecks.captured(Set.of("1", "2"), Set.of("1")).result()).isEqualTo(Result.INVALID);
+        assertThat(MoneyChecks.captured(Set.of("1"), Set.of("1", "2")).result()).isEqualTo(Result.INVALID);
     }
 
     @Test
@@ -202,7 +222,7 @@ final class MoneyChecksTest {
     }
 
     private void transfer(String id, Protocol protocol, Report report) {
-        transfers.add(new Transfer(id, protocol, 10, report));
+        transfers.add(new Transfer(id, protocol, List.of(A, B), 10, report));
     }
 
     private void move(String place, String transfer, String step, long amount) {

@@ -1,6 +1,7 @@
 package io.ratiskv.jepsen.money;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ratiskv.jepsen.checker.Verdict;
 import io.ratiskv.jepsen.cluster.ClusterSpec;
@@ -9,8 +10,12 @@ import io.ratiskv.jepsen.money.MoneyRun.Outcome;
 import io.ratiskv.jepsen.money.MoneyRun.Plan;
 import io.ratiskv.jepsen.money.Transfer.Protocol;
 import io.ratiskv.jepsen.money.Transfer.Report;
+import io.ratiskv.server.fakes.RequiredTools;
+import io.ratiskv.transactions.testing.MysqlServer.Product;
 import java.time.Duration;
+import java.util.Locale;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,24 +26,46 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("soak")
 class MoneyIT {
     @ParameterizedTest
-    @EnumSource(Databases.class)
+    @EnumSource(names = {"SHARED", "SEPARATE"})
     void money_is_conserved_while_services_leaders_and_databases_fail(Databases databases) throws Exception {
         Outcome outcome = run(databases, Sabotage.NONE, 120);
 
-        assertThat(outcome.verdicts()).allMatch(Verdict::valid);
-        for (Protocol protocol : Protocol.values()) {
-            assertThat(outcome.count(protocol, Report.DONE)).as(protocol.name()).isPositive();
-        }
+        assertCorrect(outcome);
         assertThat(outcome.deaths()).isNotEmpty();
-        assertThat(outcome.unreachedSteps()).isEmpty();
-        assertThat(outcome.switchovers()).isPositive();
+        assertThat(outcome.faults()).containsKey("switch over");
+    }
+
+    @Test
+    void money_is_conserved_over_three_kinds_of_database_with_kills_at_every_step() throws Exception {
+        Outcome outcome = run(Databases.ALL, Sabotage.NONE, 600);
+
+        assertCorrect(outcome);
+        assertThat(outcome.missingFaults()).isEmpty();
+        assertThat(outcome.deadlocks()).isPositive();
     }
 
     @ParameterizedTest
     @EnumSource(value = Sabotage.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void every_disabled_mechanism_is_detected_by_its_checker(Sabotage sabotage) throws Exception {
-        Outcome outcome = run(Databases.SHARED, sabotage, 60);
+        assertDetected(sabotage, run(Databases.SHARED, sabotage, 60));
+    }
 
+    @ParameterizedTest
+    @EnumSource(value = Sabotage.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    void every_disabled_mechanism_is_also_detected_on_mysql_and_mariadb_alone(Sabotage sabotage) throws Exception {
+        assertDetected(sabotage, run(Databases.XA, sabotage, 60));
+    }
+
+    private static void assertCorrect(Outcome outcome) {
+        assertThat(outcome.verdicts()).allMatch(Verdict::valid);
+        for (Protocol protocol : Protocol.values()) {
+            assertThat(outcome.count(protocol, Report.DONE)).as(protocol.name()).isPositive();
+        }
+        assertThat(outcome.unreachedSteps()).isEmpty();
+        assertThat(outcome.uncaught()).isEmpty();
+    }
+
+    private static void assertDetected(Sabotage sabotage, Outcome outcome) {
         assertThat(outcome.verdicts().stream()
                         .filter(verdict -> verdict.result() == Verdict.Result.INVALID)
                         .map(Verdict::checker))
@@ -47,9 +74,23 @@ class MoneyIT {
     }
 
     private static Outcome run(Databases databases, Sabotage sabotage, long defaultSeconds) throws Exception {
+        String only = System.getProperty("money.mutant", sabotage.name());
+        assumeTrue(
+                Sabotage.valueOf(only.toUpperCase(Locale.ROOT).replace('-', '_')) == sabotage,
+                "only " + only + " runs");
+        if (databases.usesXa()) {
+            for (Product product : Product.values()) {
+                RequiredTools.require(product.isAvailable(), product.unavailableMessage());
+            }
+        }
         Duration duration = Duration.ofSeconds(Long.getLong("money.seconds", defaultSeconds));
-        Plan plan =
-                new Plan(databases, duration, Duration.ofSeconds(7), 12, true, Long.getLong("money.seed", 1), sabotage);
-        return MoneyRun.run(plan, ClusterSpec.named("money").setting("storage.min-free-bytes", "0"));
+        // A fault that waits for its step also takes that time, and a round has many more of them.
+        Duration interval = Duration.ofSeconds(databases.usesXa() ? 3 : 7);
+        Plan plan = new Plan(
+                databases, duration, interval, 12, databases == Databases.ALL, Long.getLong("money.seed", 1), sabotage);
+        String name = ("money-" + databases + "-" + sabotage).toLowerCase(Locale.ROOT);
+        Outcome outcome = MoneyRun.run(plan, ClusterSpec.named(name).setting("storage.min-free-bytes", "0"));
+        System.out.println(plan + "\n" + outcome.summary());
+        return outcome;
     }
 }
