@@ -42,7 +42,9 @@
         <!-- The outboxes that are compared. MariaDB's driver also connects to MySQL. -->
         <dependency><groupId>io.ratiskv</groupId><artifactId>kv-sql-sync</artifactId></dependency>
         <dependency><groupId>com.gruelbox</groupId><artifactId>transactionoutbox-core</artifactId><version>${transaction-outbox.version}</version></dependency>
-        <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>${mariadb-driver.version}</version><scope>runtime</scope></dependency>
+        <!-- Narayana uses the XADataSource of each driver. This module is never distributed. -->
+        <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>${mariadb-driver.version}</version></dependency>
+        <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><version>${mysql-driver.version}</version></dependency>
         <!-- The ZooKeeper server needs these but does not declare them. -->
         <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><scope>runtime</scope></dependency>
         <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>

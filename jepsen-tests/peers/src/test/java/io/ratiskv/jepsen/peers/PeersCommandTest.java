@@ -36,6 +36,7 @@ class PeersCommandTest {
                 "latency slow-dusk          | unknown disturbance",
                 "tls --compare=jdk          | --compare needs two modes",
                 "transfers --managers=other | --managers accepts ours and narayana",
+                "transfers --database=db2   | --database",
                 "outbox --writers=0         | --writers must be at least 1",
                 "outbox --writers=51        | --writers must be at most 50",
                 "outbox --databases=oracle  | --databases",

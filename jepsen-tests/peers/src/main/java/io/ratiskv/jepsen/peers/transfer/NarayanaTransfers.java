@@ -11,6 +11,7 @@ import com.arjuna.ats.internal.jta.recovery.arjunacore.XARecoveryModule;
 import com.arjuna.ats.jta.common.jtaPropertyManager;
 import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
+import com.mysql.cj.jdbc.MysqlXADataSource;
 import jakarta.transaction.TransactionManager;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -19,7 +20,9 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import javax.sql.XAConnection;
+import javax.sql.XADataSource;
 import javax.transaction.xa.XAResource;
+import org.mariadb.jdbc.MariaDbDataSource;
 import org.postgresql.xa.PGXADataSource;
 
 /**
@@ -55,8 +58,8 @@ final class NarayanaTransfers implements TransferManager {
                         List.of(AtomicActionRecoveryModule.class.getName(), XARecoveryModule.class.getName()));
         recoveryPropertyManager.getRecoveryEnvironmentBean().setPeriodicRecoveryPeriod(RECOVERY_SECONDS);
         RecoveryManager recovery = RecoveryManager.manager(RecoveryManager.DIRECT_MANAGEMENT);
-        PGXADataSource first = source(firstUrl);
-        PGXADataSource second = source(secondUrl);
+        XADataSource first = source(firstUrl);
+        XADataSource second = source(secondUrl);
         XARecoveryModule.getRegisteredXARecoveryModule().addXAResourceRecoveryHelper(helper(first));
         XARecoveryModule.getRegisteredXARecoveryModule().addXAResourceRecoveryHelper(helper(second));
         recovery.initialize();
@@ -67,13 +70,22 @@ final class NarayanaTransfers implements TransferManager {
         }
     }
 
-    private static PGXADataSource source(String url) {
+    /** Returns the driver's own data source, with no properties but those of the URL. */
+    private static XADataSource source(String url) throws SQLException {
+        if (url.startsWith("jdbc:mariadb:")) {
+            return new MariaDbDataSource(url);
+        }
+        if (url.startsWith("jdbc:mysql:")) {
+            MysqlXADataSource source = new MysqlXADataSource();
+            source.setUrl(url);
+            return source;
+        }
         PGXADataSource source = new PGXADataSource();
         source.setUrl(url);
         return source;
     }
 
-    private static XAResourceRecoveryHelper helper(PGXADataSource source) throws SQLException {
+    private static XAResourceRecoveryHelper helper(XADataSource source) throws SQLException {
         XAResource resource = source.getXAConnection().getXAResource();
         return new XAResourceRecoveryHelper() {
             @Override

@@ -7,18 +7,16 @@ import io.ratiskv.jepsen.cluster.Poll;
 import io.ratiskv.jepsen.cluster.ServerCommand;
 import io.ratiskv.jepsen.cluster.ServerProcess;
 import io.ratiskv.jepsen.peers.harness.Benchmark;
+import io.ratiskv.jepsen.peers.harness.Machine;
 import io.ratiskv.jepsen.peers.harness.ProcessorTime;
 import io.ratiskv.jepsen.peers.report.Metric;
 import io.ratiskv.jepsen.peers.report.Sample;
 import io.ratiskv.jepsen.peers.report.Table;
-import io.ratiskv.transactions.testing.PostgresServer;
+import io.ratiskv.transactions.testing.MysqlServer;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,13 +27,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Compares two-phase commit over two PostgreSQL databases with ratis-kv and with Narayana, including crash recovery.
+ * Compares two-phase commit over two databases with ratis-kv and with Narayana, including crash recovery.
  */
 @Command(
         name = "transfers",
         header = "Compares two-phase commit with Narayana's.",
         description = {
-            "Transfers money between two PostgreSQL databases, coordinated by ratis-kv on three members and by"
+            "Transfers money between two database servers, coordinated by ratis-kv on three members and by"
                     + " Narayana with its log in local files. Then kills the coordinating process under load, deletes"
                     + " its disk and starts another instance. Reports the time until no branch is left prepared, and"
                     + " the amount of money missing.",
@@ -44,12 +42,14 @@ import picocli.CommandLine.Option;
 public final class TransfersCommand extends Benchmark {
     static final String OURS = "ours";
 
-    /** PostgreSQL's limit on prepared transactions: two for each transfer in flight, with room to spare. */
-    private static final int PREPARED_MAX = 200;
-
     private static final String MEMBER_HEAP = "512m";
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
-    private static final long BALANCE = 1_000_000;
+
+    @Option(
+            names = "--database",
+            paramLabel = "NAME",
+            description = "Product of both servers: postgresql, mysql (mysqld on the PATH) or mariadb (mariadbd).")
+    private TransferDatabase.Kind kind = TransferDatabase.Kind.POSTGRESQL;
 
     @Option(
             names = "--warm-up",
@@ -94,6 +94,19 @@ public final class TransfersCommand extends Benchmark {
             throw new IllegalArgumentException(
                     "--managers accepts ours and narayana, but is " + String.join(",", managers));
         }
+        kind.product().ifPresent(TransfersCommand::requireUsable);
+    }
+
+    private static void requireUsable(MysqlServer.Product product) {
+        try {
+            if (!product.isAvailable()) {
+                throw new IllegalArgumentException(
+                        product.unavailableMessage() + ". Install it, or choose another with --database.");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Machine.requireDisk(Path.of(System.getProperty("java.io.tmpdir")), "JDK_JAVA_OPTIONS=-Djava.io.tmpdir=DIR");
     }
 
     @Override
@@ -105,17 +118,17 @@ public final class TransfersCommand extends Benchmark {
             }
         }
         return List.of(
-                Table.of("Transfers between two PostgreSQL databases.", throughput, List.of()),
+                Table.of("Transfers between two " + kind.title() + " databases.", throughput, List.of()),
                 Table.of("Recovery after the coordinator crashes and loses its disk.", recovery, List.of()));
     }
 
     /** Measures one manager. {@code members} is empty if the manager keeps its own log. */
     private void measure(String manager, String members, Path directory) throws Exception {
-        try (PostgresServer first = database();
-                PostgresServer second = database();
+        try (TransferDatabase first = TransferDatabase.start(kind);
+                TransferDatabase second = TransferDatabase.start(kind);
                 ServerProcess process = new ServerProcess(manager, directory.resolve(manager));
                 ServerProcess successor = new ServerProcess(manager, directory.resolve(manager + "-successor"))) {
-            long before = total(first) + total(second);
+            long before = first.total() + second.total();
             start(
                     process,
                     manager,
@@ -130,17 +143,17 @@ public final class TransfersCommand extends Benchmark {
             process.kill();
             Directories.delete(log(process));
             long killed = System.nanoTime();
-            int inDoubt = prepared(first) + prepared(second);
+            int inDoubt = first.prepared() + second.prepared();
             start(successor, manager, members, first, second, "0");
-            while (prepared(first) + prepared(second) > 0 && seconds(killed) < settleSeconds) {
+            while (first.prepared() + second.prepared() > 0 && seconds(killed) < settleSeconds) {
                 TimeUnit.MILLISECONDS.sleep(100);
             }
             double took = seconds(killed);
-            int unresolved = prepared(first) + prepared(second);
+            int unresolved = first.prepared() + second.prepared();
             Sample sample = Sample.EMPTY
                     .labeled("manager", manager)
                     .with(Metric.PREPARED, inDoubt)
-                    .with(Metric.MONEY_MISSING, (double) (before - total(first) - total(second)));
+                    .with(Metric.MONEY_MISSING, (double) (before - first.total() - second.total()));
             recovery.add(logged(
                     unresolved == 0
                             ? sample.with(Metric.RECOVERY, took)
@@ -179,8 +192,8 @@ public final class TransfersCommand extends Benchmark {
             ServerProcess process,
             String manager,
             String members,
-            PostgresServer first,
-            PostgresServer second,
+            TransferDatabase first,
+            TransferDatabase second,
             String numbers)
             throws IOException {
         Files.createDirectories(log(process));
@@ -220,31 +233,5 @@ public final class TransfersCommand extends Benchmark {
                 .map(TransferResult::parse)
                 .flatMap(Optional::stream)
                 .toList();
-    }
-
-    private static PostgresServer database() throws IOException, InterruptedException, SQLException {
-        PostgresServer server = PostgresServer.start(PREPARED_MAX);
-        server.execute(
-                "CREATE TABLE account (id int PRIMARY KEY, balance bigint NOT NULL)",
-                "INSERT INTO account SELECT id, " + BALANCE + " FROM generate_series(0, "
-                        + (TransferProcess.ACCOUNTS - 1) + ") AS id");
-        return server;
-    }
-
-    private static int prepared(PostgresServer database) throws SQLException {
-        return (int) number(database, "SELECT count(*) FROM pg_prepared_xacts");
-    }
-
-    private static long total(PostgresServer database) throws SQLException {
-        return number(database, "SELECT sum(balance) FROM account");
-    }
-
-    private static long number(PostgresServer database, String query) throws SQLException {
-        try (Connection connection = database.dataSource().getConnection();
-                Statement statement = connection.createStatement();
-                ResultSet found = statement.executeQuery(query)) {
-            found.next();
-            return found.getLong(1);
-        }
     }
 }
