@@ -3,14 +3,12 @@ package io.ratiskv.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.RequestId;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,49 +21,33 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 
 /**
  * Processes crash or pause in the middle of a transaction, databases and sessions fail, and responses are lost. Another
  * instance of the same service recovers the remaining branches.
  */
-final class FaultsIT {
+@OnEachServer
+class FaultsIT extends DatabaseFixture {
     /** Long enough for a transfer on a busy machine; the time until other instances may abort. */
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
     private static final Transactions.Timing FAST =
             new Transactions.Timing(Duration.ofMillis(100), Duration.ofMinutes(1));
 
-    @TempDir
-    static Path directory;
-
-    private static StoreMember member;
-    private static Databases databases;
-    private static KvClient db;
     /** Another instance of the service, which lives. */
-    private static Transactions other;
+    private Transactions other;
 
-    private static DataSource otherStock;
+    private DataSource otherOrders;
+    private DataSource otherStock;
 
-    @BeforeAll
-    static void start() throws Exception {
-        member = new StoreMember(directory);
-        db = member.client();
-        databases = new Databases("orders", "stock");
-        other = new Transactions(db, Namespace.DEFAULT, "shop", TransactionMetrics.NONE, FAST);
-        other.database("orders", databases.pool("orders"));
+    @BeforeParameterizedClassInvocation
+    void start(DatabaseTarget server) throws Exception {
+        use(new Databases(server, "orders", "stock"));
+        other = closeLater(new Transactions(db, Namespace.DEFAULT, "shop", TransactionMetrics.NONE, FAST));
+        otherOrders = other.database("orders", databases.pool("orders"));
         otherStock = other.database("stock", databases.pool("stock"));
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        other.close();
-        databases.close();
-        db.close();
-        member.close();
     }
 
     @Test
@@ -89,7 +71,7 @@ final class FaultsIT {
     private static final int AFTER_DECISION = 5;
 
     /** Returns whether the process has died. */
-    private static boolean transferUntil(int step) throws Exception {
+    private boolean transferUntil(int step) throws Exception {
         try {
             transfer(process -> process.dieBefore(step));
             return false;
@@ -98,11 +80,11 @@ final class FaultsIT {
         }
     }
 
-    private static void transfer(Consumer<MortalProcess> fault) throws Exception {
+    private void transfer(Consumer<MortalProcess> fault) throws Exception {
         transfer(TIMEOUT, fault);
     }
 
-    private static void transfer(Duration timeout, Consumer<MortalProcess> fault) throws Exception {
+    private void transfer(Duration timeout, Consumer<MortalProcess> fault) throws Exception {
         databases.fill();
         MortalProcess process = new MortalProcess();
         KvClient client = KvClient.builder()
@@ -140,14 +122,14 @@ final class FaultsIT {
         }
     }
 
-    private static void awaitNothingPrepared() {
+    private void awaitNothingPrepared() {
         // Threads of a dead process end with what killed it.
         await().dontCatchUncaughtExceptions().atMost(Duration.ofSeconds(20)).until(() -> databases.prepared() == 0);
     }
 
     @Test
     void a_root_that_was_paused_until_its_databases_gave_up_decides_nothing() throws Exception {
-        assertThatThrownBy(() -> transfer(process -> process.before(BEFORE_DECISION, FaultsIT::awaitNothingPrepared)))
+        assertThatThrownBy(() -> transfer(process -> process.before(BEFORE_DECISION, this::awaitNothingPrepared)))
                 .isInstanceOf(RolledBackException.class)
                 .hasMessageContaining("found past its deadline");
         assertThat(databases.amounts()).isEqualTo("100 100");
@@ -176,13 +158,7 @@ final class FaultsIT {
 
     @Test
     void sessions_that_end_between_prepare_and_commit_change_nothing() throws Exception {
-        transfer(
-                process -> process.before(
-                        AFTER_DECISION,
-                        () -> databases
-                                .server()
-                                .execute(
-                                        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname IN ('orders', 'stock')")));
+        transfer(process -> process.before(AFTER_DECISION, admin::endSessions));
         assertThat(databases.amounts()).isEqualTo("90 110");
         assertThat(databases.prepared()).isZero();
     }
@@ -211,6 +187,35 @@ final class FaultsIT {
     }
 
     @Test
+    void a_second_call_that_updates_the_same_row_waits_until_the_timeout_and_the_first_is_rolled_back()
+            throws Exception {
+        databases.fill();
+        String deposit = "UPDATE account SET amount = amount + 10";
+        try (Transactions root = Transactions.of(db, "shop")) {
+            assertThatThrownBy(() -> root.run(TIMEOUT, t -> {
+                        t.vote(prepareIn(otherStock, t.header(), deposit));
+                        t.vote(prepareIn(otherStock, t.header(), deposit));
+                    }))
+                    .isInstanceOf(RolledBackException.class)
+                    .hasMessageContaining("timed out");
+        }
+        awaitNothingPrepared();
+        assertThat(databases.amounts()).isEqualTo("100 100");
+    }
+
+    @Test
+    void a_called_service_whose_response_was_lost_rolls_back_by_itself() throws Exception {
+        databases.fill();
+        try (Transactions root = Transactions.of(db, "shop")) {
+            assertThatThrownBy(() -> root.run(
+                            TIMEOUT, t -> prepareIn(otherStock, t.header(), "UPDATE account SET amount = amount + 10")))
+                    .isInstanceOf(RolledBackException.class);
+            awaitNothingPrepared();
+        }
+        assertThat(databases.amounts()).isEqualTo("100 100");
+    }
+
+    @Test
     void the_outcome_of_a_plain_commit_whose_database_was_lost_is_found_out_later() throws Exception {
         databases.fill();
         MortalProcess process = new MortalProcess();
@@ -218,16 +223,17 @@ final class FaultsIT {
             DataSource stock = tx.database("stock", process.pool(databases.pool("stock")));
             for (int step : new int[] {0, 1}) {
                 process.before(step, () -> {
-                    databases.server().execute("ALTER DATABASE stock ALLOW_CONNECTIONS false");
+                    admin.allowLogins(false);
                     throw new SQLException("the connection was lost");
                 });
                 DecisionUnknownException unknown = catchThrowableOfType(
                         DecisionUnknownException.class, () -> tx.run(t -> Databases.add(stock, 10)));
-                databases.server().execute("ALTER DATABASE stock ALLOW_CONNECTIONS true");
+                admin.allowLogins(true);
                 assertThat(tx.outcome(unknown.id()))
                         .isEqualTo(step == 0 ? TransactionOutcome.ROLLED_BACK : TransactionOutcome.COMMITTED);
             }
         } finally {
+            admin.allowLogins(true);
             process.closeSessions();
         }
         assertThat(databases.amounts()).isEqualTo("100 110");
@@ -237,13 +243,8 @@ final class FaultsIT {
     void a_branch_that_was_rolled_back_by_hand_is_damage_and_waits_for_an_operator() throws Exception {
         assertThatThrownBy(() -> transfer(process -> process.before(
                         BEFORE_DECISION,
-                        () -> Databases.execute(
-                                databases.pool("orders"),
-                                "ROLLBACK PREPARED '"
-                                        + Databases.one(
-                                                databases.pool("orders"),
-                                                "SELECT gid FROM pg_prepared_xacts WHERE database = 'orders'")
-                                        + "'"))))
+                        () -> admin.finish(
+                                "orders", databases.branches("orders").get(0), false))))
                 .isInstanceOf(DamagedException.class)
                 .hasMessageContaining("[orders]");
         assertThat(databases.amounts()).isEqualTo("100 110");
@@ -256,21 +257,23 @@ final class FaultsIT {
         db.deleteRange(KeyRange.prefix("tx/x/"));
     }
 
+    /** In two databases, because MySQL's crash recovery loses branches if their xids have different formats. */
     @Test
     void a_database_that_crashes_with_a_hundred_prepared_branches_commits_them_after_its_restart() throws Exception {
         databases.fill();
         ExecutorService threads = Executors.newCachedThreadPool();
-        CyclicBarrier allPrepared = new CyclicBarrier(10, FaultsIT::crash);
-        try {
+        CyclicBarrier allPrepared = new CyclicBarrier(10, this::crash);
+        try (Transactions root = Transactions.of(db, "shop")) {
             List<Future<?>> transactions = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
                 int first = 10 * i + 2;
                 transactions.add(threads.submit(() -> {
-                    other.run(Duration.ofMinutes(2), t -> {
+                    root.run(Duration.ofMinutes(2), t -> {
                         for (int id = first; id < first + 10; id++) {
                             String header = t.header();
                             String row = "INSERT INTO account VALUES (" + id + ", 1)";
-                            t.vote(threads.submit(() -> prepareInStock(header, row))
+                            DataSource source = id % 2 == 0 ? otherOrders : otherStock;
+                            t.vote(threads.submit(() -> prepareIn(source, header, row))
                                     .get());
                         }
                         allPrepared.await();
@@ -286,11 +289,14 @@ final class FaultsIT {
             threads.shutdownNow();
         }
         awaitNothingPrepared();
-        assertThat(Databases.one(databases.pool("stock"), "SELECT count(*) FROM account"))
-                .isEqualTo("101");
+        for (String name : List.of("orders", "stock")) {
+            assertThat(Databases.one(databases.pool(name), "SELECT count(*) FROM account"))
+                    .as(name)
+                    .isEqualTo("51");
+        }
     }
 
-    private static void crash() {
+    private void crash() {
         try {
             assertThat(databases.prepared()).isEqualTo(100);
             databases.server().restart();
@@ -299,10 +305,10 @@ final class FaultsIT {
         }
     }
 
-    private static String prepareInStock(String header, String sql) {
+    private String prepareIn(DataSource source, String header, String sql) {
         try {
             return other.join(header, t -> {
-                        Databases.execute(otherStock, sql);
+                        Databases.execute(source, sql);
                         return sql;
                     })
                     .vote();

@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /**
@@ -18,6 +19,8 @@ import javax.sql.DataSource;
  * does anything any more.
  */
 final class MortalProcess {
+    private static final Pattern ENDS_A_BRANCH = Pattern.compile("PREPARE|; COMMIT$|XA COMMIT|XA ROLLBACK");
+
     private final List<Connection> sessions = new ArrayList<>();
     private int stepsLeft = -1;
     private Event event = () -> {};
@@ -83,7 +86,8 @@ final class MortalProcess {
             all = List.copyOf(sessions);
         }
         for (Connection session : all) {
-            session.close();
+            // Unlike close(), this sends no statement.
+            session.abort(Runnable::run);
         }
     }
 
@@ -138,8 +142,8 @@ final class MortalProcess {
 
     private static boolean isStep(Method method, Object[] args) {
         return method.getName().equals("txn")
-                || (method.getName().equals("execute")
-                        && (args[0].toString().contains("PREPARE")
-                                || args[0].toString().endsWith("; COMMIT")));
+                || (method.getName().startsWith("execute")
+                        && args != null
+                        && ENDS_A_BRANCH.matcher(args[0].toString()).find());
     }
 }

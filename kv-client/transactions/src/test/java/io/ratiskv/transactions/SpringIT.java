@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.KvClient;
-import io.ratiskv.transactions.testing.PostgresServer;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -14,14 +13,10 @@ import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.PersistenceContext;
 import jakarta.persistence.Version;
-import java.nio.file.Path;
-import java.util.Map;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -44,23 +39,25 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * An ordinary Spring application: {@code @Transactional} services on JDBC and JPA, which know nothing of transactions
  * with others.
  */
-final class SpringIT {
-    @TempDir
-    static Path directory;
-
-    private static StoreMember member;
-    private static PostgresServer postgres;
-    private static KvClient db;
-    private static AnnotationConfigApplicationContext spring;
-
-    private final Transactions tx = spring.getBean(Transactions.class);
-    private final Stock stock = spring.getBean(Stock.class);
-    private final Orders orders = spring.getBean(Orders.class);
+@OnEachServer
+class SpringIT extends DatabaseFixture {
+    private AnnotationConfigApplicationContext spring;
+    private Transactions tx;
+    private Stock stock;
+    private Orders orders;
 
     /** Stock on JDBC, orders on JPA, each in a database of its own. */
     @Configuration
     @EnableTransactionManagement
     static class Shop {
+        private final KvClient db;
+        private final Databases databases;
+
+        Shop(KvClient db, Databases databases) {
+            this.db = db;
+            this.databases = databases;
+        }
+
         @Bean(destroyMethod = "close")
         Transactions transactions() {
             return Transactions.of(db, "shop");
@@ -68,19 +65,12 @@ final class SpringIT {
 
         @Bean(destroyMethod = "close")
         HikariDataSource stockPool() {
-            return pool("stock");
+            return hikari(databases.pool("stock"), 5);
         }
 
         @Bean(destroyMethod = "close")
         HikariDataSource ordersPool() {
-            return pool("orders");
-        }
-
-        private static HikariDataSource pool(String database) {
-            HikariDataSource pool = new HikariDataSource();
-            pool.setJdbcUrl(postgres.url().replace("/postgres?", "/" + database + "?"));
-            pool.setMaximumPoolSize(5);
-            return pool;
+            return hikari(databases.pool("orders"), 5);
         }
 
         @Bean
@@ -104,7 +94,6 @@ final class SpringIT {
             factory.setDataSource(ordersSource());
             factory.setManagedTypes(PersistenceManagedTypes.of(PurchaseOrder.class.getName()));
             factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-            factory.setJpaPropertyMap(Map.of("hibernate.hbm2ddl.auto", "create"));
             return factory;
         }
 
@@ -232,26 +221,23 @@ final class SpringIT {
         }
     }
 
-    @BeforeAll
-    static void start() throws Exception {
-        member = new StoreMember(directory);
-        db = member.client();
-        postgres = PostgresServer.start(50);
-        postgres.execute("CREATE DATABASE orders", "CREATE DATABASE stock");
-        spring = new AnnotationConfigApplicationContext(Shop.class);
-        JdbcTemplate sql = new JdbcTemplate(spring.getBean("stockPool", DataSource.class));
-        sql.execute("CREATE TABLE stock (item varchar(20) PRIMARY KEY, amount int)");
-        sql.execute("CREATE TABLE note (item varchar(20))");
-    }
+    @BeforeParameterizedClassInvocation
+    void start(DatabaseTarget server) throws Exception {
+        use(new Databases(server, "orders", "stock"));
+        databases.createTable("stock", "stock", "(item varchar(20) PRIMARY KEY, amount int)");
+        databases.createTable("stock", "note", "(item varchar(20))");
+        databases.createTable("orders", "purchase_order", "(id bigint PRIMARY KEY, version int, item varchar(20))");
+        databases.createTable(
+                "orders", "hibernate_sequences", "(sequence_name varchar(255) PRIMARY KEY, next_val bigint)");
 
-    @AfterAll
-    static void stop() throws Exception {
-        if (spring != null) {
-            spring.close();
-        }
-        db.close();
-        postgres.close();
-        member.close();
+        spring = closeLater(new AnnotationConfigApplicationContext());
+        spring.getBeanFactory().registerSingleton("db", db);
+        spring.getBeanFactory().registerSingleton("databases", databases);
+        spring.register(Shop.class);
+        spring.refresh();
+        tx = spring.getBean(Transactions.class);
+        stock = spring.getBean(Stock.class);
+        orders = spring.getBean(Orders.class);
     }
 
     @BeforeEach
@@ -330,7 +316,7 @@ final class SpringIT {
     @Test
     void ids_from_a_table_generator_stay_reserved_after_a_rollback() {
         JdbcTemplate sql = new JdbcTemplate(spring.getBean("ordersSource", DataSource.class));
-        String reserved = "SELECT max(next_val) FROM hibernate_sequences";
+        String reserved = "SELECT coalesce(max(next_val), 0) FROM hibernate_sequences";
         long before = sql.queryForObject(reserved, Long.class);
         assertThatThrownBy(() -> tx.run(t -> {
                     // More than the 50 ids that the generator reserves at a time.

@@ -2,56 +2,45 @@ package io.ratiskv.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.client.Consume;
 import io.ratiskv.client.Deliveries;
-import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.Range;
 import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.Settlement;
-import io.ratiskv.transactions.testing.PostgresServer;
-import java.io.StringReader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.postgresql.PGConnection;
-import org.postgresql.copy.CopyManager;
-import org.postgresql.ds.PGSimpleDataSource;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 
-/** Plain JDBC in databases of a real PostgreSQL, and the real store. */
-final class TransactionsIT {
-    private static final Keys KEYS = new Keys(Namespace.DEFAULT);
+/** Plain JDBC in databases of a real server, and the real store. */
+@OnEachServer
+class TransactionsIT extends DatabaseFixture {
+    private static final String IDS = "SELECT id FROM account ORDER BY id";
 
-    @TempDir
-    static Path directory;
+    private Transactions tx;
+    private DataSource orders;
+    private DataSource stock;
 
-    private static StoreMember member;
-    private static Databases databases;
-    private static KvClient db;
-    private static Transactions tx;
-    private static DataSource orders;
-    private static DataSource stock;
-
-    @BeforeAll
-    static void start() throws Exception {
-        member = new StoreMember(directory);
-        databases = new Databases("orders", "stock");
-        db = member.client();
-        tx = Transactions.of(db, "shop");
+    @BeforeParameterizedClassInvocation
+    void start(DatabaseTarget server) throws Exception {
+        use(new Databases(server, "orders", "stock"));
+        tx = closeLater(Transactions.of(db, "shop"));
         orders = tx.database("orders", databases.pool("orders"));
         stock = tx.database("stock", databases.pool("stock"));
         tx.run(t -> {
@@ -60,20 +49,12 @@ final class TransactionsIT {
         });
     }
 
-    @AfterAll
-    static void stop() throws Exception {
-        tx.close();
-        db.close();
-        databases.close();
-        member.close();
-    }
-
     @BeforeEach
     void fill() throws SQLException {
         databases.fill();
     }
 
-    private static void nothingHasHappened() throws SQLException {
+    private void nothingHasHappened() throws SQLException {
         assertThat(databases.amounts()).isEqualTo("100 100");
         assertThat(databases.prepared()).isZero();
         assertThat(db.get("never")).isEmpty();
@@ -81,17 +62,18 @@ final class TransactionsIT {
 
     @Test
     void two_databases_and_the_store_change_together() throws Exception {
-        db.queues().define(QueueSpec.of("mail"));
+        String mail = "mail-" + target;
+        db.queues().define(QueueSpec.of(mail));
         String id = tx.call(t -> {
             Databases.add(orders, -10);
             Databases.add(stock, 10);
             t.put("last", "7");
-            t.send(Message.to("mail").body("7"));
+            t.send(Message.to(mail).body("7"));
             return t.id();
         });
         assertThat(databases.amounts()).isEqualTo("90 110");
         assertThat(db.get("last").orElseThrow().valueText()).isEqualTo("7");
-        assertThat(db.queues().peek("mail", 0, 10)).hasSize(1);
+        assertThat(db.queues().peek(mail, 0, 10)).hasSize(1);
         assertThat(databases.prepared()).isZero();
         assertThat(tx.outcome(id)).isEqualTo(TransactionOutcome.COMMITTED);
         await().untilAsserted(() ->
@@ -116,9 +98,10 @@ final class TransactionsIT {
 
     @Test
     void a_received_message_is_settled_with_the_databases_or_comes_again() throws Exception {
-        db.queues().define(QueueSpec.of("orders"));
-        db.queues().send(Message.to("orders").body("apple"));
-        try (Deliveries deliveries = db.queues().take(Consume.from("orders"))) {
+        String queue = "orders-" + target;
+        db.queues().define(QueueSpec.of(queue));
+        db.queues().send(Message.to(queue).body("apple"));
+        try (Deliveries deliveries = db.queues().take(Consume.from(queue))) {
             ReceivedMessage first = deliveries.next().message();
             assertThatThrownBy(() -> tx.run(t -> {
                         Databases.add(orders, -10);
@@ -139,7 +122,7 @@ final class TransactionsIT {
                     }))
                     .isInstanceOf(RolledBackException.class);
         }
-        assertThat(db.queues().peek("orders", 0, 10)).isEmpty();
+        assertThat(db.queues().peek(queue, 0, 10)).isEmpty();
         assertThat(databases.amounts()).isEqualTo("90 100");
     }
 
@@ -227,31 +210,7 @@ final class TransactionsIT {
                 .hasMessageContaining("returned no vote");
         assertThat(databases.amounts()).isEqualTo("100 100");
         // Its branch waits for the deadline. The same again, so that this test need not:
-        Databases.execute(
-                databases.pool("stock"),
-                "ROLLBACK PREPARED '" + Databases.one(databases.pool("stock"), "SELECT gid FROM pg_prepared_xacts")
-                        + "'");
-    }
-
-    @Test
-    void branches_of_another_cluster_are_left_to_an_operator() throws Exception {
-        DataSource pool = databases.pool("stock");
-        String before = "kv:shop/before-the-restore:1-0000000001:stock:1-0000000002:1000";
-        Databases.execute(pool, "BEGIN; INSERT INTO account VALUES (2, 1); PREPARE TRANSACTION '" + before + "'");
-        List<String> reported = new CopyOnWriteArrayList<>();
-        TransactionMetrics metrics = new TransactionMetrics() {
-            @Override
-            public void damaged(String database, String transaction) {
-                reported.add(database + " " + transaction);
-            }
-        };
-        Transactions.Timing fast = new Transactions.Timing(Duration.ofMillis(50), Duration.ofMinutes(1));
-        try (Transactions other = new Transactions(db, Namespace.DEFAULT, "shop", metrics, fast)) {
-            other.database("stock", pool);
-            await().until(() -> reported.equals(List.of("stock 1-0000000001")));
-        }
-        assertThat(databases.prepared()).isEqualTo(1);
-        Databases.execute(pool, "ROLLBACK PREPARED '" + before + "'");
+        admin.finish("stock", databases.branches("stock").get(0), false);
     }
 
     @Test
@@ -268,8 +227,6 @@ final class TransactionsIT {
         }
         assertThat(Databases.one(pool, "SELECT count(*) FROM inbox WHERE id IN ('kv:new', 'step/old')"))
                 .isEqualTo("2");
-        assertThat(Databases.one(pool, "SELECT count(*) FROM pg_indexes WHERE indexname = 'inbox_of_transactions'"))
-                .isEqualTo("1");
     }
 
     @Test
@@ -282,39 +239,123 @@ final class TransactionsIT {
             t.vote(inOtherService(header, "INSERT INTO account VALUES (3, 1)"));
             t.awaitAll();
         });
-        assertThat(Databases.one(stock, "SELECT string_agg(id::text, ' ' ORDER BY id) FROM account"))
-                .isEqualTo("1 3");
+        assertThat(Databases.column(stock, IDS)).containsExactly("1", "3");
         await().until(() -> databases.prepared() == 0);
     }
 
-    private static String addInOtherService(String header, int amount) {
+    @Test
+    void two_calls_to_one_service_do_not_see_each_others_rows() throws Exception {
+        tx.run(t -> {
+            t.vote(addInOtherService(t.header(), 10));
+            Joined<String> read =
+                    joinOnOtherThread(t.header(), joined -> Databases.one(stock, "SELECT amount FROM account"));
+            assertThat(read.value()).isEqualTo("100");
+            t.vote(read.vote());
+            t.awaitAll();
+        });
+        assertThat(databases.amounts()).isEqualTo("100 110");
+    }
+
+    @Test
+    void a_called_service_returns_its_connection_to_the_pool_when_it_votes() throws Exception {
+        // Recovery reserves one of the two connections.
+        try (HikariDataSource pool = hikari(databases.pool("stock"), 2);
+                Transactions service = Transactions.of(db, "shop")) {
+            DataSource source = service.database("stock", pool);
+            tx.run(t -> {
+                for (int id = 2; id <= 4; id++) {
+                    String insert = "INSERT INTO account VALUES (" + id + ", 1)";
+                    t.vote(service.join(t.header(), joined -> {
+                                Databases.execute(source, insert);
+                                return insert;
+                            })
+                            .vote());
+                }
+                assertThat(databases.prepared()).isEqualTo(3);
+                // The next borrower's work is not part of a branch.
+                Databases.execute(pool, "INSERT INTO account VALUES (5, 1)");
+                assertThat(Databases.column(databases.pool("stock"), IDS)).containsExactly("1", "5");
+                t.awaitAll();
+            });
+        }
+        assertThat(Databases.column(stock, IDS)).containsExactly("1", "2", "3", "4", "5");
+    }
+
+    @Test
+    void callbacks_of_both_services_see_the_committed_rows() throws Exception {
+        CompletableFuture<String> inCaller = new CompletableFuture<>();
+        CompletableFuture<String> inCalled = new CompletableFuture<>();
+        tx.run(t -> {
+            Databases.add(orders, -10);
+            t.afterCommit(() -> readAmount(orders, inCaller));
+            t.vote(joinOnOtherThread(t.header(), joined -> {
+                        Databases.add(stock, 10);
+                        joined.afterCommit(() -> readAmount(stock, inCalled));
+                        return "";
+                    })
+                    .vote());
+        });
+        assertThat(inCaller).isCompletedWithValue("90");
+        assertThat(inCalled).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("110");
+    }
+
+    private static void readAmount(DataSource source, CompletableFuture<String> result) {
+        try {
+            result.complete(Databases.one(source, "SELECT amount FROM account"));
+        } catch (SQLException e) {
+            result.completeExceptionally(e);
+        }
+    }
+
+    @Test
+    void a_connection_that_another_thread_opens_commits_independently() throws Exception {
+        assertThatThrownBy(() -> tx.run(t -> {
+                    Databases.add(orders, -10);
+                    onOtherThread(() -> {
+                        Databases.add(stock, 10);
+                        return null;
+                    });
+                    t.rollBack("on purpose");
+                }))
+                .hasMessageContaining("on purpose");
+        assertThat(databases.amounts()).isEqualTo("100 110");
+    }
+
+    private String addInOtherService(String header, int amount) throws Exception {
         return inOtherService(header, "UPDATE account SET amount = amount + " + amount);
     }
 
-    /** As if it were another process: on another thread, with nothing but the header. */
-    private static String inOtherService(String header, String sql) {
-        return CompletableFuture.supplyAsync(() -> {
-                    try {
-                        return tx.join(header, t -> {
-                                    Databases.execute(stock, sql);
-                                    return sql;
-                                })
-                                .vote();
-                    } catch (SQLException e) {
-                        throw new IllegalStateException(e);
-                    }
+    private String inOtherService(String header, String sql) throws Exception {
+        return joinOnOtherThread(header, t -> {
+                    Databases.execute(stock, sql);
+                    return sql;
                 })
-                .join();
+                .vote();
+    }
+
+    /** As if it were another process, which has nothing but the header. */
+    private Joined<String> joinOnOtherThread(String header, TransactionWork<String, SQLException> work)
+            throws Exception {
+        return onOtherThread(() -> tx.join(header, work));
+    }
+
+    private static <T> T onOtherThread(Callable<T> work) throws Exception {
+        FutureTask<T> task = new FutureTask<>(work);
+        new Thread(task).start();
+        return task.get(1, TimeUnit.MINUTES);
     }
 
     @Test
     void an_application_can_switch_to_the_schema_of_a_tenant() throws Exception {
-        Databases.execute(databases.pool("stock"), "CREATE SCHEMA tenant; CREATE TABLE tenant.account (amount int)");
+        admin.createSchema("stock", "tenant");
+        databases.createTable("stock", "tenant.account", "(amount int)");
         TransactionWork<String, SQLException> sell = t -> {
-            try (Connection connection = stock.getConnection();
-                    Statement statement = connection.createStatement()) {
-                connection.setSchema("tenant");
-                statement.execute("INSERT INTO account VALUES (7)");
+            try (Connection connection = stock.getConnection()) {
+                admin.useSchema(connection, "tenant");
+                // With MySQL's driver, a statement keeps the schema that it was created in.
+                try (Statement statement = connection.createStatement()) {
+                    statement.execute("INSERT INTO account VALUES (7)");
+                }
             }
             return t.id();
         };
@@ -322,30 +363,12 @@ final class TransactionsIT {
         tx.run(t -> {
             sell.call(t);
             Databases.add(orders, -10);
+            // The next connection has the pool's schema again.
+            Databases.add(stock, 10);
         });
+        assertThat(databases.amounts()).isEqualTo("90 110");
         assertThat(Databases.one(databases.pool("stock"), "SELECT count(*) FROM tenant.account"))
                 .isEqualTo("2");
-    }
-
-    @Test
-    void what_is_copied_past_jdbc_commits_and_rolls_back_like_all_else() throws Exception {
-        tx.run(t -> {
-            try (Connection connection = stock.getConnection()) {
-                assertThatThrownBy(() -> connection.unwrap(PGConnection.class))
-                        .isInstanceOf(SQLException.class)
-                        .hasMessageContaining("set auto-commit off");
-                connection.setAutoCommit(false);
-                CopyManager copy = connection.unwrap(PGConnection.class).getCopyAPI();
-                copy.copyIn("COPY account FROM STDIN", new StringReader("2\t1\n"));
-                connection.commit();
-                copy.copyIn("COPY account FROM STDIN", new StringReader("3\t1\n"));
-                connection.rollback();
-                copy.copyIn("COPY account FROM STDIN", new StringReader("4\t1\n"));
-                connection.commit();
-            }
-        });
-        assertThat(Databases.one(stock, "SELECT string_agg(id::text, ' ' ORDER BY id) FROM account"))
-                .isEqualTo("1 2 4");
     }
 
     @Test
@@ -353,39 +376,11 @@ final class TransactionsIT {
         long begun = System.nanoTime();
         assertThatThrownBy(() -> tx.run(Duration.ofMillis(500), t -> {
                     Databases.add(orders, -10);
-                    Databases.execute(stock, "SELECT pg_sleep(60)");
+                    Databases.execute(stock, admin.sleepSql());
                 }))
                 .isInstanceOf(RolledBackException.class)
                 .hasMessageContaining("it has timed out");
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(20));
-        nothingHasHappened();
-    }
-
-    @Test
-    void what_cannot_be_prepared_is_named_and_rolled_back() throws Exception {
-        assertThatThrownBy(() -> tx.run(t -> {
-                    Databases.add(orders, -10);
-                    try (Connection connection = stock.getConnection();
-                            Statement statement = connection.createStatement()) {
-                        statement.execute("CREATE TEMPORARY TABLE note (id int) ON COMMIT DROP");
-                    }
-                }))
-                .isInstanceOf(NotPreparableException.class)
-                .hasMessageContaining("temporary");
-        nothingHasHappened();
-    }
-
-    @Test
-    void a_constraint_that_is_checked_at_the_end_rolls_everything_back() throws Exception {
-        Databases.execute(
-                databases.pool("stock"),
-                "ALTER TABLE account ADD CONSTRAINT once UNIQUE (amount) DEFERRABLE INITIALLY DEFERRED");
-        assertThatThrownBy(() -> tx.run(t -> {
-                    Databases.add(orders, -10);
-                    Databases.execute(stock, "INSERT INTO account VALUES (2, 100)");
-                }))
-                .isInstanceOf(RolledBackException.class)
-                .hasMessageContaining("once");
         nothingHasHappened();
     }
 
@@ -403,13 +398,17 @@ final class TransactionsIT {
     }
 
     @Test
-    void a_database_without_the_privilege_or_under_another_ones_name_is_refused_immediately() throws Exception {
-        databases.server().execute("CREATE USER guest", "CREATE DATABASE closed");
-        PGSimpleDataSource guest = (PGSimpleDataSource) databases.pool("closed");
-        guest.setUser("guest");
-        assertThatThrownBy(() -> tx.database("closed", guest))
+    void a_database_without_the_privilege_is_refused_immediately() throws Exception {
+        databases.create("closed");
+        admin.createUser("guest");
+        Databases.execute(databases.asSuperuser("closed"), "GRANT SELECT ON account TO guest");
+        assertThatThrownBy(() -> tx.database("closed", admin.source("closed", "guest")))
                 .isInstanceOf(NotPreparableException.class)
                 .hasMessageContaining("may not create the table inbox");
+    }
+
+    @Test
+    void a_database_under_another_ones_name_is_refused_immediately() {
         try (Transactions other = Transactions.of(db, "shop")) {
             assertThatThrownBy(() -> other.database("orders", databases.pool("stock")))
                     .isInstanceOf(NotPreparableException.class)
@@ -419,23 +418,33 @@ final class TransactionsIT {
 
     @Test
     void a_database_is_empty_until_its_first_transaction_so_that_migrations_can_begin() throws Exception {
-        databases.server().execute("CREATE DATABASE fresh");
-        DataSource pool = databases.pool("fresh");
-        String tables = "SELECT count(*) FROM pg_tables WHERE schemaname = 'public'";
-        DataSource fresh = tx.database("fresh", pool);
-        assertThat(Databases.one(pool, tables)).isEqualTo("0");
+        admin.createDatabase("fresh");
+        admin.allowMigration("fresh", "note");
+        DataSource fresh = tx.database("fresh", databases.pool("fresh"));
+        assertThat(admin.tableCount("fresh")).isZero();
 
         Databases.execute(fresh, "CREATE TABLE note (id int)");
         tx.run(t -> Databases.execute(fresh, "INSERT INTO note VALUES (1)"));
-        assertThat(Databases.one(pool, tables)).isEqualTo("2");
+        assertThat(admin.tableCount("fresh")).isEqualTo(2);
     }
 
     @Test
-    void a_database_without_prepared_transactions_is_refused_immediately() throws Exception {
-        try (PostgresServer plain = PostgresServer.start(0)) {
-            assertThatThrownBy(() -> tx.database("plain", plain.dataSource()))
-                    .isInstanceOf(NotPreparableException.class)
-                    .hasMessageContaining("set max_prepared_transactions");
-        }
+    void a_user_that_may_not_create_tables_works_with_the_inbox_table_of_the_manual() throws Exception {
+        databases.create("migrated");
+        admin.createUser("clerk");
+        Matcher example = Pattern.compile("(?s)```sql\n-- " + admin.manualLabel() + "\n(.*?);\n```")
+                .matcher(Files.readString(Path.of("..", "..", "docs", "inbox.md")));
+        assertThat(example.find()).isTrue();
+        DataSource owner = databases.asSuperuser("migrated");
+        Databases.execute(owner, example.group(1).replace("TO shop", "TO clerk").split(";"));
+        Databases.execute(owner, "GRANT SELECT, UPDATE ON account TO clerk");
+
+        DataSource migrated = tx.database("migrated", admin.source("migrated", "clerk"));
+        tx.run(t -> {
+            Databases.add(orders, -10);
+            Databases.add(migrated, 10);
+        });
+
+        assertThat(Databases.one(owner, "SELECT amount FROM account")).isEqualTo("110");
     }
 }

@@ -2,6 +2,7 @@ package io.ratiskv.transactions.testing;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -10,7 +11,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MysqlServer implements DatabaseServer {
     private static final Duration START_MAX = Duration.ofMinutes(3);
+    private static final Map<Product, MysqlServer> SHARED = new EnumMap<>(Product.class);
 
     /** The two servers that speak MySQL's protocol. */
     public enum Product {
@@ -69,6 +73,11 @@ public final class MysqlServer implements DatabaseServer {
         Driver(String scheme) {
             this.scheme = scheme;
         }
+
+        /** For a loopback port, and a user without a password. */
+        public String url(int port, String database, String user) {
+            return scheme + "://127.0.0.1:" + port + "/" + database + "?user=" + user;
+        }
     }
 
     private final Product product;
@@ -77,8 +86,9 @@ public final class MysqlServer implements DatabaseServer {
     private final Path home;
     private final Path directory;
     private final int port;
-    private final Thread atExit = new Thread(this::kill, "mysql-at-exit");
+    private final Thread atExit = new Thread(this::endAtExit, "mysql-at-exit");
     private volatile @Nullable Process process;
+    private volatile boolean isShared;
 
     private MysqlServer(Product product, List<String> settings) throws IOException {
         this.settings = settings;
@@ -105,6 +115,22 @@ public final class MysqlServer implements DatabaseServer {
         return start(product, List.of());
     }
 
+    /**
+     * Returns the server that the test classes of this JVM use in turn. It meets the requirements of two-phase commit,
+     * and MySQL writes a binary log, as it does by default. A caller undoes its changes instead of closing the server,
+     * which ends with the JVM.
+     */
+    public static synchronized MysqlServer shared(Product product) throws IOException, InterruptedException {
+        MysqlServer server = SHARED.get(product);
+        if (server == null) {
+            String binaryLog = product == Product.MYSQL ? "--log-bin=binlog" : "--skip-log-bin";
+            server = start(product, "--innodb-flush-log-at-trx-commit=1", binaryLog);
+            server.isShared = true;
+            SHARED.put(product, server);
+        }
+        return server;
+    }
+
     private static MysqlServer start(Product product, List<String> settings) throws IOException, InterruptedException {
         MysqlServer server = new MysqlServer(product, settings);
         Runtime.getRuntime().addShutdownHook(server.atExit);
@@ -118,6 +144,10 @@ public final class MysqlServer implements DatabaseServer {
         }
     }
 
+    public Product product() {
+        return product;
+    }
+
     @Override
     public int port() {
         return port;
@@ -125,7 +155,7 @@ public final class MysqlServer implements DatabaseServer {
 
     /** For a user without a password. The superuser is {@code root}. */
     public String url(Driver driver, String database, String user) {
-        return driver.scheme + "://127.0.0.1:" + port + "/" + database + "?user=" + user;
+        return driver.url(port, database, user);
     }
 
     @Override
@@ -177,6 +207,17 @@ public final class MysqlServer implements DatabaseServer {
         kill();
         PostgresBinaries.delete(directory);
         Runtime.getRuntime().removeShutdownHook(atExit);
+    }
+
+    private void endAtExit() {
+        kill();
+        if (isShared) {
+            try {
+                PostgresBinaries.delete(directory);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 
     private void initialize() throws IOException, InterruptedException {

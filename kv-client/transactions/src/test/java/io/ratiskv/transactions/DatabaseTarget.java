@@ -1,0 +1,42 @@
+package io.ratiskv.transactions;
+
+import io.ratiskv.server.fakes.RequiredTools;
+import io.ratiskv.transactions.testing.MysqlServer;
+import io.ratiskv.transactions.testing.MysqlServer.Driver;
+import io.ratiskv.transactions.testing.MysqlServer.Product;
+import java.io.IOException;
+import java.sql.SQLException;
+
+/** A database server, and the driver that connects to it. */
+enum DatabaseTarget {
+    POSTGRESQL,
+    MARIADB,
+    MYSQL,
+    MARIADB_WITH_MYSQL_DRIVER,
+    MYSQL_WITH_MARIADB_DRIVER;
+
+    /** Returns a server without databases, or skips the test if the server's program is missing. */
+    ServerAdmin open() throws IOException, InterruptedException, SQLException {
+        return switch (this) {
+            case POSTGRESQL -> new PostgresAdmin();
+            case MARIADB -> shared(Product.MARIADB, Driver.MARIADB);
+            case MYSQL -> shared(Product.MYSQL, Driver.MYSQL);
+            case MARIADB_WITH_MYSQL_DRIVER -> shared(Product.MARIADB, Driver.MYSQL);
+            case MYSQL_WITH_MARIADB_DRIVER -> shared(Product.MYSQL, Driver.MARIADB);
+        };
+    }
+
+    private static ServerAdmin shared(Product product, Driver driver) throws IOException, InterruptedException {
+        require(product);
+        return new MysqlAdmin(MysqlServer.shared(product), driver);
+    }
+
+    /** Skips the test if the server's program is missing. */
+    static void require(Product product) throws IOException {
+        if (!product.isAvailable()) {
+            // Maven's summary shows only the number of skipped tests.
+            System.err.println("The tests on " + product + " are skipped: " + product.unavailableMessage());
+            RequiredTools.missing(product.unavailableMessage());
+        }
+    }
+}
