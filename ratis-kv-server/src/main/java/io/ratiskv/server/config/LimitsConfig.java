@@ -10,8 +10,8 @@ import java.util.List;
  *
  * @param maxRequestBytes the maximum encoded size of a request
  * @param maxKeyBytes the maximum size of a key or range end
- * @param maxTxnOperations the maximum number of compares, operations or read ranges in a transaction, including nested
- *     ones
+ * @param maxTxnOperations the maximum number of compares, operations or read ranges in a transaction; each nested
+ *     one may have what its parent leaves
  * @param maxInFlight the maximum number of requests in flight on one connection
  * @param maxConnections the maximum number of open connections, from clients and members together
  * @param rangePageBytes the maximum size of the keys and values in one frame of a range response
@@ -47,7 +47,8 @@ public record LimitsConfig(
             1,
             // No member applies more than this, regardless of its settings.
             1_024,
-            "Maximum number of compares, and of operations, in one transaction, including nested" + " transactions.");
+            "Maximum number of compares, and of operations, in one transaction. Each nested transaction"
+                    + " may have what its parent leaves.");
 
     static final Setting<Integer> MAX_IN_FLIGHT = Setting.count(
             "limits.max-in-flight",
