@@ -46,7 +46,7 @@ final class BranchFinisher {
     /** Closes the session if it is broken. */
     FinishResult finish(Connection session, String name, boolean commits) throws SQLException {
         try {
-            database.finishOwn(session, name, commits);
+            database.finish(session, name, commits);
             return FinishResult.AS_DECIDED;
         } catch (SQLException e) {
             // The error does not show what happened, so check the list of prepared branches, and then the branch's

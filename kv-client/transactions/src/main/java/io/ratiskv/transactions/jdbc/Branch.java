@@ -71,13 +71,13 @@ public final class Branch {
      */
     public Connection connect() throws SQLException {
         checkTime();
+        if (parent == null && IndependentWork.isGenerator()) {
+            return connectSeparately(true);
+        }
         if (open.stream().anyMatch(other -> !other.isAutoCommit())) {
             boolean independent = IndependentWork.isRequested();
             if (independent || open.stream().anyMatch(BranchConnection::hasLocalTransaction)) {
-                Branch own = new Branch(database, name, this, independent);
-                Connection connection = own.connect();
-                separate.add(own);
-                return connection;
+                return connectSeparately(independent);
             }
         }
         if (session == null) {
@@ -86,6 +86,13 @@ public final class Branch {
         BranchConnection connection = new BranchConnection(this, session());
         open.add(connection);
         return connection.proxy();
+    }
+
+    private Connection connectSeparately(boolean independent) throws SQLException {
+        Branch own = new Branch(database, name, this, independent);
+        Connection connection = own.connect();
+        separate.add(own);
+        return connection;
     }
 
     /** Whether its commits take effect immediately; see {@link IndependentWork}. */

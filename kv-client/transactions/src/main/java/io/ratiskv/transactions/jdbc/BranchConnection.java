@@ -236,10 +236,15 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
 
     /** The driver's configuration decides whether the call has an effect. */
     private void selectDatabase(JdbcProxy.Call call) throws Throwable {
-        session.settings().changed(SharedSession.SCHEMA, session.settings().original(SharedSession.SCHEMA));
+        List<String> names = List.of(SharedSession.DRIVER_SCHEMA, SharedSession.SCHEMA);
+        for (String name : names) {
+            session.settings().changed(name, session.settings().original(name));
+        }
         withSettings(call);
         session.settings().invalidate();
-        settings.put(SharedSession.SCHEMA, session.sql().setting(SharedSession.SCHEMA));
+        for (String name : names) {
+            settings.put(name, session.sql().setting(name));
+        }
     }
 
     private @Nullable Object watch(JdbcProxy.Call call) throws Throwable {

@@ -132,7 +132,8 @@ final class BranchSession {
             if (!sql.cancel() && statement != null) {
                 statement.cancel();
             }
-        } catch (SQLException e) {
+        } catch (SQLException | RuntimeException e) {
+            // MySQL's driver throws NullPointerException if the statement is closed at this moment.
             LOG.log(Level.DEBUG, "could not cancel a statement of a transaction that timed out", e);
         }
     }

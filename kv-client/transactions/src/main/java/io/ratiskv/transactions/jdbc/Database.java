@@ -162,11 +162,6 @@ public final class Database {
         dialect(session).finish(session, branch, commits);
     }
 
-    /** As {@link #finish}, on the session that prepared the branch. */
-    public void finishOwn(Connection session, String branch, boolean commits) throws SQLException {
-        dialect(session).finishOwn(session, branch, commits);
-    }
-
     /**
      * Returns the prepared branches of this database whose names start with the prefix, oldest first.
      *

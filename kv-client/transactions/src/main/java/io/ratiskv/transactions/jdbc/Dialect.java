@@ -53,11 +53,6 @@ interface Dialect {
 
     void finish(Connection session, String branch, boolean commits) throws SQLException;
 
-    /** As {@link #finish}, on the session that prepared the branch. */
-    default void finishOwn(Connection session, String branch, boolean commits) throws SQLException {
-        finish(session, branch, commits);
-    }
-
     List<PreparedBranch> prepared(Connection session, String prefix) throws SQLException;
 
     /** Whether the row exists in the state {@link #DONE}. */

@@ -5,7 +5,7 @@ import java.util.Set;
 
 /**
  * Recognizes the callers that ask for a connection in order to commit on their own: Spring, when it suspends a
- * transaction for {@code REQUIRES_NEW}, and Hibernate's table generators, which must not hand out a range of ids that a
+ * transaction for {@code REQUIRES_NEW}, and the table generators of Hibernate and Spring, which must not hand out a range of ids that a
  * rollback would release.
  *
  * <p>JDBC has no way to express this request, so it is read from the call stack. A caller that is not recognized cannot
@@ -16,13 +16,31 @@ final class IndependentWork {
             "org.hibernate.resource.transaction.backend.jdbc.internal.JdbcIsolationDelegate";
     private static final String SPRING_MANAGER =
             "org.springframework.transaction.support.AbstractPlatformTransactionManager";
+    private static final String SPRING_GENERATOR =
+            "org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer";
+    private static final String SPRING_CONNECTIONS = "org.springframework.jdbc.datasource.DataSourceUtils";
+    /** Leaves room for wrappers of the {@code DataSource}. */
+    private static final int GENERATOR_DEPTH_MAX = 12;
+
     private static final String SUSPENDS = "handleExistingTransaction";
     /** Work in these callbacks depends on the outcome of the suspended transaction, which is not decided yet. */
     private static final Set<String> CALLBACKS = Set.of("triggerAfterCommit", "triggerAfterCompletion");
 
     private IndependentWork() {}
 
-    /** Whether the code that is opening a connection on this thread is one of them. */
+    /**
+     * Whether Spring's generator is opening a connection of its own on this thread. Unlike the others, it does that also
+     * when no local transaction is open, so this looks at the nearest callers only.
+     */
+    static boolean isGenerator() {
+        return StackWalker.getInstance()
+                .walk(stack -> stack.limit(GENERATOR_DEPTH_MAX)
+                        .map(StackWalker.StackFrame::getClassName)
+                        .takeWhile(caller -> !caller.equals(SPRING_CONNECTIONS))
+                        .anyMatch(SPRING_GENERATOR::equals));
+    }
+
+    /** Whether one of the others is opening a connection on this thread, while a local transaction is open. */
     static boolean isRequested() {
         List<StackWalker.StackFrame> frames = StackWalker.getInstance().walk(stack -> stack.toList());
         if (frames.stream().anyMatch(frame -> frame.getClassName().equals(HIBERNATE_ISOLATION))) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,7 +94,15 @@ final class LocalTransaction {
                 case NEUTRAL, READ, QUERY, WRITE, READ_ONLY, REFUSED, UNSUPPORTED -> {}
             }
         }
-        Object result = session.sql().execute(commands, call);
+        Object result;
+        try {
+            result = session.sql().execute(commands, call);
+        } catch (SQLException e) {
+            if (!session.sql().hasTransactionalSettings()) {
+                keepChangedSettings(originals, e);
+            }
+            throw e;
+        }
         originals.forEach(session.settings()::changed);
         for (SqlCommand command : commands) {
             String name = command.name();
@@ -109,6 +118,22 @@ final class LocalTransaction {
             }
         }
         return result;
+    }
+
+    /** The commands before the one that failed have taken effect. */
+    private void keepChangedSettings(Map<String, @Nullable String> originals, SQLException failure) {
+        originals.forEach((name, original) -> {
+            try {
+                String value = session.sql().setting(name);
+                if (!Objects.equals(value, settings.getOrDefault(name, original))) {
+                    session.settings().changed(name, original);
+                    settings.put(name, value);
+                }
+            } catch (SQLException e) {
+                failure.addSuppressed(e);
+                session.settings().changed(name, original);
+            }
+        });
     }
 
     void setSchema(@Nullable String schema) throws SQLException {

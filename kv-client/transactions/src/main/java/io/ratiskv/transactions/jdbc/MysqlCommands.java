@@ -45,7 +45,6 @@ final class MysqlCommands {
             "lower",
             "max",
             "min",
-            "nextval",
             "not",
             "now",
             "on",
@@ -78,6 +77,10 @@ final class MysqlCommands {
                 // The rest may be the body of a stored program or of a compound statement.
                 break;
             }
+        }
+        if (sql.contains("\\'") || sql.contains("\\\"")) {
+            // The SQL mode decides where the string ends, so it may hide anything.
+            commands.add(SqlCommand.QUERY);
         }
         return commands;
     }

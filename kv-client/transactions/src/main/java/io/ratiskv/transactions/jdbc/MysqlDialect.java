@@ -61,7 +61,7 @@ final class MysqlDialect implements Dialect {
     }
 
     private String xid(Connection session, String branch) throws SQLException {
-        return new Xid(branch, Xid.formatOf(inbox.schema(session))).sql();
+        return new Xid(branch, Xid.tagOf(inbox.schema(session))).sql();
     }
 
     @Override
@@ -245,19 +245,11 @@ final class MysqlDialect implements Dialect {
         }
     }
 
-    /** A replica has the branch too, and lets an administrator finish it, which would break replication. */
+    /** A replica or a demoted primary has the branch too, and may let it be finished, which breaks replication. */
     @Override
     public void finish(Connection session, String branch, boolean commits) throws SQLException {
         sessions.autoCommitted(session, same -> {
             checkPrimary(session);
-            finishOwn(session, branch, commits);
-            return true;
-        });
-    }
-
-    @Override
-    public void finishOwn(Connection session, String branch, boolean commits) throws SQLException {
-        sessions.autoCommitted(session, same -> {
             try (Statement statement = session.createStatement()) {
                 return statement.executeUpdate((commits ? "XA COMMIT " : "XA ROLLBACK ") + xid(session, branch));
             }
@@ -268,10 +260,8 @@ final class MysqlDialect implements Dialect {
     public List<PreparedBranch> prepared(Connection session, String prefix) throws SQLException {
         List<Xid> own = inTransaction(session, same -> {
             checkPrimary(session);
-            int format = Xid.formatOf(inbox.schema(session));
-            return listed(session).stream()
-                    .filter(xid -> xid.format() == format)
-                    .toList();
+            String tag = Xid.tagOf(inbox.schema(session));
+            return listed(session).stream().filter(xid -> xid.tag().equals(tag)).toList();
         });
         firstSeen.keySet().retainAll(own.stream().map(Xid::branch).collect(Collectors.toSet()));
         return own.stream()
@@ -296,8 +286,7 @@ final class MysqlDialect implements Dialect {
             statement.execute("XA RECOVER");
             try (ResultSet rows = statement.getResultSet()) {
                 while (rows.next()) {
-                    Xid.parse(rows.getBytes("data"), (int) rows.getLong("formatID"))
-                            .ifPresent(all::add);
+                    Xid.parse(rows.getBytes("data"), rows.getLong("formatID")).ifPresent(all::add);
                 }
             }
         } catch (SQLException e) {

@@ -14,6 +14,7 @@ final class MysqlErrors {
     static final int TABLE_DENIED = 1142;
     static final int COLUMN_DENIED = 1143;
     static final int UNKNOWN_TABLE = 1146;
+    static final int NOT_SUPPORTED_BY_ENGINE = 1178;
 
     /** A warning: a rollback has left changes in a table without transactions. */
     static final int INCOMPLETE_ROLLBACK = 1196;

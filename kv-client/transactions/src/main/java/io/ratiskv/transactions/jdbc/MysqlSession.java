@@ -11,7 +11,9 @@ import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -37,9 +39,13 @@ final class MysqlSession implements SharedSession {
     private static final String TRANSACTION_ROLLBACK = "40000";
 
     private static final String NOT_TRANSACTIONAL =
-            "it has changed a table that does not support transactions, such as a"
-                    + " MyISAM table. That change is permanent, and all others are undone: convert the table with ALTER TABLE ..."
-                    + " ENGINE=InnoDB, or write to it through the pool directly";
+            "it has changed a table that cannot be rolled back, such as a MyISAM"
+                    + " table or a procedure's temporary table. That change is permanent, and all others are undone: convert the"
+                    + " table with ALTER TABLE ... ENGINE=InnoDB, or write to it through the pool directly";
+    private static final String NO_SAVEPOINTS =
+            "it has used a table without savepoints, such as an Aria table. Changes of"
+                    + " that table are permanent, and all others are undone: convert the table with ALTER TABLE ..."
+                    + " ENGINE=InnoDB, or use it through the pool directly";
 
     private final String database;
     private final Connection connection;
@@ -54,6 +60,7 @@ final class MysqlSession implements SharedSession {
     private Effects ofLocal = new Effects();
     private boolean isReadOnly;
     private boolean hasReachedReplica;
+    private boolean hasChangedRole;
 
     /** {@link Connection#TRANSACTION_NONE} until it is needed. */
     private int poolIsolation = Connection.TRANSACTION_NONE;
@@ -127,11 +134,21 @@ final class MysqlSession implements SharedSession {
     public void beginLocal(boolean setsSavepoint, boolean readOnly) throws SQLException {
         checkNotAborted();
         if (setsSavepoint) {
-            // Replaces the previous one.
-            update(SAVEPOINT);
+            setSavepoint();
         }
         ofLocal = new Effects();
         isReadOnly = readOnly;
+    }
+
+    /** Replaces the previous one. */
+    private void setSavepoint() throws SQLException {
+        try {
+            update(SAVEPOINT);
+        } catch (SQLException e) {
+            throw e.getErrorCode() == MysqlErrors.NOT_SUPPORTED_BY_ENGINE
+                    ? new UnpreparableException(NO_SAVEPOINTS, e)
+                    : e;
+        }
     }
 
     @Override
@@ -328,9 +345,11 @@ final class MysqlSession implements SharedSession {
             return null;
         }
         try (Statement statement = connection.createStatement()) {
-            statement.executeUpdate(SAVEPOINT);
+            setSavepoint();
             statement.executeUpdate("ROLLBACK TO " + SAVEPOINT);
             return isComplete(statement) ? null : NOT_TRANSACTIONAL;
+        } catch (UnpreparableException e) {
+            return e.getMessage();
         }
     }
 
@@ -355,10 +374,13 @@ final class MysqlSession implements SharedSession {
         return mayHaveWritten(ofTransaction) || isolation() == Connection.TRANSACTION_SERIALIZABLE;
     }
 
-    /** Any stored function may write, whatever its declaration says. A user sees those that it may call. */
+    /** Any stored function may write, whatever its declaration says. The catalog shows only those that the current role may call. */
     private boolean mayHaveWritten(Effects effects) throws SQLException {
         if (effects.hasWritten || effects.functions.isEmpty()) {
             return effects.hasWritten;
+        }
+        if (hasChangedRole) {
+            return true;
         }
         try (PreparedStatement select = connection.prepareStatement(
                 "SELECT 1 FROM information_schema.routines WHERE routine_type <> 'PROCEDURE' AND routine_name IN ("
@@ -393,6 +415,10 @@ final class MysqlSession implements SharedSession {
 
     @Override
     public @Nullable String setting(String name) throws SQLException {
+        if (name.equals(DRIVER_SCHEMA)) {
+            String schema = connection.getSchema();
+            return schema == null ? connection.getCatalog() : schema;
+        }
         return value(
                 connection,
                 switch (name) {
@@ -405,7 +431,10 @@ final class MysqlSession implements SharedSession {
     /** Every setting lasts for the session, so it is {@link #reset} that restores the original values. */
     @Override
     public void assign(List<Assignment> assignments) throws SQLException {
-        for (Assignment assignment : assignments) {
+        List<Assignment> ordered = new ArrayList<>(assignments);
+        // The driver also changes the server's database, which may have to differ from its own.
+        ordered.sort(Comparator.comparing(assignment -> !assignment.name().equals(DRIVER_SCHEMA)));
+        for (Assignment assignment : ordered) {
             if (assignment.isLocal()) {
                 assign(assignment.name(), assignment.value());
             }
@@ -414,8 +443,11 @@ final class MysqlSession implements SharedSession {
 
     private void assign(String name, @Nullable String value) throws SQLException {
         switch (name) {
-            case SCHEMA -> use(value);
-            case ROLE -> update("SET ROLE " + roles(value));
+            case SCHEMA, DRIVER_SCHEMA -> use(name, value);
+            case ROLE -> {
+                hasChangedRole = true;
+                update("SET ROLE " + roles(value));
+            }
             default -> update("SET SESSION " + MysqlInbox.quote(name) + " = " + literal(value));
         }
     }
@@ -429,12 +461,13 @@ final class MysqlSession implements SharedSession {
     }
 
     /** A session cannot return to having no default database. */
-    private void use(@Nullable String schema) throws SQLException {
-        if (schema != null) {
-            // A driver keeps a copy, which a USE statement may not have changed. It ignores one of these two calls.
+    private void use(String setting, @Nullable String schema) throws SQLException {
+        if (schema != null && setting.equals(SCHEMA)) {
+            update("USE " + MysqlInbox.quote(schema));
+        } else if (schema != null) {
+            // The driver ignores one of these two calls.
             connection.setCatalog(schema);
             connection.setSchema(schema);
-            update("USE " + MysqlInbox.quote(schema));
         }
     }
 

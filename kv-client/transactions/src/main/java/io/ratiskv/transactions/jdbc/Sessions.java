@@ -4,6 +4,7 @@ import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -134,8 +135,13 @@ public final class Sessions {
     public static void discard(Connection session) {
         try {
             session.abort(Runnable::run);
+            // A pool may hand out the closed connection again unless it has seen a call fail.
+            try (Restore network = limit(session, Duration.ofSeconds(VALIDATION_TIMEOUT_SECONDS));
+                    Statement statement = session.createStatement()) {
+                statement.execute("SELECT 1");
+            }
         } catch (SQLException e) {
-            LOG.log(Level.DEBUG, "a connection could not be aborted", e);
+            LOG.log(Level.DEBUG, "a connection is closed", e);
         }
         release(session);
     }

@@ -14,6 +14,12 @@ interface SharedSession {
     /** The name of the setting that selects the schema. */
     String SCHEMA = "search_path";
 
+    /**
+     * The name of the setting that stands for the driver's own record of the schema, where settings are not
+     * transactional. MySQL's driver runs a statement in the schema that this named when the statement was created.
+     */
+    String DRIVER_SCHEMA = "(schema of the driver)";
+
     /** The savepoint at the start of a local transaction. */
     String SAVEPOINT = "SAVEPOINT ratis_kv_local";
 

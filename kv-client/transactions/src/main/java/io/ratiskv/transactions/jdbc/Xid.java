@@ -1,24 +1,34 @@
 package io.ratiskv.transactions.jdbc;
 
 import java.math.BigInteger;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32;
 
 /**
  * A branch's name as an XA transaction identifier, which has room for 128 bytes. A name that fits is stored as text, so
  * that {@code XA RECOVER} shows it. A longer one is packed into one number, from which any process can restore it.
  *
- * @param format identifies the schema, because {@code XA RECOVER} lists the branches of the whole server
+ * <p>MySQL's crash recovery rolls back a prepared transaction that it fails to find in a sorted map. Its comparison is
+ * an order only if an xid with a greater format ID also has greater lengths, and only up to a zero byte. Every xid
+ * therefore has the greatest format ID, the greatest lengths and no zero byte, which sorts it after the xids of other
+ * transaction managers by each of these rules.
+ *
+ * @param tag the last two bytes; a hash of the schema, because {@code XA RECOVER} lists the branches of the whole server
  */
-record Xid(String branch, int format) {
+record Xid(String branch, String tag) {
+    static final int FORMAT = Integer.MAX_VALUE;
+
     /** Of the global transaction ID and of the branch qualifier. */
-    private static final int PART_BYTES_MAX = 64;
+    private static final int PART_BYTES = 64;
+
+    private static final int NAME_BYTES = 2 * PART_BYTES - 2;
+
+    /** The bytes 1 to 255 are the digits of a packed name. */
+    private static final BigInteger BYTE_RADIX = BigInteger.valueOf(255);
 
     private static final byte PACKED = 'K';
 
@@ -34,30 +44,39 @@ record Xid(String branch, int format) {
     /** The hexadecimal digits of the transaction's ID, the branch's number and the deadline. */
     private static final int NUMBERS_DIGITS = 65;
 
-    static int formatOf(String schema) {
-        CRC32 checksum = new CRC32();
+    static String tagOf(String schema) {
         // Some servers ignore the case of schema names.
-        checksum.update(schema.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
-        return (int) (checksum.getValue() >>> 1);
+        int radix = ALPHABET.length();
+        int hash = Math.floorMod(schema.toLowerCase(Locale.ROOT).hashCode(), radix * radix);
+        return new String(new char[] {ALPHABET.charAt(hash / radix), ALPHABET.charAt(hash % radix)});
     }
 
-    /** Returns empty if the data was not written by this library. */
-    static Optional<Xid> parse(byte[] data, int format) {
-        String text =
-                data.length > 0 && data[0] == PACKED ? unpack(data) : new String(data, StandardCharsets.ISO_8859_1);
-        return BRANCH.matcher(text).matches() ? Optional.of(new Xid(text, format)) : Optional.empty();
+    /** Returns empty if the xid was not created by this library. */
+    static Optional<Xid> parse(byte[] data, long format) {
+        if (format != FORMAT || data.length != 2 * PART_BYTES) {
+            return Optional.empty();
+        }
+        String text = new String(data, StandardCharsets.ISO_8859_1);
+        String branch =
+                data[0] == PACKED ? unpack(data) : text.substring(0, NAME_BYTES).strip();
+        return BRANCH.matcher(branch).matches()
+                ? Optional.of(new Xid(branch, text.substring(NAME_BYTES)))
+                : Optional.empty();
     }
 
     byte[] data() {
-        return branch.length() <= 2 * PART_BYTES_MAX ? branch.getBytes(StandardCharsets.ISO_8859_1) : pack();
+        String name = branch.length() <= NAME_BYTES
+                ? branch + " ".repeat(NAME_BYTES - branch.length())
+                : new String(pack(), StandardCharsets.ISO_8859_1);
+        return (name + tag).getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** The form that XA statements accept, whatever the session's character set and SQL mode. */
     String sql() {
         byte[] data = data();
-        int split = Math.min(data.length, PART_BYTES_MAX);
         HexFormat hex = HexFormat.of();
-        return "X'" + hex.formatHex(data, 0, split) + "',X'" + hex.formatHex(data, split, data.length) + "'," + format;
+        return "X'" + hex.formatHex(data, 0, PART_BYTES) + "',X'" + hex.formatHex(data, PART_BYTES, data.length) + "',"
+                + FORMAT;
     }
 
     /** The deadline of the branch's transaction. */
@@ -65,7 +84,7 @@ record Xid(String branch, int format) {
         return Long.parseLong(branch.substring(branch.lastIndexOf(':') + 1));
     }
 
-    /** The longest name has 122 digits of base 66 and 65 hexadecimal digits, which take 125 bytes. */
+    /** The longest name has 122 digits of base 66 and 65 hexadecimal digits, which take 125 digits of base 255. */
     private byte[] pack() {
         Matcher parts = BRANCH.matcher(branch);
         if (!parts.matches()) {
@@ -84,13 +103,23 @@ record Xid(String branch, int format) {
                 Long.parseUnsignedLong(parts.group(5), 16),
                 parts.group(6),
                 deadlineMillis());
-        byte[] packed = new BigInteger(number.toString(16) + numbers, 16).toByteArray();
-        return ByteBuffer.allocate(1 + packed.length).put(PACKED).put(packed).array();
+        BigInteger rest = new BigInteger(number.toString(16) + numbers, 16);
+        byte[] packed = new byte[NAME_BYTES];
+        packed[0] = PACKED;
+        for (int i = NAME_BYTES - 1; i > 0; i--) {
+            packed[i] = (byte) (rest.mod(BYTE_RADIX).intValue() + 1);
+            rest = rest.divide(BYTE_RADIX);
+        }
+        return packed;
     }
 
     /** Foreign data yields a text that is not a branch name. */
     private static String unpack(byte[] data) {
-        String digits = new BigInteger(1, data, 1, data.length - 1).toString(16);
+        BigInteger number = BigInteger.ZERO;
+        for (int i = 1; i < NAME_BYTES; i++) {
+            number = number.multiply(BYTE_RADIX).add(BigInteger.valueOf(Byte.toUnsignedInt(data[i]) - 1L));
+        }
+        String digits = number.abs().toString(16);
         int split = digits.length() - NUMBERS_DIGITS;
         if (split <= 0) {
             return "";
