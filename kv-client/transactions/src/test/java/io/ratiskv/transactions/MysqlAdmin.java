@@ -21,17 +21,28 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  */
 final class MysqlAdmin implements ServerAdmin {
     private static final int UNKNOWN_THREAD = 1094;
-    private static final int GLOBAL_LENGTH_MAX = 64;
+
+    /** The data of an xid is the branch name, padded to this length, and a tag for its database. */
+    private static final int NAME_BYTES = 126;
 
     private final MysqlServer server;
     private final Driver driver;
     private final List<String> databases = new ArrayList<>();
     private final List<String> users = new ArrayList<>();
 
-    /** A row of {@code XA RECOVER}. The name has one character for each byte. */
-    private record ListedXid(String name, int globalLength, long format) {
+    /** A row of {@code XA RECOVER}. The data has one character for each byte. */
+    private record ListedXid(String data, int globalLength, long format) {
+        String name() {
+            return data.substring(0, Math.min(data.length(), NAME_BYTES)).strip();
+        }
+
+        ListedXid renamed(String name) {
+            String padded = name + " ".repeat(NAME_BYTES - name.length());
+            return new ListedXid(padded + data.substring(NAME_BYTES), globalLength, format);
+        }
+
         String sql() {
-            return hex(name.substring(0, globalLength)) + "," + hex(name.substring(globalLength)) + "," + format;
+            return hex(data.substring(0, globalLength)) + "," + hex(data.substring(globalLength)) + "," + format;
         }
 
         private static String hex(String part) {
@@ -137,14 +148,9 @@ final class MysqlAdmin implements ServerAdmin {
                 .orElseThrow();
     }
 
-    /** The format of an xid identifies its database. */
     @Override
     public void prepareBeside(String database, String existing, String branch, String sql) throws SQLException {
-        String xid = new ListedXid(
-                        branch,
-                        Math.min(branch.length(), GLOBAL_LENGTH_MAX),
-                        xid(existing).format())
-                .sql();
+        String xid = xid(existing).renamed(branch).sql();
         server.execute("USE " + database, "XA START " + xid, sql, "XA END " + xid, "XA PREPARE " + xid);
     }
 
