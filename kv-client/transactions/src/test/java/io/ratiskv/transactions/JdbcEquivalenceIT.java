@@ -31,8 +31,8 @@ import net.jqwik.api.statistics.Statistics;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Random sequences of JDBC calls leave the same rows inside a transaction as on plain connections to PostgreSQL, or the
- * transaction is refused and leaves none. Each row records the schema, role and custom setting that it was written
+ * Random sequences of JDBC calls leave the same rows inside a transaction as on plain connections, or the
+ * transaction is refused and leaves none. Each row records the schema and the settings that it was written
  * with.
  */
 final class JdbcEquivalenceIT {
@@ -49,6 +49,13 @@ final class JdbcEquivalenceIT {
     private static final String ROWS = "SELECT coalesce(string_agg(row, ' ' ORDER BY row), '') FROM ("
             + "SELECT 'public' || i::text AS row FROM public.item i UNION ALL SELECT 'tenant' || i::text FROM tenant.item i) rows";
 
+    /** MySQL has no schemas within a database, so the tenant is a second database. */
+    private static final List<String> MYSQL_TABLES = List.of(
+            "CREATE TABLE item (id int PRIMARY KEY, version int DEFAULT 0, label int)",
+            "CREATE TRIGGER labels BEFORE INSERT ON item FOR EACH ROW SET NEW.label = @@div_precision_increment",
+            "CREATE FUNCTION add_item(n int) RETURNS int DETERMINISTIC BEGIN INSERT INTO item (id) VALUES (n); RETURN n; END");
+
+    private static DatabaseTarget target;
     private static Path directory;
     private static StoreMember member;
     private static Databases databases;
@@ -99,28 +106,65 @@ final class JdbcEquivalenceIT {
     static void start() throws Exception {
         directory = Files.createTempDirectory("jdbc-equivalence");
         member = new StoreMember(directory);
-        databases = new Databases("plain", "wrapped");
-        databases.server().execute("CREATE ROLE clerk");
-        for (String name : List.of("plain", "wrapped")) {
-            Databases.execute(databases.pool(name), TABLES);
-            HikariDataSource pool = new HikariDataSource();
-            pool.setDataSource(databases.pool(name));
-            pool.setMaximumPoolSize(3);
-            POOLS.put(name, pool);
-        }
         db = member.client();
+    }
+
+    private static void use(DatabaseTarget next) throws Exception {
+        if (next == target) {
+            return;
+        }
+        closeDatabases();
+        if (next == DatabaseTarget.POSTGRESQL) {
+            databases = new Databases("plain", "wrapped");
+            databases.server().execute("CREATE ROLE clerk");
+        } else {
+            databases = new Databases(next, "plain", "wrapped", "plain_tenant", "wrapped_tenant");
+        }
+        target = next;
+        for (String name : List.of("plain", "wrapped")) {
+            if (isPostgres()) {
+                Databases.execute(databases.pool(name), TABLES);
+            } else {
+                for (String schema : List.of(name, name + "_tenant")) {
+                    Databases.execute(databases.asSuperuser(schema), MYSQL_TABLES.toArray(String[]::new));
+                    databases
+                            .server()
+                            .execute("GRANT SELECT, INSERT, UPDATE, DELETE, EXECUTE ON " + schema + ".* TO shop");
+                }
+            }
+            POOLS.put(name, DatabaseFixture.hikari(databases.pool(name), 3));
+        }
         tx = Transactions.of(db, "shop");
-        wrapped = tx.database("wrapped", POOLS.get("wrapped"));
+        wrapped = tx.database(next.name(), POOLS.get("wrapped"));
+    }
+
+    private static boolean isPostgres() {
+        return target == DatabaseTarget.POSTGRESQL;
+    }
+
+    private static void closeDatabases() throws Exception {
+        if (target != null) {
+            target = null;
+            tx.close();
+            POOLS.values().forEach(HikariDataSource::close);
+            databases.close();
+        }
     }
 
     @AfterContainer
     static void stop() throws Exception {
-        tx.close();
-        POOLS.values().forEach(HikariDataSource::close);
+        closeDatabases();
         db.close();
-        databases.close();
         member.close();
         FileSystemUtils.deleteRecursively(directory);
+    }
+
+    private static String rowsQuery(String database) {
+        return isPostgres()
+                ? ROWS
+                : "SELECT COALESCE(GROUP_CONCAT(r ORDER BY r), '') FROM (SELECT CONCAT_WS('/', 'public', id, version, label) AS r FROM "
+                        + database + ".item UNION ALL SELECT CONCAT_WS('/', 'tenant', id, version, label) FROM "
+                        + database + "_tenant.item) items";
     }
 
     @Provide
@@ -141,14 +185,32 @@ final class JdbcEquivalenceIT {
     }
 
     @Property(tries = 300, seed = "20261226")
-    void a_program_leaves_the_same_rows_as_on_plain_connections_or_is_refused(
-            @ForAll("programs") List<Step> program, @ForAll Ending ending) throws SQLException {
-        for (DataSource pool : POOLS.values()) {
-            Databases.execute(pool, "DELETE FROM public.item; DELETE FROM tenant.item");
+    void a_program_leaves_the_same_rows_on_postgresql_or_is_refused(
+            @ForAll("programs") List<Step> program, @ForAll Ending ending) throws Exception {
+        compare(DatabaseTarget.POSTGRESQL, program, ending);
+    }
+
+    @Property(tries = 300, seed = "20261228")
+    void a_program_leaves_the_same_rows_on_mysql_or_is_refused(
+            @ForAll("programs") List<Step> program, @ForAll Ending ending) throws Exception {
+        compare(DatabaseTarget.MYSQL, program, ending);
+    }
+
+    @Property(tries = 300, seed = "20261229")
+    void a_program_leaves_the_same_rows_on_mariadb_or_is_refused(
+            @ForAll("programs") List<Step> program, @ForAll Ending ending) throws Exception {
+        compare(DatabaseTarget.MARIADB, program, ending);
+    }
+
+    private static void compare(DatabaseTarget server, List<Step> program, Ending ending) throws Exception {
+        use(server);
+        for (Map.Entry<String, HikariDataSource> pool : POOLS.entrySet()) {
+            String tenant = isPostgres() ? "tenant" : pool.getKey() + "_tenant";
+            Databases.execute(pool.getValue(), "DELETE FROM item", "DELETE FROM " + tenant + ".item");
         }
         Application plain = new Application(POOLS.get("plain"), true);
         plain.run(program);
-        String expected = Databases.one(POOLS.get("plain"), ROWS);
+        String expected = Databases.one(POOLS.get("plain"), rowsQuery("plain"));
 
         String outcome = runInTransaction(program, ending);
 
@@ -157,7 +219,8 @@ final class JdbcEquivalenceIT {
             coverage.check("committed").percentage(percent -> percent > 20);
             coverage.check("uncommitted writes").count(count -> count > 0);
         });
-        assertThat(Databases.one(POOLS.get("wrapped"), ROWS)).isEqualTo(outcome.equals("committed") ? expected : "");
+        assertThat(Databases.one(POOLS.get("wrapped"), rowsQuery("wrapped")))
+                .isEqualTo(outcome.equals("committed") ? expected : "");
         if (outcome.equals("committed")) {
             assertThat(plain.hasDroppedRows)
                     .as("closing a connection dropped rows")
@@ -224,7 +287,11 @@ final class JdbcEquivalenceIT {
                     continue;
                 }
                 try {
-                    perform(step.action(), step.number(), step.flag());
+                    if (isPostgres()) {
+                        perform(step.action(), step.number(), step.flag());
+                    } else {
+                        performOnMysql(step.action(), step.number(), step.flag());
+                    }
                 } catch (SQLException e) {
                     if (isIsolationRefused(e)) {
                         throw e;
@@ -232,6 +299,29 @@ final class JdbcEquivalenceIT {
                 }
             }
             close(program.size() % 2 == 0);
+        }
+
+        private void performOnMysql(Action action, int number, boolean flag) throws SQLException {
+            String schema = (isPlain ? "plain" : "wrapped") + (number % 3 == 0 ? "" : "_tenant");
+            switch (action) {
+                case INSERT_IN_FUNCTION -> execute("SELECT add_item(" + number + ")");
+                case FAIL -> execute(flag ? "INSERT INTO item (id) VALUES (20), (20)" : "SET no_such_setting = 1");
+                case SET_SCHEMA -> connection.setCatalog(schema);
+                case SET_LABEL -> execute("SET div_precision_increment = " + number);
+                case COMMIT, ROLLBACK, ROLLBACK_TO_SAVEPOINT -> {
+                    // In auto-commit mode, MySQL's driver reports an error for which the pool closes the connection.
+                    if (!connection.getAutoCommit()) {
+                        perform(action, number, flag);
+                    }
+                }
+                case SAVEPOINT -> { // MariaDB's driver omits commits and rollbacks until a table was used.
+                    execute("SELECT * FROM item");
+                    perform(action, number, flag);
+                }
+                // The two drivers differ in whether they enforce it, and in what they remember of USE.
+                case SET_READ_ONLY, SET_SEARCH_PATH, SET_ROLE -> insertBatch(number);
+                default -> perform(action, number, flag);
+            }
         }
 
         private void perform(Action action, int number, boolean flag) throws SQLException {
@@ -315,7 +405,12 @@ final class JdbcEquivalenceIT {
                     hasDroppedRows |= !closing.getAutoCommit() && rollBackDropsRows();
                     // The pool does not undo SET, and each connection must start like a new one.
                     closing.setAutoCommit(true);
-                    execute("RESET ROLE; RESET search_path; SET app.label = ''");
+                    if (isPostgres()) {
+                        execute("RESET ROLE; RESET search_path; SET app.label = ''");
+                    } else {
+                        closing.setCatalog("plain");
+                        execute("SET div_precision_increment = DEFAULT");
+                    }
                 }
             }
             hasOpenStatements = false;
@@ -325,7 +420,7 @@ final class JdbcEquivalenceIT {
         private boolean rollBackDropsRows() throws SQLException {
             String before;
             try (Statement statement = connection.createStatement();
-                    ResultSet rows = statement.executeQuery(ROWS)) {
+                    ResultSet rows = statement.executeQuery(rowsQuery("plain"))) {
                 rows.next();
                 before = rows.getString(1);
             } catch (SQLException e) {
@@ -335,7 +430,7 @@ final class JdbcEquivalenceIT {
                 before = null;
             }
             connection.rollback();
-            return before != null && !before.equals(Databases.one(source, ROWS));
+            return before != null && !before.equals(Databases.one(source, rowsQuery("plain")));
         }
     }
 }

@@ -1,0 +1,390 @@
+package io.ratiskv.transactions;
+
+import static io.ratiskv.transactions.Databases.add;
+import static io.ratiskv.transactions.Databases.execute;
+import static io.ratiskv.transactions.Databases.one;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.ratiskv.transactions.jdbc.WrongServerException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What only MySQL and MariaDB do to a branch, with both drivers. */
+@ParameterizedClass(name = "{0}")
+@EnumSource(value = DatabaseTarget.class, names = "POSTGRESQL", mode = EnumSource.Mode.EXCLUDE)
+final class MysqlBranchesIT extends DatabaseFixture {
+    @Parameter
+    DatabaseTarget target;
+
+    private Transactions tx;
+    /** Recovery reserves one connection, so all work uses the other. */
+    private HikariDataSource pool;
+
+    private DataSource orders;
+    private DataSource stock;
+    private DataSource root;
+
+    @BeforeParameterizedClassInvocation
+    void open(DatabaseTarget server) throws Exception {
+        use(new Databases(server, "orders", "stock"));
+        root = databases.asSuperuser("orders");
+        databases.createTable("orders", "log", "(id int) ENGINE=MyISAM");
+        databases.createTable("orders", "item", "(id int PRIMARY KEY)");
+        execute(
+                root,
+                "CREATE PROCEDURE commits() BEGIN UPDATE account SET amount = 1; COMMIT; END",
+                "CREATE PROCEDURE ignores_errors() BEGIN DECLARE CONTINUE HANDLER FOR SQLEXCEPTION BEGIN END;"
+                        + " UPDATE item SET id = id WHERE id = 1; END",
+                "CREATE TRIGGER logs AFTER DELETE ON item FOR EACH ROW INSERT INTO log SELECT 7 FROM DUAL WHERE OLD.id = 7",
+                "GRANT EXECUTE, CREATE, DROP, CREATE TEMPORARY TABLES, LOCK TABLES ON orders.* TO shop");
+        pool = closeLater(hikari(databases.pool("orders"), 2));
+        HikariDataSource stockPool = closeLater(hikari(databases.pool("stock"), 2));
+        tx = closeLater(Transactions.of(db, "shop"));
+        orders = tx.database("orders", pool);
+        stock = tx.database("stock", stockPool);
+        tx.run(t -> {
+            add(orders, 0);
+            add(stock, 0);
+        });
+        await().until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 1);
+    }
+
+    @BeforeEach
+    void fill() throws SQLException {
+        databases.fill();
+        execute(root, "TRUNCATE item", "DELETE FROM log");
+    }
+
+    @AfterEach
+    void nothingRemainsPreparedAndThePoolIsUsable() throws SQLException {
+        await().until(() -> databases.prepared() == 0);
+        execute(pool, "START TRANSACTION", "UPDATE account SET amount = 0", "ROLLBACK");
+    }
+
+    private boolean isMysql() {
+        return target.name().startsWith("MYSQL");
+    }
+
+    private void transfer() throws SQLException {
+        add(orders, -10);
+        add(stock, 10);
+    }
+
+    @Test
+    void a_statement_that_would_commit_is_not_executed_and_fails_the_transaction_even_if_its_error_is_caught()
+            throws SQLException {
+        for (String sql : List.of(
+                "CREATE TABLE other (id int)", "TRUNCATE account", "LOCK TABLES account WRITE", "CALL commits()")) {
+            assertThatThrownBy(() -> tx.run(t -> {
+                        transfer();
+                        assertThatThrownBy(() -> execute(orders, sql)).hasMessageContaining("commits implicitly");
+                    }))
+                    .as(sql)
+                    .isInstanceOf(NotPreparableException.class)
+                    .hasMessageContaining("run it outside the distributed transaction");
+            assertThat(databases.amounts()).isEqualTo("100 100");
+        }
+    }
+
+    @Test
+    void a_temporary_table_is_refused() throws SQLException {
+        assertThatThrownBy(() -> tx.run(t -> {
+                    transfer();
+                    assertThatThrownBy(() -> execute(orders, "CREATE TEMPORARY TABLE scratch (id int)"))
+                            .isInstanceOf(SQLException.class);
+                }))
+                .isInstanceOf(NotPreparableException.class)
+                .hasMessageContaining("temporary table was not executed");
+        assertThat(databases.amounts()).isEqualTo("100 100");
+    }
+
+    @Test
+    void a_change_of_a_myisam_table_is_reported_as_permanent_even_if_a_trigger_makes_it() throws SQLException {
+        execute(root, "INSERT INTO item VALUES (7)");
+
+        assertThatThrownBy(() -> tx.run(t -> {
+                    execute(orders, "DELETE FROM item");
+                    transfer();
+                }))
+                .isInstanceOf(NotPreparableException.class)
+                .hasMessageContainingAll("MyISAM", "permanent", "ENGINE=InnoDB");
+
+        assertThat(databases.amounts()).isEqualTo("100 100");
+        assertThat(one(root, "SELECT id FROM log")).isEqualTo("7");
+        tx.run(t -> {
+            one(orders, "SELECT id FROM log");
+            transfer();
+        });
+        assertThat(databases.amounts()).isEqualTo("90 110");
+    }
+
+    /** The other transaction has changed more rows, so the server chooses the branch as the victim. */
+    private void deadlock(Sql lockAccount, Sql lockItem) throws Exception {
+        try (Connection other = root.getConnection();
+                Statement statement = other.createStatement()) {
+            other.setAutoCommit(false);
+            statement.execute("INSERT INTO item VALUES "
+                    + IntStream.rangeClosed(1, 50)
+                            .mapToObj(id -> "(" + id + ")")
+                            .collect(Collectors.joining(",")));
+            lockAccount.run();
+            FutureTask<Boolean> waiting = new FutureTask<>(() -> statement.execute("UPDATE account SET amount = 0"));
+            new Thread(waiting).start();
+            await().until(admin::isAnySessionWaitingForLock);
+            lockItem.run();
+            waiting.get(1, TimeUnit.MINUTES);
+            other.rollback();
+        }
+    }
+
+    private interface Sql {
+        void run() throws SQLException;
+    }
+
+    @Test
+    void a_deadlock_that_undoes_earlier_work_rolls_everything_back_even_if_the_application_retries()
+            throws SQLException {
+        assertThatThrownBy(() -> tx.run(t -> {
+                    try (Connection connection = orders.getConnection();
+                            Statement statement = connection.createStatement()) {
+                        connection.setAutoCommit(false);
+                        deadlock(
+                                this::transfer,
+                                () -> assertThatThrownBy(() -> statement.execute("DELETE FROM item WHERE id = 1"))
+                                        .hasMessageContaining("Deadlock"));
+                        connection.rollback();
+                        assertThatThrownBy(() -> statement.execute("INSERT INTO item VALUES (99)"))
+                                .isInstanceOf(SQLTransactionRollbackException.class)
+                                .hasMessageContaining("has rolled back all work");
+                    }
+                }))
+                .isInstanceOf(RolledBackException.class)
+                .hasMessageContaining("Deadlock");
+        assertThat(databases.amounts()).isEqualTo("100 100");
+    }
+
+    @Test
+    void a_deadlock_that_a_procedure_hides_rolls_everything_back() throws SQLException {
+        assertThatThrownBy(() -> tx.run(t -> deadlock(this::transfer, () -> execute(orders, "CALL ignores_errors()"))))
+                .isInstanceOf(RolledBackException.class);
+        assertThat(databases.amounts()).isEqualTo("100 100");
+    }
+
+    @Test
+    void the_first_work_in_a_database_can_be_retried_after_a_deadlock() throws Exception {
+        tx.run(t -> {
+            try (Connection connection = orders.getConnection();
+                    Statement statement = connection.createStatement()) {
+                connection.setAutoCommit(false);
+                deadlock(
+                        () -> statement.execute("UPDATE account SET amount = 1"),
+                        () -> assertThatThrownBy(() -> statement.execute("DELETE FROM item WHERE id = 1"))
+                                .hasMessageContaining("Deadlock"));
+                connection.rollback();
+            }
+            transfer();
+        });
+        assertThat(databases.amounts()).isEqualTo("90 110");
+    }
+
+    @Test
+    void a_lock_wait_timeout_fails_only_its_statement() throws SQLException {
+        try (Connection other = root.getConnection();
+                Statement statement = other.createStatement()) {
+            other.setAutoCommit(false);
+            statement.execute("INSERT INTO item VALUES (1)");
+            tx.run(t -> {
+                transfer();
+                assertThatThrownBy(() ->
+                                execute(orders, "SET innodb_lock_wait_timeout = 1", "INSERT INTO item VALUES (1)"))
+                        .hasMessageContaining("Lock wait timeout");
+            });
+        }
+        assertThat(databases.amounts()).isEqualTo("90 110");
+    }
+
+    @Test
+    void settings_belong_to_one_connection_and_do_not_reach_the_next_borrower() throws SQLException {
+        String state =
+                "SELECT CONCAT_WS(' ', CONNECTION_ID(), DATABASE(), @@time_zone, @@foreign_key_checks + 0, @@sql_mode,"
+                        + " CURRENT_ROLE(), @@" + (isMysql() ? "transaction" : "tx") + "_isolation, @@autocommit)";
+        execute(root, "CREATE ROLE IF NOT EXISTS clerk", "GRANT clerk TO shop");
+        String before = one(pool, state);
+
+        tx.run(t -> {
+            try (Connection changed = orders.getConnection();
+                    Statement statement = changed.createStatement()) {
+                changed.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+                statement.execute(
+                        "SET time_zone = '+05:00', foreign_key_checks = 0, sql_mode = 'ANSI,NO_BACKSLASH_ESCAPES'");
+                statement.execute("SELECT * FROM item");
+                statement.execute("SET ROLE clerk");
+                changed.setCatalog("stock");
+                add(orders, -10);
+                assertThat(one(orders, state)).doesNotContain("+05:00", "stock", "ANSI", "clerk");
+                try (Statement later = changed.createStatement();
+                        ResultSet row = later.executeQuery(state)) {
+                    row.next();
+                    assertThat(row.getString(1)).contains("stock +05:00 0", "ANSI", "clerk", "SERIALIZABLE");
+                }
+            }
+            add(stock, 10);
+        });
+
+        assertThat(one(pool, state)).isEqualTo(before);
+        assertThat(databases.amounts()).isEqualTo("90 110");
+        execute(root, "DROP ROLE clerk");
+    }
+
+    @Test
+    void a_read_only_local_transaction_can_be_requested_in_sql() throws SQLException {
+        tx.run(t -> {
+            try (Connection connection = orders.getConnection();
+                    Statement statement = connection.createStatement()) {
+                connection.setAutoCommit(false);
+                statement.executeUpdate("SET TRANSACTION READ ONLY");
+                assertThatThrownBy(() -> statement.execute("DELETE FROM account"))
+                        .hasMessageContaining("read-only");
+                connection.commit();
+            }
+            transfer();
+        });
+        assertThat(databases.amounts()).isEqualTo("90 110");
+    }
+
+    @Test
+    void a_called_service_keeps_its_session_while_its_branch_is_prepared() throws Exception {
+        String session = one(pool, "SELECT CONNECTION_ID()");
+        try (Transactions caller = Transactions.of(db, "shop")) {
+            caller.run(t -> {
+                t.vote(tx.join(t.header(), joined -> {
+                            transfer();
+                            return true;
+                        })
+                        .vote());
+                assertThat(databases.prepared()).isEqualTo(2);
+                execute(pool, "INSERT INTO item VALUES (1)");
+                assertThat(one(pool, "SELECT CONNECTION_ID()")).isEqualTo(session);
+                t.awaitAll();
+            });
+        }
+        assertThat(databases.amounts()).isEqualTo("90 110");
+    }
+
+    @Test
+    void a_branch_with_the_longest_names_is_finished_by_another_process() throws Exception {
+        String name = "d".repeat(40);
+        DataSource source = databases.create("long_names");
+        try (Transactions caller = Transactions.of(db, "g".repeat(40))) {
+            caller.run(t -> {
+                try (Transactions called = Transactions.of(db, "g".repeat(40))) {
+                    DataSource database = called.database(name, source);
+                    t.vote(called.join(t.header(), joined -> {
+                                add(database, 5);
+                                return true;
+                            })
+                            .vote());
+                }
+            });
+        }
+        assertThat(admin.branches()).singleElement().asString().startsWith("K");
+
+        List<RecoveredBranch> results = new ArrayList<>();
+        TransactionRecovery.of(db, name, source).finish(results::add);
+
+        assertThat(results)
+                .singleElement()
+                .extracting(RecoveredBranch::state)
+                .isEqualTo(RecoveredBranch.State.FINISHED);
+        assertThat(one(source, "SELECT amount FROM account")).isEqualTo("105");
+    }
+
+    @Test
+    void a_server_that_stops_flushing_its_log_is_refused_at_once() throws SQLException {
+        execute(root, "SET GLOBAL innodb_flush_log_at_trx_commit = 2");
+        try (Transactions other = Transactions.of(db, "shop")) {
+            assertThatThrownBy(() -> tx.run(t -> transfer()))
+                    .isInstanceOf(NotPreparableException.class)
+                    .hasMessageContaining("innodb_flush_log_at_trx_commit is 2");
+            assertThatThrownBy(() -> tx.run(t -> add(orders, 1))).isInstanceOf(NotPreparableException.class);
+            assertThatThrownBy(() -> other.database("orders", databases.pool("orders")))
+                    .isInstanceOf(NotPreparableException.class)
+                    .hasMessageContaining("set it to 1");
+        } finally {
+            execute(root, "SET GLOBAL innodb_flush_log_at_trx_commit = 1");
+        }
+        assertThat(databases.amounts()).isEqualTo("100 100");
+    }
+
+    @Test
+    void a_replica_takes_no_branch_even_from_an_administrator_and_its_sessions_are_replaced() throws SQLException {
+        String session = one(pool, "SELECT CONNECTION_ID()");
+        try (Transactions other = Transactions.of(db, "shop")) {
+            DataSource privileged = other.database("orders", root);
+            execute(root, "SET GLOBAL read_only = ON");
+
+            assertThatThrownBy(() -> other.run(t -> add(privileged, 1)))
+                    .isInstanceOf(RolledBackException.class)
+                    .hasMessageContaining("connect to the primary")
+                    .hasCauseInstanceOf(WrongServerException.class);
+            assertThatThrownBy(() -> tx.run(t -> transfer())).hasMessageContaining("read-only");
+        } finally {
+            execute(root, "SET GLOBAL read_only = OFF");
+        }
+        assertThat(databases.amounts()).isEqualTo("100 100");
+        assertThat(one(pool, "SELECT CONNECTION_ID()")).isNotEqualTo(session);
+        await().until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 1);
+    }
+
+    @Test
+    void a_user_that_cannot_list_branches_is_told_the_grant_that_it_needs() throws SQLException {
+
+        execute(root, "CREATE USER reader", "GRANT SELECT, INSERT, DELETE ON orders.inbox TO reader");
+        try (Transactions other = Transactions.of(db, "shop")) {
+            DataSource source = admin.source("orders", "reader");
+            // MariaDB requires no privilege.
+            if (isMysql()) {
+                String message = catchThrowableOfType(
+                                NotPreparableException.class, () -> other.database("orders", source))
+                        .getMessage();
+                execute(root, message.substring(message.indexOf("GRANT XA_RECOVER_ADMIN")));
+            }
+
+            assertThat(other.database("orders", source)).isNotNull();
+        } finally {
+            execute(root, "DROP USER reader");
+        }
+    }
+
+    @Test
+    void an_inbox_table_without_transactions_is_refused() throws SQLException {
+        databases.createTable(
+                "orders",
+                "outcomes",
+                "(id varbinary(255) PRIMARY KEY, state text, answer text, changed_ms bigint) ENGINE=MyISAM");
+
+        assertThatThrownBy(() -> tx.database("outcomes", pool, "outcomes"))
+                .isInstanceOf(NotPreparableException.class)
+                .hasMessageContaining("ALTER TABLE `orders`.`outcomes` ENGINE=InnoDB");
+    }
+}
