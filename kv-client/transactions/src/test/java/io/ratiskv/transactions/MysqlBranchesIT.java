@@ -8,12 +8,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.ratiskv.transactions.jdbc.Sessions;
 import io.ratiskv.transactions.jdbc.WrongServerException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -23,18 +27,20 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
 
 /** What only MySQL and MariaDB do to a branch, with both drivers. */
 @ParameterizedClass(name = "{0}")
 @EnumSource(value = DatabaseTarget.class, names = "POSTGRESQL", mode = EnumSource.Mode.EXCLUDE)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MysqlBranchesIT extends DatabaseFixture {
-    @Parameter
-    DatabaseTarget target;
 
     private Transactions tx;
     /** Recovery reserves one connection, so all work uses the other. */
@@ -254,6 +260,204 @@ final class MysqlBranchesIT extends DatabaseFixture {
         assertThat(one(pool, state)).isEqualTo(before);
         assertThat(databases.amounts()).isEqualTo("90 110");
         execute(root, "DROP ROLE clerk");
+    }
+
+    @Test
+    void a_function_that_only_another_role_may_call_counts_as_a_write() throws SQLException {
+        execute(
+                databases.asSuperuser("stock"),
+                "CREATE FUNCTION take() RETURNS int DETERMINISTIC BEGIN UPDATE account SET amount = 0; RETURN 1; END",
+                "CREATE ROLE taker",
+                "GRANT EXECUTE ON FUNCTION take TO taker",
+                "GRANT taker TO shop");
+        try {
+            assertThatThrownBy(() -> tx.run(t -> {
+                        execute(stock, "SET ROLE taker", "SELECT take()");
+                        t.get("contended");
+                        t.put("contended", "ours");
+                        db.put("contended", "theirs");
+                    }))
+                    .isInstanceOf(RolledBackException.class);
+            assertThat(databases.amounts()).isEqualTo("100 100");
+        } finally {
+            execute(root, "DROP ROLE taker");
+        }
+    }
+
+    @Test
+    void use_applies_to_the_statement_that_sent_it_and_to_no_other_connection() throws SQLException {
+        tx.run(t -> {
+            execute(
+                    orders,
+                    "USE stock",
+                    "UPDATE account SET amount = amount + 1",
+                    "UPDATE account SET amount = amount + 1");
+            add(orders, -2);
+            try (Connection connection = orders.getConnection()) {
+                connection.setCatalog("stock");
+                try (Statement statement = connection.createStatement()) {
+                    statement.execute("USE orders");
+                    add(orders, -1);
+                    statement.execute("UPDATE account SET amount = amount - 10");
+                }
+            }
+        });
+
+        assertThat(databases.amounts()).isEqualTo("87 102");
+        assertThat(one(pool, "SELECT DATABASE()")).isEqualTo("orders");
+    }
+
+    @Test
+    void a_setting_is_restored_although_a_later_statement_of_its_batch_has_failed() throws SQLException {
+        tx.run(t -> {
+            try (Connection connection = orders.getConnection();
+                    Statement statement = connection.createStatement()) {
+                statement.addBatch("SET foreign_key_checks = 0");
+                statement.addBatch("INSERT INTO account VALUES (1, 1)");
+                assertThatThrownBy(statement::executeBatch).isInstanceOf(SQLException.class);
+            }
+        });
+
+        assertThat(one(pool, "SELECT @@foreign_key_checks + 0")).isEqualTo("1");
+    }
+
+    @Test
+    void a_table_of_the_engine_aria_or_memory_is_not_reported_as_worth_a_retry() throws SQLException {
+        databases.createTable("orders", "notes", "(id int) ENGINE=" + (isMysql() ? "MEMORY" : "Aria"));
+
+        assertThatThrownBy(() -> tx.run(t -> {
+                    transfer();
+                    execute(orders, "INSERT INTO notes VALUES (1)");
+                }))
+                .isInstanceOf(NotPreparableException.class)
+                .hasMessageContainingAll("permanent", "ENGINE=InnoDB");
+        assertThat(databases.amounts()).isEqualTo("100 100");
+    }
+
+    @Test
+    void ids_that_springs_generator_has_reserved_stay_reserved_after_a_rollback() throws SQLException {
+        databases.createTable("orders", "ids", "(last bigint)");
+        execute(root, "INSERT INTO ids VALUES (0)");
+        MySQLMaxValueIncrementer generator = new MySQLMaxValueIncrementer(orders, "ids", "last");
+        generator.setCacheSize(10);
+
+        assertThatThrownBy(() -> tx.run(t -> {
+                    generator.nextLongValue();
+                    t.rollBack("on purpose");
+                }))
+                .hasMessageContaining("on purpose");
+
+        assertThat(one(root, "SELECT last FROM ids")).isEqualTo("10");
+    }
+
+    @Test
+    void a_primary_that_is_demoted_before_the_decision_does_not_finish_its_branch() throws SQLException {
+        DataSource source = databases.create("demoted");
+        try (Transactions other = Transactions.of(db, "shop")) {
+            // Runs after the branch is prepared, because the session then leaves its transaction.
+            DataSource demoted = other.database("demoted", intercepted(DataSource.class, source, method -> {
+                if (method.equals("setAutoCommit") && databases.prepared() > 0) {
+                    execute(root, "SET GLOBAL read_only = ON");
+                }
+            }));
+            other.run(t -> {
+                add(demoted, 5);
+                t.put("demoted", "yes");
+            });
+            assertThat(databases.prepared()).isEqualTo(1);
+        } finally {
+            execute(root, "SET GLOBAL read_only = OFF");
+        }
+        TransactionRecovery.of(db, "demoted", source).finish(branch -> {});
+        assertThat(one(source, "SELECT amount FROM account")).isEqualTo("105");
+    }
+
+    @Test
+    void a_timeout_releases_the_locks_even_if_the_driver_fails_to_cancel() throws SQLException {
+        try (Transactions other = Transactions.of(db, "shop")) {
+            DataSource source =
+                    other.database("orders", intercepted(DataSource.class, databases.pool("orders"), method -> {
+                        if (method.equals("cancel")) {
+                            throw new IllegalStateException("the statement is closed");
+                        }
+                    }));
+            assertThatThrownBy(() -> other.run(Duration.ofSeconds(2), t -> {
+                        add(source, 1);
+                        execute(source, "SELECT SLEEP(7)");
+                    }))
+                    .isInstanceOf(RolledBackException.class);
+
+            execute(root, "SET innodb_lock_wait_timeout = 30", "UPDATE account SET amount = amount + 2");
+        }
+        assertThat(databases.amounts()).isEqualTo("102 100");
+    }
+
+    private interface Interceptor {
+        void before(String method) throws SQLException;
+    }
+
+    /** Also intercepts the connections and plain statements that the target returns. */
+    private static <T> T intercepted(Class<T> type, Object target, Interceptor interceptor) {
+        return type.cast(Proxy.newProxyInstance(
+                MysqlBranchesIT.class.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> {
+                    interceptor.before(method.getName());
+                    try {
+                        Object result = method.invoke(target, args);
+                        Class<?> returned = method.getReturnType();
+                        return returned == Connection.class || returned == Statement.class
+                                ? intercepted(returned, result, interceptor)
+                                : result;
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                }));
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void prepared_branches_survive_a_crash_beside_those_of_other_transaction_managers() throws Exception {
+
+        for (int i = 0; i < 12; i++) {
+            // The formats of plain SQL, Seata and Narayana.
+            String xid = "'" + "z".repeat(64 - 5 * i) + "','" + "z".repeat(60) + "',"
+                    + List.of(1, 9752, 131077).get(i % 3);
+            execute(
+                    root,
+                    "XA START " + xid,
+                    "INSERT INTO item VALUES (" + -(i + 1) + ")",
+                    "XA END " + xid,
+                    "XA PREPARE " + xid,
+                    "XA COMMIT " + xid);
+        }
+        DataSource source = databases.create("crashes");
+        try (Transactions caller = Transactions.of(db, "shop")) {
+            caller.run(t -> {
+                try (Transactions called = Transactions.of(db, "shop")) {
+                    DataSource database = called.database("crashes", source);
+                    for (int id = 2; id < 12; id++) {
+                        String insert = "INSERT INTO account VALUES (" + id + ", 1)";
+                        t.vote(called.join(t.header(), joined -> {
+                                    execute(database, insert);
+                                    return true;
+                                })
+                                .vote());
+                    }
+                }
+            });
+        }
+
+        databases.server().restart();
+
+        TransactionRecovery.of(db, "crashes", source).finish(branch -> {});
+        assertThat(one(source, "SELECT SUM(amount) FROM account")).isEqualTo("110");
+        await().ignoreExceptions().until(() -> one(pool, "SELECT 1").equals("1"));
+    }
+
+    @Test
+    void a_discarded_session_is_not_handed_out_again() throws SQLException {
+        Sessions.discard(pool.getConnection());
+
+        assertThat(one(pool, "SELECT 1")).isEqualTo("1");
     }
 
     @Test

@@ -38,7 +38,7 @@ final class MysqlCommandsTest {
     @Test
     void quoted_text_comments_and_bodies_contain_no_commands() {
         assertThat(List.of(
-                        "SELECT 'it\\'s; COMMIT'",
+                        "SELECT 'it''s; COMMIT'",
                         "SELECT \"; COMMIT\"",
                         "SELECT `; COMMIT`",
                         "SELECT 1 -- ; COMMIT",
@@ -59,14 +59,17 @@ final class MysqlCommandsTest {
                         "{? = call f()}",
                         "DO f()",
                         "EXECUTE s",
+                        "SELECT 1 FROM t WHERE a LIKE ? ESCAPE '\\' FOR UPDATE",
                         "SET @a = (SELECT i FROM t FOR UPDATE)"))
                 .allSatisfy(sql -> assertThat(kinds(sql)).as(sql).contains(Kind.QUERY));
     }
 
     @Test
     void a_query_names_the_functions_that_may_be_stored_ones() {
-        assertThat(names("SELECT COUNT(*), Take (1), shop.sum(2), `max`(3) FROM t WHERE i IN (1)", Kind.READ))
-                .containsExactly("take", "shop", "sum", "max");
+        assertThat(names(
+                        "SELECT COUNT(*), Take (1), shop.sum(2), `max`(3), nextval(4) FROM t WHERE i IN (1)",
+                        Kind.READ))
+                .containsExactly("take", "shop", "sum", "max", "nextval");
     }
 
     @Test

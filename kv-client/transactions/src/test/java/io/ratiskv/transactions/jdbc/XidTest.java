@@ -2,6 +2,8 @@ package io.ratiskv.transactions.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -34,10 +36,10 @@ final class XidTest {
 
     @Property(seed = "20261228")
     void every_branch_name_fits_and_is_restored(@ForAll("branches") String branch) {
-        Xid xid = new Xid(branch, 7);
+        Xid xid = new Xid(branch, "ab");
 
-        assertThat(xid.data()).hasSizeLessThanOrEqualTo(128);
-        assertThat(Xid.parse(xid.data(), 7)).contains(xid);
+        assertThat(xid.data()).hasSize(128).doesNotContain((byte) 0);
+        assertThat(Xid.parse(xid.data(), Xid.FORMAT)).contains(xid);
     }
 
     @Example
@@ -48,21 +50,25 @@ final class XidTest {
     /** Prepared branches outlive an upgrade. */
     @Example
     void the_stored_form_does_not_change() {
-        assertThat(new Xid("kv:s/c:1-0000000002:d:3-0000000004:5", Xid.formatOf("Shop")).sql())
-                .isEqualTo(
-                        "X'6b763a732f633a312d303030303030303030323a643a332d303030303030303030343a35',X'',1446323793");
+        Xid plain = new Xid("kv:s/c:1-0000000002:d:3-0000000004:5", Xid.tagOf("Shop"));
+        assertThat(plain.data())
+                .asString(StandardCharsets.ISO_8859_1)
+                .isEqualTo(plain.branch() + " ".repeat(90) + "pT");
+        assertThat(plain.sql()).matches("X'[0-9a-f]{128}',X'[0-9a-f]{128}',2147483647");
         String branch =
                 "kv:" + "g".repeat(40) + "/" + "c".repeat(40) + ":1-0000000002:" + "d".repeat(40) + ":3-0000000004:5";
-        assertThat(HexFormat.of().formatHex(new Xid(branch, 0).data()))
-                .isEqualTo("4b049923bad46d10d83e9e40475495a206b28a130690122b811a993fe88091ec04b1803284e3b7666ddf"
-                        + "d43b98003ed6fcc62d40510f4da3a4ab1819c8758fa895b097c63554b6cd041061da84d6d63d6f7c04f2"
-                        + "28b8f61cdc0fc0fc0fc00000000000000010000000002000000000000000300000000040000000000005");
+        assertThat(HexFormat.of().formatHex(new Xid(branch, "ab").data()))
+                .isEqualTo("4b0879084b55c423125055e1f37e0cfd2e1ba9ff5040cb6247670a2cf5418910995a19b67db8a3082e7bbd"
+                        + "051561ffaae0ec73035a8f93a3e42b28a7cec1d85b0b615f9aceda6a8bf225ee1f29e52eda3cfaa7fb68cb"
+                        + "de74edfd2ec6aabe0a1648614f46f4f1615bd4979d5f651ee468154fbc6452ec4c62856936b0d7fb6162");
     }
 
     @Property(seed = "20261228")
-    void short_xids_of_other_transaction_managers_are_ignored(@ForAll @Size(min = 1, max = 33) byte[] data) {
-        assertThat(Xid.parse(data, 1)).isEmpty();
-        data[0] = 'K';
-        assertThat(Xid.parse(data, 1)).isEmpty();
+    void xids_of_other_transaction_managers_are_ignored(
+            @ForAll @Size(min = 1, max = 128) byte[] data, @ForAll("branches") String branch) {
+        assertThat(Xid.parse(new Xid(branch, "ab").data(), 1)).isEmpty();
+        assertThat(Xid.parse(Arrays.copyOf(data, 128), 1)).isEmpty();
+        assertThat(Xid.parse(Arrays.copyOf(data, Math.min(data.length, 127)), Xid.FORMAT))
+                .isEmpty();
     }
 }
