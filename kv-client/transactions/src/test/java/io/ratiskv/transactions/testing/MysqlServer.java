@@ -290,6 +290,8 @@ public final class MysqlServer implements DatabaseServer {
     private Process spawn(Path executable, String... options) throws IOException {
         List<String> command = new ArrayList<>(
                 List.of(executable.toString(), "--no-defaults", "--basedir=" + home, "--datadir=" + data()));
+        // A server that starts deletes the temporary tables that it finds in this directory.
+        command.add("--tmpdir=" + directory);
         command.addAll(productOptions());
         command.addAll(settings);
         command.addAll(List.of(options));
