@@ -71,7 +71,7 @@
             <artifactId>postgresql</artifactId>
             <exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></exclusion></exclusions>
         </dependency>
-        <!-- For 'kvctl sync', also with MySQL, whose own driver is GPL. LGPL 2.1: the jar is shipped unmodified. -->
+        <!-- The same for MariaDB, and for MySQL, whose own driver is GPL. LGPL 2.1: the jar is shipped unmodified. -->
         <dependency>
             <groupId>org.mariadb.jdbc</groupId>
             <artifactId>mariadb-java-client</artifactId>

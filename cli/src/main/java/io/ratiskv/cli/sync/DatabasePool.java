@@ -1,6 +1,8 @@
 package io.ratiskv.cli.sync;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.ratiskv.cli.jdbc.ConnectionFailedException;
+import io.ratiskv.cli.jdbc.DriverSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
@@ -29,7 +31,7 @@ public final class DatabasePool extends HikariDataSource {
      * @throws io.ratiskv.cli.session.UsageException if the password file cannot be used
      */
     public void prepare(int jobs, boolean failsFast) {
-        source.passwordFile().ifPresent(DriverSource.PasswordFile::read);
+        source.password().ifPresent(DriverSource.Password::read);
         setDataSource(source);
         setPoolName(name);
         setMinimumIdle(1);

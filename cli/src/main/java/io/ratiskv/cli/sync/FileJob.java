@@ -1,5 +1,6 @@
 package io.ratiskv.cli.sync;
 
+import io.ratiskv.cli.jdbc.DriverSource;
 import io.ratiskv.sync.Job;
 import java.util.Optional;
 

@@ -1,5 +1,7 @@
 package io.ratiskv.cli.sync;
 
+import io.ratiskv.cli.jdbc.DatabaseUrl;
+import io.ratiskv.cli.jdbc.DriverSource;
 import io.ratiskv.cli.session.Durations;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.cli.text.TextInput;
@@ -26,6 +28,8 @@ import org.yaml.snakeyaml.nodes.Node;
 public final class SyncFile {
     private static final int BYTES_MAX = 1 << 20;
     private static final Pattern DATABASE_NAME = Pattern.compile("[\\p{L}\\p{M}\\p{N}_.-]{1,64}");
+    private static final Pattern PASSWORD =
+            Pattern.compile("(?i)(password[0-9]*|passwd|pwd)\\s*(=|%3D)|^[^?]*@|^[^=]*@");
     private static final String DATABASE = "database";
     private static final String TABLE = "table";
     private static final String COLUMNS = "columns";
@@ -95,14 +99,26 @@ public final class SyncFile {
             }
             YamlMapping entry = section.mapping(name, "database " + name).allow("url", "user", PASSWORD_FILE);
             String typed = entry.required("url");
-            DatabaseUrl url = YamlMapping.checked(entry.place("url"), "url", () -> DatabaseUrl.parse(typed));
+            DatabaseUrl url = YamlMapping.checked(entry.place("url"), "url", () -> url(typed));
             if (url.hasUser() && entry.has("user")) {
                 throw entry.place("user").error("the url also has a user; remove one of them");
             }
-            Optional<DriverSource.PasswordFile> passwordFile = entry.text(PASSWORD_FILE)
-                    .map(file -> new DriverSource.PasswordFile(path.resolveSibling(file), entry.place(PASSWORD_FILE)));
-            databases.put(name, new DatabasePool(name, new DriverSource(url, entry.text("user"), passwordFile)));
+            Optional<DriverSource.Password> password = entry.text(PASSWORD_FILE)
+                    .map(file -> new PasswordFile(path.resolveSibling(file), entry.place(PASSWORD_FILE)));
+            databases.put(
+                    name, new DatabasePool(name, new DriverSource("kvctl sync", url, entry.text("user"), password)));
         }
+    }
+
+    private static DatabaseUrl url(String typed) {
+        if (PASSWORD.matcher(typed).find()) {
+            throw new IllegalArgumentException(
+                    "passwords and USER@HOST are not accepted in a URL; use the keys user and password-file");
+        }
+        if (typed.contains(" ")) {
+            throw new IllegalArgumentException("it contains a space; remove it, or write %20");
+        }
+        return DatabaseUrl.parse(typed);
     }
 
     private void section(YamlMapping root, String key, String kind, BiFunction<String, YamlMapping, FileJob> reader) {

@@ -1,5 +1,5 @@
 /**
- * Reads the file of {@code kvctl sync}, and connects to its databases. Start with {@link SyncFile}.
+ * Reads the file of {@code kvctl sync}, and pools the connections to its databases. Start with {@link SyncFile}.
  *
  * <p>Invariant: passwords come only from files, and no message quotes text that could be a misplaced password.
  */

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.ratiskv.cli.jdbc.DatabaseUrl;
+import io.ratiskv.cli.jdbc.DriverSource;
 import io.ratiskv.cli.session.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -169,8 +171,8 @@ final class SyncFileTest {
 
     @Test
     void a_password_file_is_next_to_the_yaml_file_and_is_read_each_time() throws IOException {
-        DriverSource.PasswordFile file =
-                read(FILE).get(0).database().source().passwordFile().orElseThrow();
+        DriverSource.Password file =
+                read(FILE).get(0).database().source().password().orElseThrow();
         assertThatThrownBy(file::read)
                 .hasMessageContainingAll("line 2", "does not exist")
                 .hasMessageNotContaining("shop.password");

@@ -1,9 +1,9 @@
 package io.ratiskv.cli.command.sync;
 
+import io.ratiskv.cli.jdbc.ConnectionFailedException;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.Session;
 import io.ratiskv.cli.session.UsageException;
-import io.ratiskv.cli.sync.ConnectionFailedException;
 import io.ratiskv.cli.sync.DatabasePool;
 import io.ratiskv.cli.sync.FileJob;
 import io.ratiskv.cli.sync.SyncFile;

@@ -1,55 +1,54 @@
 package io.ratiskv.cli.command.tx;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ratiskv.cli.jdbc.DatabaseUrl;
+import io.ratiskv.cli.jdbc.DriverSource;
 import io.ratiskv.cli.session.Passwords;
 import io.ratiskv.cli.session.Session;
 import io.ratiskv.cli.session.UsageException;
 import java.io.IOException;
+import java.net.URLDecoder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.logging.Level;
-import java.util.logging.Logger;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
-import org.postgresql.ds.PGSimpleDataSource;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The PostgreSQL databases that a command connects to. No message repeats a URL, which may contain a password. */
+/** The databases that a command connects to. No message repeats a URL, which may contain a password. */
 final class DatabaseOptions {
     private static final String DATABASE = "--database";
     private static final String PASSWORD_FILE = "--database-password-file";
-    private static final String PASSWORD_VARIABLE = "PGPASSWORD";
+    private static final String POSTGRES_VARIABLE = "PGPASSWORD";
+    private static final String MYSQL_VARIABLE = "MYSQL_PWD";
     private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9_.-]+)=(.+)", Pattern.DOTALL);
 
-    /** The driver would take these for part of a host or user name, and repeat them in its errors. */
+    /** A driver would take these for part of a host, database or user name, and repeat them in its errors. */
     private static final Pattern MISPLACED_PASSWORD =
-            Pattern.compile("(?is)[^?]*(@|password=).*|.*(?<![?&]|[?&]ssl)password=.*|[^?]*\\?.*\\?password=.*");
+            Pattern.compile("(?i)^[^?]*@|^[^=]*@|(^[^?]*|=[^&]*)(password[0-9]*|passwd|pwd)\\s*(=|%3D)");
+
+    private static final Pattern PASSWORD_OPTION = Pattern.compile("(?i)(?<=[?&])password=([^&]*)&?");
 
     @Option(
             names = DATABASE,
             paramLabel = "NAME=JDBC-URL",
-            description = "A database: its name in transactions, and the JDBC URL of its primary. May be repeated.")
+            description = "A database: its name in transactions, and the URL of its primary, which begins with"
+                    + " jdbc:postgresql, jdbc:mysql or jdbc:mariadb. May be repeated.")
     private List<String> databases = new ArrayList<>();
 
     @Option(
             names = PASSWORD_FILE,
             paramLabel = "NAME=FILE",
-            description = "File with the password of a database. Default: the password in the URL, then $"
-                    + PASSWORD_VARIABLE + ", then ~/.pgpass.")
+            description =
+                    "File with the password of a database. Default: the password in the URL, then $" + POSTGRES_VARIABLE
+                            + " and ~/.pgpass for PostgreSQL, or $" + MYSQL_VARIABLE + " for MySQL and MariaDB.")
     private List<String> passwordFiles = new ArrayList<>();
-
-    /** Loaded on first use. Keeps the logger, whose level would otherwise be garbage collected with it. */
-    private static final class DriverLog {
-        private static final Logger LOGGER = Logger.getLogger("org.postgresql");
-
-        /** The driver logs a URL that it cannot parse. */
-        static void disable() {
-            LOGGER.setLevel(Level.OFF);
-        }
-    }
 
     /** Returns the data sources by name, in the order given. Does not connect. */
     Map<String, DataSource> sources(Session session) throws IOException {
@@ -63,14 +62,7 @@ final class DatabaseOptions {
         }
         Map<String, DataSource> sources = new LinkedHashMap<>();
         for (Map.Entry<String, String> url : urls.entrySet()) {
-            PGSimpleDataSource source = source(url.getKey(), url.getValue());
-            String file = files.get(url.getKey());
-            if (file != null) {
-                source.setPassword(Passwords.ofFile(PASSWORD_FILE, session.resolve(Path.of(file))));
-            } else if (source.getPassword() == null) {
-                source.setPassword(session.console().environment().get(PASSWORD_VARIABLE));
-            }
-            sources.put(url.getKey(), source);
+            sources.put(url.getKey(), source(session, url.getKey(), url.getValue(), files.get(url.getKey())));
         }
         return sources;
     }
@@ -89,19 +81,46 @@ final class DatabaseOptions {
         return values;
     }
 
-    private static PGSimpleDataSource source(String name, String url) {
-        UsageException malformed = new UsageException(
-                "the URL of database '" + name + "' must be jdbc:postgresql://HOST:PORT/DATABASE?user=USER&...");
-        if (MISPLACED_PASSWORD.matcher(url).matches()) {
-            throw malformed;
+    private static DataSource source(Session session, String name, String typed, @Nullable String passwordFile)
+            throws IOException {
+        DatabaseUrl url = withoutPassword(name, typed);
+        // Each server gets only the variable that its own clients read.
+        String variable = url.isPostgres() ? POSTGRES_VARIABLE : MYSQL_VARIABLE;
+        Optional<String> password = passwordFile != null
+                ? Optional.of(Passwords.ofFile(PASSWORD_FILE, session.resolve(Path.of(passwordFile))))
+                : passwordInUrl(name, typed)
+                        .or(() -> Optional.ofNullable(
+                                session.console().environment().get(variable)));
+        return new DriverSource("kvctl tx recover", url, Optional.empty(), password.map(text -> () -> text));
+    }
+
+    /** The drivers would prefer a password in the URL to that of the file. */
+    private static DatabaseUrl withoutPassword(String name, String typed) {
+        if (MISPLACED_PASSWORD.matcher(typed).find()) {
+            throw malformed(name, "a password or USER@HOST is in the wrong place; " + DatabaseUrl.FORM);
         }
-        DriverLog.disable();
-        PGSimpleDataSource source = new PGSimpleDataSource();
         try {
-            source.setUrl(url);
-        } catch (IllegalArgumentException repeatsTheUrl) {
-            throw malformed;
+            return DatabaseUrl.parse(PASSWORD_OPTION.matcher(typed).replaceAll(""));
+        } catch (IllegalArgumentException causeMayQuoteTheUrl) {
+            throw malformed(name, String.valueOf(causeMayQuoteTheUrl.getMessage()));
         }
-        return source;
+    }
+
+    /** Reads it like the driver that the URL was written for: only MariaDB's does not decode percent signs. */
+    private static Optional<String> passwordInUrl(String name, String typed) {
+        Matcher option = PASSWORD_OPTION.matcher(typed);
+        if (!option.find()) {
+            return Optional.empty();
+        }
+        try {
+            String text = option.group(1);
+            return Optional.of(typed.startsWith("jdbc:mariadb:") ? text : URLDecoder.decode(text, UTF_8));
+        } catch (IllegalArgumentException quotesThePassword) {
+            throw malformed(name, "its password is not percent-encoded; write %25 for %, or use " + PASSWORD_FILE);
+        }
+    }
+
+    private static UsageException malformed(String name, String problem) {
+        return new UsageException("the URL of database '" + name + "' is invalid: " + problem);
     }
 }

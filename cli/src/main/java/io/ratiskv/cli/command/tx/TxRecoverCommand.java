@@ -1,6 +1,9 @@
 package io.ratiskv.cli.command.tx;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ratiskv.cli.command.common.CommandGroup;
+import io.ratiskv.cli.jdbc.ConnectionFailedException;
 import io.ratiskv.cli.output.Row;
 import io.ratiskv.cli.output.Units;
 import io.ratiskv.cli.session.ExitCode;
@@ -28,16 +31,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recover",
         description = {
-            "Lists the prepared branches in databases and commits or rolls them back according to the"
-                    + " stored decisions.",
+            "Lists the prepared branches in PostgreSQL, MySQL and MariaDB databases, and commits or rolls them back"
+                    + " according to the stored decisions.",
             "Does not need a running instance of the service, and is safe while one runs. Exits with"
                     + " 1 if a branch remains prepared or is damaged."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl tx recover --database 'orders=jdbc:postgresql://db/orders?user=shop' --dry-run",
-            "  kvctl tx recover --database 'orders=jdbc:postgresql://db/orders?user=shop' \\",
-            "      --database-password-file orders=shop.password"
+            "  kvctl tx recover --database 'stock=jdbc:mysql://db/stock?user=shop' \\",
+            "      --database-password-file stock=shop.password"
         })
 final class TxRecoverCommand implements Callable<Integer> {
     private final Session session;
@@ -68,8 +71,12 @@ final class TxRecoverCommand implements Callable<Integer> {
                     (name, source) -> recoveries.put(name, TransactionRecovery.of(db, namespace.get(), name, source)));
             for (Map.Entry<String, TransactionRecovery> one : recoveries.entrySet()) {
                 String name = one.getKey();
-                failure =
-                        Math.max(failure, recover(name, one.getValue(), branch -> found.add(new Found(name, branch))));
+                int result = recover(
+                        name,
+                        requireNonNull(sources.get(name)),
+                        one.getValue(),
+                        branch -> found.add(new Found(name, branch)));
+                failure = Math.max(failure, result);
             }
         } catch (RuntimeException e) {
             if (!found.isEmpty()) {
@@ -90,8 +97,10 @@ final class TxRecoverCommand implements Callable<Integer> {
     }
 
     /** Reports a failure and returns its exit code, so that the other databases are still recovered. */
-    private int recover(String name, TransactionRecovery recovery, Consumer<RecoveredBranch> results) {
+    private int recover(
+            String name, DataSource source, TransactionRecovery recovery, Consumer<RecoveredBranch> results) {
         try {
+            checkLogin(name, source);
             if (dryRun) {
                 recovery.list(results);
             } else {
@@ -101,10 +110,22 @@ final class TxRecoverCommand implements Callable<Integer> {
         } catch (NotPreparableException e) {
             session.console().note("kvctl: " + e.getMessage());
             return ExitCode.USAGE;
+        } catch (ConnectionFailedException e) {
+            session.console().note("kvctl: " + e.getMessage());
+            return e.isRejected() ? ExitCode.USAGE : ExitCode.UNAVAILABLE;
         } catch (SQLException e) {
             session.console().note("kvctl: recovery of database '" + name + "' failed: " + e.getMessage());
             session.console().note("  -> the command can be repeated safely");
             return ExitCode.UNAVAILABLE;
+        }
+    }
+
+    /** Separates the failures to connect, which have remedies of their own, from those of the recovery. */
+    private static void checkLogin(String name, DataSource source) throws ConnectionFailedException {
+        try {
+            source.getConnection().close();
+        } catch (SQLException e) {
+            throw ConnectionFailedException.of(name, e);
         }
     }
 

@@ -2,13 +2,18 @@ package io.ratiskv.cli.command.tx;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ratiskv.cli.Kvctl;
 import io.ratiskv.cli.TestConsole;
 import io.ratiskv.client.KvClient;
+import io.ratiskv.server.fakes.RequiredTools;
 import io.ratiskv.transactions.GlobalTransaction;
 import io.ratiskv.transactions.StoreMember;
 import io.ratiskv.transactions.Transactions;
+import io.ratiskv.transactions.testing.MysqlServer;
+import io.ratiskv.transactions.testing.MysqlServer.Driver;
+import io.ratiskv.transactions.testing.MysqlServer.Product;
 import io.ratiskv.transactions.testing.PostgresServer;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
@@ -18,8 +23,10 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -27,12 +34,17 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mariadb.jdbc.MariaDbDataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** {@code kvctl tx recover} with a real PostgreSQL and the real store. */
+/** {@code kvctl tx recover} with real databases and the real store. */
 final class TxRecoverCommandIT {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final String PASSWORD = "s3cret";
+    private static final String OPERATOR = "operator@'127.0.0.1'";
 
     @TempDir
     static Path directory;
@@ -87,7 +99,6 @@ final class TxRecoverCommandIT {
                     .containsPattern("roll back +finished .*" + abandoned)
                     .containsPattern("unknown +other cluster .*" + foreign)
                     .containsPattern(t.id() + " +undecided +prepared")
-                    .doesNotContain(PASSWORD)
                     .endsWith("= 1");
         });
         execute(source("orders"), "ROLLBACK PREPARED '" + foreign + "'");
@@ -114,7 +125,7 @@ final class TxRecoverCommandIT {
         environment.put("PGPASSWORD", "wrong");
 
         assertThat(recover("--database", stock, "--database", bank, "--database-password-file", "bank=password"))
-                .contains("recovery of database 'stock' failed", "password authentication failed")
+                .contains("cannot connect to database stock", "password authentication failed")
                 .containsPattern("bank .* commit +finished")
                 .endsWith("= 4");
 
@@ -130,30 +141,144 @@ final class TxRecoverCommandIT {
                 .endsWith("= 0");
     }
 
-    @Test
-    void no_mistake_on_the_command_line_prints_the_password() {
+    @ParameterizedTest
+    @EnumSource
+    void a_limited_user_finishes_the_branches_of_mysql_and_mariadb(Product product) throws Exception {
+        RequiredTools.require(product.isAvailable(), product.unavailableMessage());
+        boolean isMysql = product == Product.MYSQL;
+        String name = product.name().toLowerCase(Locale.ROOT);
+        // As in a default installation, MySQL offers TLS and MariaDB does not.
+        String tls = isMysql ? "--auto-generate-certs=ON" : "--skip-ssl";
+        try (MysqlServer mysql = MysqlServer.start(product, "--innodb-flush-log-at-trx-commit=1", tls)) {
+            mysql.execute(
+                    "CREATE DATABASE shop",
+                    "CREATE DATABASE other",
+                    "CREATE TABLE shop.item (id int PRIMARY KEY)",
+                    "CREATE USER " + OPERATOR + " IDENTIFIED BY '" + PASSWORD + "%+'",
+                    "GRANT SELECT ON other.* TO " + OPERATOR);
+            DataSource service = new MariaDbDataSource(mysql.url(Driver.MARIADB, "shop", "root"));
+            String url = name + "=" + mysql.url(isMysql ? Driver.MYSQL : Driver.MARIADB, "shop", "operator");
+            Files.writeString(directory.resolve("operator"), PASSWORD + "%+\n");
+            String file = "--database-password-file=" + name + "=operator";
+            root.run(LONG, t -> prepareAndStop(t, name, service, 1));
+            mysql.execute("GRANT SELECT, INSERT, DELETE ON shop.inbox TO " + OPERATOR);
+
+            if (isMysql) {
+                // The server has not cached the password yet.
+                assertThat(recover("--database", url + "&sslMode=DISABLED", file))
+                        .contains("allowPublicKeyRetrieval=true")
+                        .endsWith("= 2");
+                assertThat(recover("--database", url, file))
+                        .contains("GRANT XA_RECOVER_ADMIN ON *.*")
+                        .endsWith("= 2");
+                mysql.execute("GRANT XA_RECOVER_ADMIN ON *.* TO " + OPERATOR);
+            }
+            assertThat(recover("--dry-run", "--database", url.replace("/shop", "/other"), file))
+                    .as("a branch belongs to the whole server")
+                    .containsPattern("commit +prepared")
+                    .endsWith("= 1");
+            assertThat(recover("--database", create(name) + "&password=" + PASSWORD))
+                    .as("the URL of another server")
+                    .contains("this is not database '" + name + "'")
+                    .endsWith("= 2");
+            assertPasswordSources(url, file, isMysql ? "%25%2B" : "%+");
+
+            mysql.execute("SET GLOBAL read_only = ON");
+            assertThat(recover("--database", url, file)).contains("connect to the primary").endsWith("= 3");
+            mysql.execute("SET GLOBAL read_only = OFF");
+
+            assertOnlyRunningBranchesRemain(name, service, url, file);
+
+            // Like another server of the same product, it now lacks the database's identity.
+            mysql.execute("DROP TABLE shop.inbox");
+            assertThat(recover("--database", url, file))
+                    .contains("this is not database '" + name + "'")
+                    .endsWith("= 2");
+
+            mysql.kill();
+            assertThat(recover("--database", url, file))
+                    .contains("cannot connect to database " + name, "that the server is running")
+                    .endsWith("= 3");
+        }
+    }
+
+    /** The database has one decided branch, which these commands only list. */
+    private void assertPasswordSources(String url, String file, String passwordEndInUrl) {
+        String listed = "(?s).*commit +prepared.*= 1";
+        environment.put("PGPASSWORD", PASSWORD + "%+");
+        assertThat(recover("--dry-run", "--database", url))
+                .contains("Access denied")
+                .endsWith("= 2");
+        environment.put("MYSQL_PWD", PASSWORD + "%+");
+        assertThat(recover("--dry-run", "--database", url)).matches(listed);
+
+        environment.put("MYSQL_PWD", "wrong");
+        String right = url.replace("?", "?password=" + PASSWORD + passwordEndInUrl + "&");
+        assertThat(recover("--dry-run", "--database", right)).matches(listed);
+        String wrong = url + "&password=" + PASSWORD;
+        assertThat(recover("--dry-run", "--database", wrong, "--verbose"))
+                .contains("Access denied")
+                .endsWith("= 2");
+        assertThat(recover("--dry-run", "--database", wrong, file)).matches(listed);
+    }
+
+    private void assertOnlyRunningBranchesRemain(String name, DataSource service, String url, String file)
+            throws SQLException {
+        assertThatThrownBy(() -> root.run(LONG, t -> {
+                    prepareAndStop(t, name, service, 2);
+                    throw new ArithmeticException();
+                }))
+                .isInstanceOf(ArithmeticException.class);
+        root.run(LONG, t -> {
+            prepareAndStop(t, name, service, 3);
+            assertThat(recover("--database", url, file))
+                    .containsPattern("commit +finished")
+                    .containsPattern("roll back +finished")
+                    .containsPattern(t.id() + " +undecided +prepared")
+                    .endsWith("= 1");
+            assertThat(column(service, "SELECT id FROM item")).containsExactly("1");
+            assertThat(column(service, "XA RECOVER")).hasSize(1);
+        });
+        assertThat(recover("--database", url, file))
+                .containsPattern("commit +finished")
+                .endsWith("= 0");
+        assertThat(column(service, "SELECT id FROM item ORDER BY id")).containsExactly("1", "3");
+        assertThat(column(service, "XA RECOVER")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql", "mysql", "mariadb"})
+    void no_mistake_on_the_command_line_prints_the_password(String scheme) {
         String host = "127.0.0.1:" + server.port();
-        String url = "jdbc:postgresql://" + host + "/orders?user=shop&password=" + PASSWORD;
+        String url = "jdbc:" + scheme + "://" + host + "/orders?user=shop&password=" + PASSWORD;
         for (List<String> words : List.of(
                 List.of("orders=" + url),
                 List.of("--database", url),
                 List.of("--databse=orders=" + url),
                 List.of("--database", "orders=" + url, "--database", "orders=" + url),
-                List.of("--database", "orders=" + url.replace("postgresql", "postgres")),
+                List.of("--database", "orders=" + url.replace(scheme, "postgres")),
+                List.of("--database", "orders=" + url.replace(host, "127.0.0.1:port")),
                 List.of("--database", "orders=" + url.replace("&", ";")),
+                List.of("--database", "orders=" + url.replace("&password", ";PWD")),
                 List.of("--database", "orders=" + url.replace("&", "?")),
                 List.of("--database", "orders=" + url.replace("?", "&")),
-                List.of("--database", "orders=jdbc:postgresql://shop:" + PASSWORD + "@" + host + "/orders"))) {
+                List.of("--database", "orders=jdbc:" + scheme + "://shop:" + PASSWORD + "@" + host + "/orders"))) {
             assertThat(recover(Stream.concat(words.stream(), Stream.of("--verbose"))
                             .toArray(String[]::new)))
                     .as(words.toString())
-                    .containsAnyOf("--database", "jdbc:...", "must be jdbc:postgresql://")
-                    .doesNotContain(PASSWORD)
+                    .containsAnyOf("--database", "jdbc:...", "write jdbc:postgresql://")
                     .endsWith("= 2");
         }
     }
 
-    /** Returns standard output, standard error and the exit code. */
+    @Test
+    void a_password_in_the_url_with_a_stray_percent_sign_is_rejected() {
+        assertThat(recover("--database", "orders=" + url("orders") + "&password=%" + PASSWORD, "--verbose"))
+                .contains("write %25 for %")
+                .endsWith("= 2");
+    }
+
+    /** Returns standard output, standard error and the exit code, and checks that the password is not printed. */
     private String recover(String... words) {
         environment.put("KVCTL_ENDPOINTS", member.endpoint());
         environment.put("HOME", directory.toString());
@@ -162,6 +287,7 @@ final class TxRecoverCommandIT {
                 TestConsole.of(directory, environment, "", all, all),
                 access -> member.client(),
                 Stream.concat(Stream.of("tx", "recover"), Stream.of(words)).toArray(String[]::new));
+        assertThat(all.toString(UTF_8)).doesNotContain(PASSWORD);
         return all.toString(UTF_8) + "= " + exitCode;
     }
 
@@ -183,10 +309,15 @@ final class TxRecoverCommandIT {
         return source;
     }
 
-    /** A called service prepares a branch and stops. */
     private static void prepareAndStop(GlobalTransaction t, String name, int item) throws SQLException {
+        prepareAndStop(t, name, source(name), item);
+    }
+
+    /** A called service prepares a branch and stops. */
+    private static void prepareAndStop(GlobalTransaction t, String name, DataSource pool, int item)
+            throws SQLException {
         try (Transactions service = Transactions.of(db, "shop")) {
-            DataSource source = service.database(name, source(name));
+            DataSource source = service.database(name, pool);
             t.vote(service.join(t.header(), joined -> execute(source, "INSERT INTO item VALUES (" + item + ")"))
                     .vote());
         }
@@ -200,11 +331,18 @@ final class TxRecoverCommandIT {
     }
 
     private static String one(String database, String query) throws SQLException {
-        try (Connection connection = source(database).getConnection();
+        return column(source(database), query).get(0);
+    }
+
+    private static List<String> column(DataSource source, String query) throws SQLException {
+        try (Connection connection = source.getConnection();
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(query)) {
-            rows.next();
-            return rows.getString(1);
+            List<String> values = new ArrayList<>();
+            while (rows.next()) {
+                values.add(rows.getString(1));
+            }
+            return values;
         }
     }
 }

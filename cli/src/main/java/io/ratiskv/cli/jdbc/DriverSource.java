@@ -1,11 +1,7 @@
-package io.ratiskv.cli.sync;
+package io.ratiskv.cli.jdbc;
 
-import io.ratiskv.cli.session.Passwords;
 import io.ratiskv.cli.session.UsageException;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -17,29 +13,20 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the connections of a pool. It reads the password file for each, so a changed password needs no restart. Options
- * in the URL override the defaults that are set here. Thread-safe.
+ * Opens connections without pooling them. Options in the URL override the defaults that are set here. Thread-safe.
+ *
+ * @param command the name under which PostgreSQL lists the sessions
  */
-record DriverSource(DatabaseUrl url, Optional<String> user, Optional<PasswordFile> passwordFile) implements DataSource {
+public record DriverSource(String command, DatabaseUrl url, Optional<String> user, Optional<Password> password)
+        implements DataSource {
     private static final int CONNECT_TIMEOUT_SECONDS = 10;
     private static final String INVALID_AUTHORIZATION = "28000";
 
-    /** A password file, and the line that names it. */
-    record PasswordFile(Path path, Place place) {
-        /** @throws UsageException if the file cannot be used */
-        String read() {
-            if (!Files.exists(path)) {
-                // The path is not quoted, because it may be the password itself.
-                throw place.error(
-                        "the password-file does not exist; a relative path starts at the directory of " + place.file());
-            }
-            try {
-                return Passwords.ofFile(place + ": password-file", path);
-            } catch (IOException e) {
-                throw place.error("the password-file " + path + " cannot be read ("
-                        + e.getClass().getSimpleName() + "); it must be a file that this user may read");
-            }
-        }
+    /** Supplies the password for each new connection. */
+    @FunctionalInterface
+    public interface Password {
+        /** @throws UsageException if it is not available */
+        String read();
     }
 
     @Override
@@ -47,14 +34,14 @@ record DriverSource(DatabaseUrl url, Optional<String> user, Optional<PasswordFil
         Properties properties = new Properties();
         user.ifPresent(name -> properties.setProperty("user", name));
         try {
-            passwordFile.ifPresent(file -> properties.setProperty("password", file.read()));
+            password.ifPresent(source -> properties.setProperty("password", source.read()));
         } catch (UsageException e) {
             throw new SQLException(e.getMessage(), INVALID_AUTHORIZATION, e);
         }
         if (url.isPostgres()) {
             properties.setProperty("connectTimeout", Integer.toString(CONNECT_TIMEOUT_SECONDS));
             properties.setProperty("loginTimeout", Integer.toString(CONNECT_TIMEOUT_SECONDS));
-            properties.setProperty("ApplicationName", "kvctl sync");
+            properties.setProperty("ApplicationName", command);
             return DriverManager.getConnection(url.text(), properties);
         }
         properties.setProperty("connectTimeout", Integer.toString(CONNECT_TIMEOUT_SECONDS * 1_000));
@@ -76,7 +63,7 @@ record DriverSource(DatabaseUrl url, Optional<String> user, Optional<PasswordFil
 
     @Override
     public Connection getConnection(String otherUser, String password) throws SQLException {
-        throw new SQLFeatureNotSupportedException("the file determines the user");
+        throw new SQLFeatureNotSupportedException("the user is fixed");
     }
 
     @Override

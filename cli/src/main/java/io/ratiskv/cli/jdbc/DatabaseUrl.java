@@ -1,4 +1,4 @@
-package io.ratiskv.cli.sync;
+package io.ratiskv.cli.jdbc;
 
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -8,21 +8,21 @@ import java.util.regex.Pattern;
 import org.mariadb.jdbc.Configuration;
 
 /**
- * A JDBC URL without a password, for one of the two drivers that kvctl includes.
+ * A JDBC URL for one of the two drivers that kvctl includes.
  *
  * @param text the URL that the driver receives
  * @param prefersTls whether to use TLS if the server offers it. MySQL's driver does so by default, but MariaDB's, which
  *     replaces it here, would send plain text
  */
-record DatabaseUrl(String text, boolean prefersTls) {
+public record DatabaseUrl(String text, boolean prefersTls) {
     private static final String POSTGRES = "jdbc:postgresql:";
     private static final String MARIADB = "jdbc:mariadb:";
     private static final String MYSQL = "jdbc:mysql:";
-    private static final String FORM = "write jdbc:postgresql://HOST:PORT/DATABASE, or the same with jdbc:mariadb or"
+
+    /** The remedy for a malformed URL. */
+    public static final String FORM = "write jdbc:postgresql://HOST:PORT/DATABASE, or the same with jdbc:mariadb or"
             + " jdbc:mysql, and any options as ?NAME=VALUE&NAME=VALUE";
 
-    private static final Pattern PASSWORD =
-            Pattern.compile("(?i)(password[0-9]*|passwd|pwd)\\s*(=|%3D)|^[^?]*@|^[^=]*@");
     private static final Pattern USER = Pattern.compile("(?i)[?&]user=");
     private static final Pattern TLS_OPTION = Pattern.compile("(?i)[?&](sslMode|useSSL)=");
     private static final Pattern TLS_PREFERRED = Pattern.compile("(?i)(?<=[?&])sslMode=PREFERRED(&|$)");
@@ -31,14 +31,7 @@ record DatabaseUrl(String text, boolean prefersTls) {
     private static final Logger POSTGRES_LOG = Logger.getLogger("org.postgresql");
 
     /** @throws IllegalArgumentException with a message that does not quote the URL */
-    static DatabaseUrl parse(String typed) {
-        if (PASSWORD.matcher(typed).find()) {
-            throw new IllegalArgumentException(
-                    "passwords and USER@HOST are not accepted in a URL; use the keys user and password-file");
-        }
-        if (typed.contains(" ")) {
-            throw new IllegalArgumentException("it contains a space; remove it, or write %20");
-        }
+    public static DatabaseUrl parse(String typed) {
         DatabaseUrl url = new DatabaseUrl(typed, false);
         if (typed.startsWith(MYSQL)) {
             String rest = TLS_PREFERRED.matcher(typed.substring(MYSQL.length())).replaceFirst("");
@@ -64,16 +57,16 @@ record DatabaseUrl(String text, boolean prefersTls) {
         return url;
     }
 
-    boolean isPostgres() {
+    public boolean isPostgres() {
         return text.startsWith(POSTGRES);
     }
 
-    boolean hasUser() {
+    public boolean hasUser() {
         return USER.matcher(text).find();
     }
 
     /** Returns the usual schema of a table whose name has none. */
-    String defaultSchema() {
+    public String defaultSchema() {
         if (isPostgres()) {
             return text.contains("currentSchema=") ? text.replaceFirst(".*currentSchema=([^&,]*).*", "$1") : "public";
         }

@@ -1,4 +1,4 @@
-package io.ratiskv.cli.sync;
+package io.ratiskv.cli.jdbc;
 
 import java.sql.SQLException;
 import java.util.Objects;
@@ -29,7 +29,7 @@ public final class ConnectionFailedException extends SQLException {
         this.isRejected = isRejected;
     }
 
-    static ConnectionFailedException of(String database, SQLException cause) {
+    public static ConnectionFailedException of(String database, SQLException cause) {
         // MariaDB's connection id would make each attempt look like a new problem.
         String reason = String.valueOf(cause.getMessage())
                 .lines()
