@@ -184,7 +184,9 @@ final class TxRecoverCommandIT {
             assertPasswordSources(url, file, isMysql ? "%25%2B" : "%+");
 
             mysql.execute("SET GLOBAL read_only = ON");
-            assertThat(recover("--database", url, file)).contains("connect to the primary").endsWith("= 3");
+            assertThat(recover("--database", url, file))
+                    .contains("connect to the primary")
+                    .endsWith("= 3");
             mysql.execute("SET GLOBAL read_only = OFF");
 
             assertOnlyRunningBranchesRemain(name, service, url, file);

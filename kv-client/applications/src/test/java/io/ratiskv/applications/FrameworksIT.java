@@ -1,0 +1,638 @@
+package io.ratiskv.applications;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.jooq.impl.DSL.field;
+import static org.jooq.impl.DSL.groupConcat;
+import static org.jooq.impl.DSL.table;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.ratiskv.client.Message;
+import io.ratiskv.junit.KvCluster;
+import io.ratiskv.spring.KvOutbox;
+import io.ratiskv.spring.KvTemplate;
+import io.ratiskv.spring.KvTransactional;
+import io.ratiskv.transactions.Transactions;
+import io.ratiskv.transactions.testing.DatabaseServer;
+import io.ratiskv.transactions.testing.MysqlServer;
+import io.ratiskv.transactions.testing.MysqlServer.Driver;
+import io.ratiskv.transactions.testing.MysqlServer.Product;
+import io.ratiskv.transactions.testing.PostgresServer;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
+import jakarta.persistence.Id;
+import jakarta.persistence.Inheritance;
+import jakarta.persistence.InheritanceType;
+import jakarta.persistence.MappedSuperclass;
+import jakarta.persistence.SequenceGenerator;
+import jakarta.persistence.TableGenerator;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.apache.ibatis.annotations.Insert;
+import org.apache.ibatis.annotations.Options;
+import org.apache.ibatis.annotations.Select;
+import org.apache.ibatis.session.ExecutorType;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.jooq.DSLContext;
+import org.jooq.Field;
+import org.jooq.Table;
+import org.jooq.impl.DSL;
+import org.jooq.impl.SQLDataType;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mybatis.spring.SqlSessionFactoryBean;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.springframework.beans.BeanUtils;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.SimpleJdbcInsert;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.annotation.Isolation;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+
+/**
+ * One application on JPA, MyBatis, jOOQ and JDBC, in global transactions on each database. Its pool has the default
+ * settings. The system property {@code databases} selects the servers; without it, all of them run.
+ */
+@ParameterizedClass
+@MethodSource("engines")
+class FrameworksIT {
+    @RegisterExtension
+    static final KvCluster cluster = KvCluster.members(1);
+
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final String JDBC = "jdbc";
+    private static final String NOTES = "note";
+    private static final Table<?> NOTE = table(NOTES);
+    private static final Field<Long> ID = field("id", SQLDataType.BIGINT.identity(true));
+    private static final Field<String> LABEL = field("label", String.class);
+
+    private static DatabaseServer server;
+    private static String url;
+    private static ConfigurableApplicationContext shop;
+
+    private final Engine engine;
+    private final Boundaries in = shop.getBean(Boundaries.class);
+    private final JdbcTemplate sql = shop.getBean(JdbcTemplate.class);
+    private final DSLContext jooq = shop.getBean(DSLContext.class);
+    private final EntityManager entities =
+            SharedEntityManagerCreator.createSharedEntityManager(shop.getBean(EntityManagerFactory.class));
+
+    /** Sees and writes only committed rows. */
+    private final JdbcTemplate outside = new JdbcTemplate(new DriverManagerDataSource(url));
+
+    /** Each server is used with its own driver. */
+    enum Engine {
+        POSTGRESQL,
+        MYSQL,
+        MARIADB
+    }
+
+    @MappedSuperclass
+    abstract static class Labeled {
+        String label;
+
+        abstract Long id();
+    }
+
+    @Entity(name = NOTES)
+    static class Note extends Labeled {
+        @Id
+        @GeneratedValue(strategy = GenerationType.IDENTITY)
+        private Long id;
+
+        @Override
+        Long id() {
+            return id;
+        }
+    }
+
+    /** Hibernate uses a sequence, or a table on MySQL, which has no sequences. */
+    @Entity(name = "auto_note")
+    static class AutoNote extends Labeled {
+        @Id
+        @GeneratedValue
+        private Long id;
+
+        @Override
+        Long id() {
+            return id;
+        }
+    }
+
+    @Entity(name = "sequence_note")
+    static class SequenceNote extends Labeled {
+        @Id
+        @GeneratedValue(strategy = GenerationType.SEQUENCE, generator = "one_by_one")
+        @SequenceGenerator(name = "one_by_one", allocationSize = 1)
+        private Long id;
+
+        @Override
+        Long id() {
+            return id;
+        }
+    }
+
+    @Entity(name = "table_note")
+    static class TableNote extends Labeled {
+        @Id
+        @GeneratedValue(strategy = GenerationType.TABLE, generator = "note_ids")
+        @TableGenerator(name = "note_ids", allocationSize = 1)
+        private Long id;
+
+        @Override
+        Long id() {
+            return id;
+        }
+    }
+
+    @Entity(name = "vehicle")
+    @Inheritance(strategy = InheritanceType.JOINED)
+    static class Vehicle {
+        @Id
+        Long id = 1L;
+
+        String label = "new";
+    }
+
+    @Entity(name = "truck")
+    static class Truck extends Vehicle {
+        int axles = 2;
+    }
+
+    interface NoteMapper {
+        @Insert("INSERT INTO note (label) VALUES (#{label})")
+        @Options(useGeneratedKeys = true, keyProperty = "id", keyColumn = "id")
+        void insert(Map<String, Object> note);
+
+        @Select("SELECT label FROM note WHERE id = #{id}")
+        String label(long id);
+    }
+
+    /** Runs work in each kind of transaction. Those that do not name a manager use Boot's, which is JPA's. */
+    static class Boundaries {
+        @KvTransactional(timeout = "2m")
+        public void global(Runnable work) {
+            work.run();
+        }
+
+        @Transactional
+        public void local(Runnable work) {
+            work.run();
+        }
+
+        @Transactional(readOnly = true)
+        public void readOnly(Runnable work) {
+            work.run();
+        }
+
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
+        public void requiresNew(Runnable work) {
+            work.run();
+        }
+
+        @Transactional(isolation = Isolation.READ_COMMITTED)
+        public void readCommitted(Runnable work) {
+            work.run();
+        }
+
+        @Transactional(isolation = Isolation.REPEATABLE_READ)
+        public void repeatableRead(Runnable work) {
+            work.run();
+        }
+
+        @Transactional(isolation = Isolation.SERIALIZABLE)
+        public void serializable(Runnable work) {
+            work.run();
+        }
+
+        @Transactional(JDBC)
+        public void jdbc(Runnable work) {
+            work.run();
+        }
+
+        @Transactional(transactionManager = JDBC, propagation = Propagation.NESTED)
+        public void nested(Runnable work) {
+            work.run();
+        }
+    }
+
+    @Configuration
+    @EnableAutoConfiguration
+    @Import(Boundaries.class)
+    static class Shop {
+        @Bean(defaultCandidate = false)
+        JdbcTransactionManager jdbc(DataSource pool) {
+            return new JdbcTransactionManager(pool);
+        }
+
+        @Bean
+        SqlSessionFactory sessions(DataSource pool) throws Exception {
+            SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
+            factory.setDataSource(pool);
+            SqlSessionFactory sessions = factory.getObject();
+            sessions.getConfiguration().addMapper(NoteMapper.class);
+            return sessions;
+        }
+    }
+
+    /** Thrown to roll back. */
+    private static final class Cancelled extends RuntimeException {}
+
+    FrameworksIT(Engine engine) {
+        this.engine = engine;
+    }
+
+    static Stream<Engine> engines() {
+        String selected = System.getProperty("databases");
+        return selected == null
+                ? Stream.of(Engine.values())
+                : Stream.of(selected.split(",")).map(Engine::valueOf);
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void start(Engine engine) throws Exception {
+        url = switch (engine) {
+            case POSTGRESQL -> startPostgres();
+            case MYSQL -> startMysql(Product.MYSQL, Driver.MYSQL);
+            case MARIADB -> startMysql(Product.MARIADB, Driver.MARIADB);
+        };
+        String name = engine.name().toLowerCase(Locale.ROOT);
+        shop = new SpringApplicationBuilder(Shop.class)
+                .web(WebApplicationType.NONE)
+                .run(
+                        "--spring.main.banner-mode=off",
+                        "--spring.jpa.hibernate.ddl-auto=update",
+                        "--spring.datasource.url=" + url,
+                        "--ratis-kv.endpoints=" + String.join(",", cluster.endpoints()),
+                        "--ratis-kv.transactions.group=test",
+                        "--ratis-kv.transactions.databases." + name + "=dataSource",
+                        "--ratis-kv.outbox.name=" + name,
+                        "--ratis-kv.queues[" + engine + "].declare=true");
+    }
+
+    private static String startPostgres() throws Exception {
+        PostgresServer postgres = PostgresServer.start(4);
+        server = postgres;
+        postgres.execute("CREATE USER shop", "CREATE DATABASE shop OWNER shop");
+        return "jdbc:postgresql://127.0.0.1:" + postgres.port() + "/shop?user=shop";
+    }
+
+    private static String startMysql(Product product, Driver driver) throws Exception {
+        // The rule of RequiredTools, whose jar would replace Boot's logging configuration.
+        assumeTrue(product.isAvailable() || System.getenv("CI") != null, product.unavailableMessage());
+        MysqlServer mysql = MysqlServer.start(product, "--innodb-flush-log-at-trx-commit=1");
+        server = mysql;
+        mysql.execute(
+                "CREATE DATABASE shop", "CREATE USER shop@'127.0.0.1'", "GRANT ALL ON shop.* TO shop@'127.0.0.1'");
+        if (product == Product.MYSQL) {
+            mysql.execute("GRANT XA_RECOVER_ADMIN ON *.* TO shop@'127.0.0.1'");
+        }
+        return mysql.url(driver, "shop", "shop");
+    }
+
+    @AfterParameterizedClassInvocation
+    static void stop() throws Exception {
+        try (DatabaseServer started = server;
+                ConfigurableApplicationContext application = shop) {
+            server = null;
+            shop = null;
+        }
+    }
+
+    @BeforeEach
+    void empty() {
+        outside.update("DELETE FROM note");
+    }
+
+    @AfterEach
+    void nothing_is_left_prepared_and_the_pool_works_as_before() {
+        String prepared = engine == Engine.POSTGRESQL ? "SELECT gid FROM pg_prepared_xacts" : "XA RECOVER";
+        assertThat(outside.queryForList(prepared)).isEmpty();
+        // The pool prefers the connection that this thread has used last.
+        add("afterwards");
+        assertThat(labels(NOTES)).contains("afterwards");
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Note.class, AutoNote.class, SequenceNote.class, TableNote.class})
+    void jpa_follows_the_outcome_and_never_reuses_an_id(Class<? extends Labeled> type) {
+        List<Long> ids = new ArrayList<>();
+
+        assertFollowsOutcome(type.getAnnotation(Entity.class).name(), label -> {
+            Labeled note = BeanUtils.instantiateClass(type);
+            note.label = "draft";
+            in.local(() -> entities.persist(note));
+            in.local(() -> entities.find(type, note.id()).label = label);
+            ids.add(note.id());
+        });
+
+        assertThat(ids).doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void mybatis_follows_the_outcome_with_each_executor(ExecutorType executor) {
+        NoteMapper notes = mapper(executor);
+
+        assertFollowsOutcome(NOTES, label -> {
+            Map<String, Object> draft = new HashMap<>(Map.of("label", "draft"));
+            Map<String, Object> note = new HashMap<>(Map.of("label", label));
+            in.jdbc(() -> {
+                notes.insert(draft);
+                notes.insert(note);
+            });
+            in.local(() -> assertThat(notes.label(((Number) note.get("id")).longValue()))
+                    .isEqualTo(label));
+            assertThat(sql.update("DELETE FROM note WHERE id = ?", draft.get("id")))
+                    .isOne();
+        });
+    }
+
+    @Test
+    void mybatis_follows_the_outcome_without_a_transactional_method() {
+        assertFollowsOutcome(NOTES, label -> mapper(ExecutorType.SIMPLE).insert(new HashMap<>(Map.of("label", label))));
+    }
+
+    @Test
+    void jooq_follows_the_outcome_with_returned_keys_batches_and_its_own_transactions() {
+        assertFollowsOutcome(NOTES, label -> {
+            long id = jooq.insertInto(NOTE)
+                    .set(LABEL, "draft")
+                    .returningResult(ID)
+                    .fetchSingle()
+                    .value1();
+            in.local(() -> jooq.batch(jooq.insertInto(NOTE, LABEL).values((String) null))
+                    .bind("draft")
+                    .bind("draft")
+                    .execute());
+            jooq.transaction(own -> {
+                own.dsl().selectFrom(NOTE).where(ID.eq(id)).forUpdate().fetchSingle();
+                own.dsl().update(NOTE).set(LABEL, label).where(ID.eq(id)).execute();
+            });
+            cancel(
+                    work -> jooq.transaction(own -> work.run()),
+                    () -> jooq.deleteFrom(NOTE).execute());
+            assertThat(jooq.deleteFrom(NOTE).where(LABEL.eq("draft")).execute()).isEqualTo(2);
+        });
+    }
+
+    /** On MySQL and MariaDB, jOOQ raises {@code group_concat_max_len} in the same call, also for {@code MULTISET}. */
+    @Test
+    void jooq_aggregates_with_several_statements_in_one_call() {
+        DataSource source = shop.getBean(Transactions.class)
+                .database("multi-" + engine, new DriverManagerDataSource(url + "&allowMultiQueries=true"));
+        DSLContext multi = DSL.using(source, jooq.dialect());
+
+        assertFollowsOutcome(NOTES, label -> {
+            multi.insertInto(NOTE).set(LABEL, label).execute();
+            assertThat(multi.select(groupConcat(LABEL)).from(NOTE).fetchSingle().value1())
+                    .contains(label);
+        });
+    }
+
+    @Test
+    void an_insert_that_reads_the_metadata_follows_the_outcome() {
+        assertFollowsOutcome(
+                NOTES,
+                label -> in.jdbc(() -> new SimpleJdbcInsert(sql)
+                        .withTableName(NOTES)
+                        .usingGeneratedKeyColumns("id")
+                        .executeAndReturnKey(Map.of("label", label))));
+    }
+
+    @Test
+    void a_method_that_fails_is_undone_alone_with_its_usual_exception() {
+        Runnable duplicate = () -> {
+            add("lost");
+            sql.update("INSERT INTO note (id) SELECT max(id) FROM note");
+        };
+
+        assertFollowsOutcome(NOTES, label -> {
+            assertThatThrownBy(() -> in.local(duplicate)).isInstanceOf(DuplicateKeyException.class);
+            in.local(() -> add(label));
+            assertThatThrownBy(() -> in.jdbc(duplicate)).isInstanceOf(DuplicateKeyException.class);
+        });
+    }
+
+    @Test
+    void read_only_methods_see_earlier_writes_and_do_not_prevent_later_ones() {
+        assertFollowsOutcome(NOTES, label -> {
+            in.readOnly(() -> assertThat(count("draft")).isZero());
+            in.local(() -> add("draft"));
+            in.readOnly(() -> assertThat(count("draft")).isOne());
+            in.local(() -> sql.update("UPDATE note SET label = ? WHERE label = 'draft'", label));
+        });
+    }
+
+    @Test
+    void a_read_only_method_cannot_write() {
+        assertFollowsOutcome(NOTES, label -> {
+            assertThatThrownBy(() -> in.readOnly(() -> add("lost"))).isInstanceOf(DataAccessException.class);
+            in.local(() -> add(label));
+            assertThatThrownBy(() -> in.readOnly(() -> add("lost"))).isInstanceOf(DataAccessException.class);
+        });
+    }
+
+    @Test
+    void a_nested_method_is_undone_alone_or_follows_the_outcome() {
+        assertFollowsOutcome(
+                NOTES,
+                label -> in.jdbc(() -> {
+                    cancel(in::nested, () -> add("lost"));
+                    in.nested(() -> add(label));
+                    cancel(in::nested, () -> in.nested(() -> add("lost")));
+                }));
+    }
+
+    @Test
+    void requires_new_commits_on_its_own_only_inside_another_method() {
+        cancel(in::global, () -> {
+            in.requiresNew(() -> add("lost"));
+            in.local(() -> {
+                add("lost");
+                in.requiresNew(() -> add("independent"));
+                assertThat(labels(NOTES)).containsExactly("independent");
+            });
+        });
+        commitInTwoPhases(() -> in.local(() -> {
+            add("outer");
+            cancel(in::requiresNew, () -> add("lost"));
+        }));
+
+        assertThat(labels(NOTES)).containsExactlyInAnyOrder("independent", "outer");
+    }
+
+    @Test
+    void the_isolation_level_of_the_first_method_applies_to_its_transaction_only() {
+        boolean byDefault = engine == Engine.POSTGRESQL;
+
+        assertThat(seesConcurrentCommit(in::readCommitted)).isTrue();
+        assertThat(seesConcurrentCommit(in::local)).isEqualTo(byDefault);
+        assertThat(seesConcurrentCommit(in::repeatableRead)).isFalse();
+        assertThat(seesConcurrentCommit(in::local)).isEqualTo(byDefault);
+    }
+
+    @Test
+    void a_stricter_isolation_level_is_possible_only_at_first() {
+        assertFollowsOutcome(NOTES, label -> {
+            in.serializable(() -> assertThat(sql.queryForObject("SELECT count(*) FROM truck", Long.class))
+                    .isNotNull());
+            in.local(() -> add(label));
+        });
+        assertThatThrownBy(() -> in.global(() -> {
+                    add("lost");
+                    in.serializable(() -> add("lost"));
+                }))
+                .rootCause()
+                .hasMessageContaining("ask for it at first");
+    }
+
+    @Test
+    void an_outbox_message_follows_the_outcome() {
+        String queue = engine.name();
+        Consumer<String> send = body ->
+                shop.getBean(KvOutbox.class).send(Message.to(queue).group("all").body(body));
+
+        assertFollowsOutcome(NOTES, label -> {
+            cancel(in::jdbc, () -> send.accept("lost"));
+            in.local(() -> {
+                add(label);
+                send.accept(label);
+            });
+        });
+
+        // The messages are ordered, so an unexpected one would precede the last.
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(cluster.client().queues().peek(queue, 0, 10))
+                        .map(message -> new String(message.sent().body().toArray(), UTF_8))
+                        .containsExactly("one phase", "two phases"));
+    }
+
+    @Test
+    void a_bulk_update_of_joined_tables_needs_the_inline_strategy_on_mysql_and_mariadb() {
+        in.local(() -> entities.persist(new Truck()));
+        String update = "update truck set label = 'used', axles = axles + 1 where label like '%'";
+        Runnable byDefault = () -> in.local(() -> entities.createQuery(update).executeUpdate());
+        if (engine == Engine.POSTGRESQL) {
+            commitInTwoPhases(byDefault);
+        } else {
+            assertThatThrownBy(() -> commitInTwoPhases(byDefault)).hasStackTraceContaining("temporary table");
+            assertThat(labels("vehicle")).containsExactly("new");
+
+            LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+            factory.setDataSource(shop.getBean(DataSource.class));
+            factory.setManagedTypes(PersistenceManagedTypes.of(Vehicle.class.getName(), Truck.class.getName()));
+            factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            factory.setJpaPropertyMap(Map.of(
+                    "hibernate.query.mutation_strategy",
+                    "org.hibernate.query.sqm.mutation.internal.inline.InlineMutationStrategy"));
+            factory.afterPropertiesSet();
+            try (EntityManagerFactory inline = factory.getObject();
+                    EntityManager own = inline.createEntityManager()) {
+                commitInTwoPhases(() -> {
+                    own.getTransaction().begin();
+                    own.createQuery(update).executeUpdate();
+                    own.getTransaction().commit();
+                });
+            }
+        }
+        assertThat(labels("vehicle")).containsExactly("used");
+    }
+
+    /** Runs the work, which leaves one row with the given label, in a transaction that ends in each possible way. */
+    private void assertFollowsOutcome(String table, Consumer<String> work) {
+        Function<String, Runnable> unseen = label -> () -> {
+            work.accept(label);
+            assertThat(labels(table)).doesNotContain(label);
+        };
+
+        cancel(in::global, unseen.apply("rolled back"));
+        assertThat(labels(table)).isEmpty();
+        in.global(unseen.apply("one phase"));
+        commitInTwoPhases(unseen.apply("two phases"));
+
+        assertThat(labels(table)).containsExactlyInAnyOrder("one phase", "two phases");
+    }
+
+    /** The write to the store makes the database prepare its branch. */
+    private void commitInTwoPhases(Runnable work) {
+        in.global(() -> {
+            work.run();
+            shop.getBean(KvTemplate.class).put("latest", "note");
+        });
+    }
+
+    private static void cancel(Consumer<Runnable> transaction, Runnable work) {
+        assertThatThrownBy(() -> transaction.accept(() -> {
+                    work.run();
+                    throw new Cancelled();
+                }))
+                .isInstanceOf(Cancelled.class);
+    }
+
+    private boolean seesConcurrentCommit(Consumer<Runnable> transaction) {
+        List<Long> counts = new ArrayList<>();
+        commitInTwoPhases(() -> transaction.accept(() -> {
+            counts.add(count("concurrent"));
+            outside.update("INSERT INTO note (label) VALUES ('concurrent')");
+            counts.add(count("concurrent"));
+            add("own");
+        }));
+        return counts.get(1) > counts.get(0);
+    }
+
+    private static NoteMapper mapper(ExecutorType executor) {
+        return new SqlSessionTemplate(shop.getBean(SqlSessionFactory.class), executor).getMapper(NoteMapper.class);
+    }
+
+    private void add(String label) {
+        sql.update("INSERT INTO note (label) VALUES (?)", label);
+    }
+
+    private long count(String label) {
+        return entities.createQuery("select count(*) from note where label = :label", Long.class)
+                .setParameter("label", label)
+                .getSingleResult();
+    }
+
+    private List<String> labels(String table) {
+        return outside.queryForList("SELECT label FROM " + table, String.class);
+    }
+}
