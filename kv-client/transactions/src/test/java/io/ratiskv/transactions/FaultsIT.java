@@ -33,6 +33,9 @@ class FaultsIT extends DatabaseFixture {
     /** Long enough for a transfer on a busy machine; the time until other instances may abort. */
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
+    /** For transfers that must commit, however busy the machine is. */
+    private static final Duration AMPLE_TIMEOUT = Duration.ofMinutes(1);
+
     private static final Transactions.Timing FAST =
             new Transactions.Timing(Duration.ofMillis(100), Duration.ofMinutes(1));
 
@@ -158,16 +161,18 @@ class FaultsIT extends DatabaseFixture {
 
     @Test
     void sessions_that_end_between_prepare_and_commit_change_nothing() throws Exception {
-        transfer(process -> process.before(AFTER_DECISION, admin::endSessions));
+        transfer(AMPLE_TIMEOUT, process -> process.before(AFTER_DECISION, admin::endSessions));
         assertThat(databases.amounts()).isEqualTo("90 110");
         assertThat(databases.prepared()).isZero();
     }
 
     @Test
     void a_prepare_that_the_driver_calls_failed_counts_if_the_database_lists_it() throws Exception {
-        transfer(process -> process.before(BEFORE_DECISION - 1, () -> {
-            throw new SQLException("the connection was lost");
-        }));
+        transfer(
+                AMPLE_TIMEOUT,
+                process -> process.before(BEFORE_DECISION - 1, () -> {
+                    throw new SQLException("the connection was lost");
+                }));
         assertThat(databases.amounts()).isEqualTo("90 110");
         assertThat(databases.prepared()).isZero();
     }
@@ -177,7 +182,7 @@ class FaultsIT extends DatabaseFixture {
         MortalProcess.Event lost = () -> {
             throw new OutcomeUnknownException("no answer", new RequestId("test", 1, 1, 1), List.of(), null);
         };
-        transfer(process -> process.before(AFTER_DECISION, lost));
+        transfer(AMPLE_TIMEOUT, process -> process.before(AFTER_DECISION, lost));
         assertThat(databases.amounts()).isEqualTo("90 110");
 
         assertThatThrownBy(() -> transfer(process -> process.before(BEFORE_DECISION, lost)))
@@ -241,10 +246,12 @@ class FaultsIT extends DatabaseFixture {
 
     @Test
     void a_branch_that_was_rolled_back_by_hand_is_damage_and_waits_for_an_operator() throws Exception {
-        assertThatThrownBy(() -> transfer(process -> process.before(
-                        BEFORE_DECISION,
-                        () -> admin.finish(
-                                "orders", databases.branches("orders").get(0), false))))
+        assertThatThrownBy(() -> transfer(
+                        AMPLE_TIMEOUT,
+                        process -> process.before(
+                                BEFORE_DECISION,
+                                () -> admin.finish(
+                                        "orders", databases.branches("orders").get(0), false))))
                 .isInstanceOf(DamagedException.class)
                 .hasMessageContaining("[orders]");
         assertThat(databases.amounts()).isEqualTo("100 110");
