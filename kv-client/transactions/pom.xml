@@ -39,6 +39,7 @@
         <dependency><groupId>org.springframework</groupId><artifactId>spring-orm</artifactId><version>${spring.version}</version><scope>test</scope></dependency>
         <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version><scope>test</scope></dependency>
         <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>${hikaricp.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>com.alibaba</groupId><artifactId>druid</artifactId><version>1.2.27</version><scope>test</scope></dependency>
     </dependencies>
 
     <build>

@@ -64,7 +64,7 @@ final class DatabaseName {
         Identity identity = identify(false)
                 .orElseThrow(() -> new NotPreparableException(
                         "this is not database '" + database.name() + "': no transaction has used it, or its inbox table"
-                                + " is not on the search path",
+                                + " is in another schema or on another server",
                         null));
         store.get(keys.database(database.name())).ifPresentOrElse(known -> compareId(known, identity), () -> {
             throw new NotPreparableException("no database is registered as '" + database.name() + "'", null);

@@ -70,7 +70,8 @@ final class OpenTransaction implements GlobalTransaction {
         recoveryWorker.open();
         synchronized (branches) {
             return branches.computeIfAbsent(
-                    recoveryWorker, used -> new Branch(used.database(), () -> nameForServer(used)));
+                    recoveryWorker,
+                    used -> new Branch(used.database(), () -> nameForServer(used), context.deadlineMillis()));
         }
     }
 

@@ -191,6 +191,7 @@ final class RecoveryWorker implements AutoCloseable {
             logOnce(e);
         } catch (RuntimeException e) {
             Transactions.LOG.log(Level.ERROR, "recovery of database '" + database.name() + "' has failed", e);
+            discardConnectionIfUnusable(e);
         }
     }
 
@@ -202,7 +203,7 @@ final class RecoveryWorker implements AutoCloseable {
     }
 
     /** A usable connection is kept, because the pool may have no other one to give. */
-    private void discardConnectionIfUnusable(SQLException reason) {
+    private void discardConnectionIfUnusable(Exception reason) {
         Connection current = connection;
         if (current != null && (reason instanceof WrongServerException || !Sessions.isAlive(current))) {
             connection = null;
@@ -240,7 +241,12 @@ final class RecoveryWorker implements AutoCloseable {
 
     private Connection connection() throws SQLException {
         Connection current = connection;
-        if (current == null) {
+        // A pool may take back a connection that it considers abandoned.
+        if (current == null || current.isClosed()) {
+            if (current != null) {
+                connection = null;
+                Sessions.release(current);
+            }
             current = database.sessions().borrow();
             connection = current;
         }

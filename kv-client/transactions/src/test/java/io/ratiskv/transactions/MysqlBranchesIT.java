@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.alibaba.druid.pool.DruidDataSource;
+import com.alibaba.druid.wall.WallConfig;
+import com.alibaba.druid.wall.WallFilter;
+import com.alibaba.druid.wall.spi.MySqlWallProvider;
 import com.zaxxer.hikari.HikariDataSource;
 import io.ratiskv.transactions.jdbc.Sessions;
 import io.ratiskv.transactions.jdbc.WrongServerException;
@@ -20,6 +24,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -31,9 +36,11 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
 
 /** What only MySQL and MariaDB do to a branch, with both drivers. */
@@ -73,6 +80,11 @@ final class MysqlBranchesIT extends DatabaseFixture {
             add(stock, 0);
         });
         await().until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 1);
+    }
+
+    @AfterParameterizedClassInvocation
+    void close() throws Exception {
+        closeResources();
     }
 
     @BeforeEach
@@ -451,6 +463,85 @@ final class MysqlBranchesIT extends DatabaseFixture {
         TransactionRecovery.of(db, "crashes", source).finish(branch -> {});
         assertThat(one(source, "SELECT SUM(amount) FROM account")).isEqualTo("110");
         await().ignoreExceptions().until(() -> one(pool, "SELECT 1").equals("1"));
+    }
+
+    private DruidDataSource druid(String database) {
+        DruidDataSource druid = new DruidDataSource();
+        druid.setUrl(((DriverManagerDataSource) databases.pool(database)).getUrl());
+        druid.setTestWhileIdle(false);
+        return druid;
+    }
+
+    @Test
+    void recovery_continues_after_the_pool_has_taken_back_its_connection() throws SQLException {
+        databases.create("reclaimed");
+        try (DruidDataSource druid = druid("reclaimed");
+                Transactions caller = Transactions.of(db, "shop");
+                Transactions called = new Transactions(
+                        db,
+                        Namespace.DEFAULT,
+                        "shop",
+                        TransactionMetrics.NONE,
+                        new Transactions.Timing(Duration.ofMillis(100), Duration.ofHours(1)))) {
+            druid.setRemoveAbandoned(true);
+            DataSource source = called.database("reclaimed", druid);
+            called.run(t -> add(source, 1));
+            await().until(() -> druid.getActiveCount() == 1);
+            druid.setRemoveAbandonedTimeoutMillis(0);
+            await().until(() -> druid.removeAbandoned() > 0);
+            druid.setRemoveAbandonedTimeout(300);
+
+            caller.run(t -> t.vote(called.join(t.header(), joined -> {
+                        add(source, 4);
+                        return true;
+                    })
+                    .vote()));
+
+            await().until(() -> one(databases.pool("reclaimed"), "SELECT amount FROM account")
+                    .equals("105"));
+        }
+    }
+
+    @Test
+    void a_filter_that_rejects_xa_statements_is_named_with_settings_that_work() throws SQLException {
+        WallFilter wall = new WallFilter();
+        wall.setConfig(new WallConfig(MySqlWallProvider.DEFAULT_CONFIG_DIR));
+        try (DruidDataSource druid = druid("orders");
+                Transactions other = Transactions.of(db, "shop")) {
+            druid.setProxyFilters(List.of(wall));
+            assertThatThrownBy(() -> other.database("orders", druid))
+                    .isInstanceOf(NotPreparableException.class)
+                    .hasMessageContaining("noneBaseStatementAllow=true and strictSyntaxCheck=false");
+
+            wall.getConfig().setNoneBaseStatementAllow(true);
+            wall.getConfig().setStrictSyntaxCheck(false);
+            wall.clearProviderCache();
+            DataSource source = other.database("orders", druid);
+            other.run(t -> {
+                add(source, 1);
+                t.put("filtered", "yes");
+            });
+        }
+        assertThat(databases.amounts()).isEqualTo("101 100");
+    }
+
+    @Test
+    void the_timeout_ends_a_lock_wait_on_a_url_with_several_hosts() throws SQLException {
+        String host = "127.0.0.1:" + databases.server().port();
+        String url = Objects.requireNonNull(((DriverManagerDataSource) databases.pool("orders")).getUrl())
+                .replace(host, host + "," + host);
+        try (Transactions other = Transactions.of(db, "shop");
+                Connection holder = root.getConnection();
+                Statement statement = holder.createStatement()) {
+            DataSource source = other.database("orders", new DriverManagerDataSource(url));
+            holder.setAutoCommit(false);
+            statement.execute("INSERT INTO item VALUES (1)");
+
+            assertThatThrownBy(
+                            () -> other.run(Duration.ofSeconds(2), t -> execute(source, "INSERT INTO item VALUES (1)")))
+                    .isInstanceOf(RolledBackException.class)
+                    .hasMessageNotContaining("Lock wait timeout");
+        }
     }
 
     @Test

@@ -29,6 +29,7 @@ public final class Branch {
 
     private final Database database;
     private final Name name;
+    private final long deadlineMillis;
     /** Set if this serves a connection with a session of its own: see {@link #connect}. */
     private final @Nullable Branch parent;
     /** Whether that connection may commit writes. */
@@ -51,13 +52,14 @@ public final class Branch {
     private @Nullable SQLException failure;
 
     /** @param name is asked for only when the server needs it */
-    public Branch(Database database, Name name) {
-        this(database, name, null, false);
+    public Branch(Database database, Name name, long deadlineMillis) {
+        this(database, name, deadlineMillis, null, false);
     }
 
-    private Branch(Database database, Name name, @Nullable Branch parent, boolean isIndependent) {
+    private Branch(Database database, Name name, long deadlineMillis, @Nullable Branch parent, boolean isIndependent) {
         this.database = database;
         this.name = name;
+        this.deadlineMillis = deadlineMillis;
         this.parent = parent;
         this.isIndependent = isIndependent;
     }
@@ -89,7 +91,7 @@ public final class Branch {
     }
 
     private Connection connectSeparately(boolean independent) throws SQLException {
-        Branch own = new Branch(database, name, this, independent);
+        Branch own = new Branch(database, name, deadlineMillis, this, independent);
         Connection connection = own.connect();
         separate.add(own);
         return connection;
@@ -260,6 +262,11 @@ public final class Branch {
             current.expire();
         }
         separate.forEach(Branch::expire);
+    }
+
+    /** Rounded up, and at least 1. */
+    int secondsLeft() {
+        return (int) Math.max(1, (deadlineMillis - System.currentTimeMillis()) / 1000 + 1);
     }
 
     void checkTime() throws SQLException {

@@ -176,7 +176,7 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
         }
         // Set before the timeout is checked, so that either that check or the cancellation stops the statement.
         session.running(statement);
-        try {
+        try (Restore timeout = limit(statement)) {
             LocalTransaction transaction = begin(becomesReadOnly);
             return autoCommit
                     ? executeAndCommit(statement, () -> transaction.execute(commands, call))
@@ -188,6 +188,16 @@ final class BranchConnection implements InvocationHandler, JdbcProxy.Owner {
         } finally {
             session.running(null);
         }
+    }
+
+    /** Makes a statement that cannot be canceled end with the transaction's timeout. */
+    private Restore limit(@Nullable Statement statement) throws SQLException {
+        if (statement == null || session.sql().isCancelable()) {
+            return () -> {};
+        }
+        int own = statement.getQueryTimeout();
+        statement.setQueryTimeout(own == 0 ? branch.secondsLeft() : Math.min(own, branch.secondsLeft()));
+        return () -> statement.setQueryTimeout(own);
     }
 
     private @Nullable Object executeAndCommit(@Nullable Statement statement, JdbcProxy.Call call) throws Throwable {

@@ -107,7 +107,7 @@ final class BranchSession {
             cancel();
         } while (running != null && System.nanoTime() - end < 0 && pause());
         try (connection) {
-            connection.abort(Runnable::run);
+            Sessions.abort(connection);
             // The failure makes the pool discard the connection. If abort is only a request, this releases the locks.
             connection.rollback();
         } catch (SQLException e) {

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,10 +39,15 @@ import org.jspecify.annotations.Nullable;
 final class MysqlDialect implements Dialect {
     private static final System.Logger LOG = System.getLogger("io.ratiskv.transactions");
 
+    /** With several hosts, MySQL's driver makes every call wait for the running statement, even a cancellation. */
+    private static final Pattern MULTI_HOST_URL =
+            Pattern.compile("jdbc:mysql(\\+srv|:loadbalance|:replication|://[^/?]*,)");
+
     private final Database database;
     private final Sessions sessions;
     private final MysqlInbox inbox;
     private final boolean isMariadb;
+    private final boolean isCancelable;
     /** When each listed branch was first seen, by {@link System#nanoTime}: the server does not report its age. */
     private final Map<String, Long> firstSeen = new ConcurrentHashMap<>();
 
@@ -49,6 +55,9 @@ final class MysqlDialect implements Dialect {
         this.database = database;
         this.sessions = database.sessions();
         this.inbox = new MysqlInbox(database);
+        this.isCancelable = !MULTI_HOST_URL
+                .matcher(String.valueOf(session.getMetaData().getURL()))
+                .lookingAt();
         // Both drivers connect to both products, and MySQL's calls each of them MySQL.
         this.isMariadb =
                 MysqlVariables.isMariadb(sessions.autoCommitted(session, same -> text(session, "SELECT VERSION()")));
@@ -57,7 +66,10 @@ final class MysqlDialect implements Dialect {
     @Override
     public SharedSession share(Connection session, Branch.@Nullable Name name) throws SQLException {
         return new MysqlSession(
-                database.name(), session, xid(session, name == null ? "kv-local:" + UUID.randomUUID() : name.get()));
+                database.name(),
+                session,
+                xid(session, name == null ? "kv-local:" + UUID.randomUUID() : name.get()),
+                isCancelable);
     }
 
     private String xid(Connection session, String branch) throws SQLException {
@@ -78,6 +90,12 @@ final class MysqlDialect implements Dialect {
     }
 
     private SQLException explained(SQLException e) {
+        if (String.valueOf(e.getMessage()).startsWith("sql injection violation")) {
+            return database.cannotTakePart(
+                    "Druid's wall filter rejects XA statements: remove that filter, or set noneBaseStatementAllow=true and"
+                            + " strictSyntaxCheck=false in its configuration",
+                    e);
+        }
         if (MysqlErrors.isDenied(e)) {
             return database.cannotTakePart(
                     "the pool's user may not create the table " + database.inbox()

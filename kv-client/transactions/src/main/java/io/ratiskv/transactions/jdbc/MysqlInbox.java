@@ -104,7 +104,7 @@ final class MysqlInbox {
     /** The server checks privileges before it looks for the table. Migrations may still create it. */
     private void checkAccess(Connection session, String schemaName) throws SQLException {
         try {
-            row(session, "SELECT 1 FROM " + quote(schemaName) + "." + quote(table) + " LIMIT 0");
+            row(session, "SELECT 1 FROM " + quote(schemaName) + "." + quote(table) + " LIMIT 1");
         } catch (SQLException e) {
             if (e.getErrorCode() != MysqlErrors.UNKNOWN_TABLE && e.getErrorCode() != MysqlErrors.UNKNOWN_DATABASE) {
                 throw e;

@@ -50,6 +50,7 @@ final class MysqlSession implements SharedSession {
     private final String database;
     private final Connection connection;
     private final String xid;
+    private final boolean isCancelable;
 
     /** Whether the session is in the XA transaction, and this object must end it. */
     private boolean isActive;
@@ -81,7 +82,8 @@ final class MysqlSession implements SharedSession {
         }
     }
 
-    MysqlSession(String database, Connection connection, String xid) {
+    MysqlSession(String database, Connection connection, String xid, boolean isCancelable) {
+        this.isCancelable = isCancelable;
         this.database = database;
         this.connection = connection;
         this.xid = xid;
@@ -492,6 +494,11 @@ final class MysqlSession implements SharedSession {
             // A query outside the XA transaction may have begun an ordinary one.
             connection.rollback();
         }
+    }
+
+    @Override
+    public boolean isCancelable() {
+        return isCancelable;
     }
 
     @Override

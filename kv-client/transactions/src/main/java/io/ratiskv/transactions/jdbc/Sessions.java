@@ -3,6 +3,7 @@ package io.ratiskv.transactions.jdbc;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -125,7 +126,7 @@ public final class Sessions {
     public static boolean isAlive(Connection session) {
         try {
             return session.isValid(VALIDATION_TIMEOUT_SECONDS);
-        } catch (SQLException e) {
+        } catch (SQLException | RuntimeException e) {
             LOG.log(Level.DEBUG, "a connection could not be validated", e);
             return false;
         }
@@ -134,16 +135,24 @@ public final class Sessions {
     /** Closes the physical connection, so that the pool opens a new one, which may reach another server. */
     public static void discard(Connection session) {
         try {
-            session.abort(Runnable::run);
-            // A pool may hand out the closed connection again unless it has seen a call fail.
+            abort(session); // A pool may hand out the closed connection again unless it has seen a call fail.
             try (Restore network = limit(session, Duration.ofSeconds(VALIDATION_TIMEOUT_SECONDS));
                     Statement statement = session.createStatement()) {
                 statement.execute("SELECT 1");
             }
-        } catch (SQLException e) {
+        } catch (SQLException | RuntimeException e) {
             LOG.log(Level.DEBUG, "a connection is closed", e);
         }
         release(session);
+    }
+
+    /** Some pools do not pass the call on to the driver. */
+    static void abort(Connection session) throws SQLException {
+        try {
+            session.abort(Runnable::run);
+        } catch (SQLFeatureNotSupportedException e) {
+            session.unwrap(Connection.class).abort(Runnable::run);
+        }
     }
 
     /** Returns a connection to the pool. */

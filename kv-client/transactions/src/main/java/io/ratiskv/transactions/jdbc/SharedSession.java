@@ -131,6 +131,11 @@ interface SharedSession {
     /** Rolls back what is neither committed nor prepared, and leaves the session as the pool has handed it out. */
     void reset(SessionSettings settings) throws SQLException;
 
+    /** False if only a statement's own timeout can interrupt it. */
+    default boolean isCancelable() {
+        return true;
+    }
+
     /**
      * Cancels whatever the server is executing. May be called by any thread.
      *
