@@ -49,6 +49,7 @@ final class Teller {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(4);
     private static final Duration SAGA_WAIT_MAX = Duration.ofSeconds(8);
     private static final int AMOUNT_MAX = 200;
+    private static final int START_ATTEMPTS_MAX = 10;
 
     private static final String SIGNAL = "approved";
 
@@ -116,8 +117,23 @@ final class Teller {
 
     /** Makes this process run sagas. */
     void runSagas() {
-        sagas.run(tcc);
-        sagas.run(saga);
+        runOnceAvailable(tcc);
+        runOnceAvailable(saga);
+    }
+
+    /** A process may start while the store elects a leader. Each attempt waits until the client's deadline. */
+    private void runOnceAvailable(Saga<String> definition) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                sagas.run(definition);
+                return;
+            } catch (KvException e) {
+                if (attempt == START_ATTEMPTS_MAX) {
+                    throw e;
+                }
+                System.out.println("the sagas do not run yet: " + e);
+            }
+        }
     }
 
     /** Makes transfers until the process ends. */
