@@ -11,6 +11,8 @@ import com.arjuna.ats.internal.jta.recovery.arjunacore.XARecoveryModule;
 import com.arjuna.ats.jta.common.jtaPropertyManager;
 import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
+import com.mysql.cj.jdbc.JdbcConnection;
+import com.mysql.cj.jdbc.MysqlXAConnection;
 import com.mysql.cj.jdbc.MysqlXADataSource;
 import jakarta.transaction.TransactionManager;
 import java.nio.file.Path;
@@ -76,13 +78,31 @@ final class NarayanaTransfers implements TransferManager {
             return new MariaDbDataSource(url);
         }
         if (url.startsWith("jdbc:mysql:")) {
-            MysqlXADataSource source = new MysqlXADataSource();
+            MysqlXADataSource source = new UnjoinedMysqlDataSource();
             source.setUrl(url);
             return source;
         }
         PGXADataSource source = new PGXADataSource();
         source.setUrl(url);
         return source;
+    }
+
+    /**
+     * Keeps Narayana from joining the branch of another connection, which MySQL rejects with XAER_INVAL. Application
+     * servers have a setting for this.
+     */
+    private static final class UnjoinedMysqlDataSource extends MysqlXADataSource {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public XAConnection getXAConnection() throws SQLException {
+            return new MysqlXAConnection((JdbcConnection) getConnection(), false) {
+                @Override
+                public boolean isSameRM(XAResource other) {
+                    return equals(other);
+                }
+            };
+        }
     }
 
     private static XAResourceRecoveryHelper helper(XADataSource source) throws SQLException {

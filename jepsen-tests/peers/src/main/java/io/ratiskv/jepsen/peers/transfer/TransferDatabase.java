@@ -71,22 +71,17 @@ final class TransferDatabase implements AutoCloseable {
         }
     }
 
-    /**
-     * If this fails, the server ends with the JVM.
-     *
-     * @param name differs for each server. MySQL's driver takes databases with the same host and name for one resource,
-     *     whatever their ports, and Narayana would then try to join their branches
-     */
-    static TransferDatabase start(Kind kind, String name) throws IOException, InterruptedException, SQLException {
+    /** If this fails, the server ends with the JVM. */
+    static TransferDatabase start(Kind kind) throws IOException, InterruptedException, SQLException {
         Optional<Product> product = kind.product();
         if (product.isEmpty()) {
             PostgresServer server = PostgresServer.start(PREPARED_MAX);
             return new TransferDatabase(server, server.url(), "SELECT gid FROM pg_prepared_xacts");
         }
         MysqlServer server = MysqlServer.startDurable(product.get());
-        server.execute("CREATE DATABASE " + name);
+        server.execute("CREATE DATABASE bench");
         Driver driver = kind == Kind.MYSQL ? Driver.MYSQL : Driver.MARIADB;
-        return new TransferDatabase(server, server.url(driver, name, "root"), "XA RECOVER");
+        return new TransferDatabase(server, server.url(driver, "bench", "root"), "XA RECOVER");
     }
 
     String url() {

@@ -124,8 +124,8 @@ public final class TransfersCommand extends Benchmark {
 
     /** Measures one manager. {@code members} is empty if the manager keeps its own log. */
     private void measure(String manager, String members, Path directory) throws Exception {
-        try (TransferDatabase first = TransferDatabase.start(kind, "debits");
-                TransferDatabase second = TransferDatabase.start(kind, "credits");
+        try (TransferDatabase first = TransferDatabase.start(kind);
+                TransferDatabase second = TransferDatabase.start(kind);
                 ServerProcess process = new ServerProcess(manager, directory.resolve(manager));
                 ServerProcess successor = new ServerProcess(manager, directory.resolve(manager + "-successor"))) {
             long before = first.total() + second.total();
