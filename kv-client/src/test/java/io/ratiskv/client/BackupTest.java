@@ -52,7 +52,7 @@ class BackupTest {
             throws IOException {
         member.script(request -> request.hasBackup()
                         && request.getBackup().hasOpen()
-                        && reported.stream().noneMatch(what -> what.contains("is still preparing a copy"))
+                        && reported.stream().noneMatch(what -> what.contains("is waiting for a leader"))
                 ? Action.LOSE_REQUEST
                 : BackupTest::answered);
         Path file = directory.resolve("b");

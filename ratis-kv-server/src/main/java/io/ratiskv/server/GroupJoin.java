@@ -12,6 +12,7 @@ import io.ratiskv.server.membership.MembershipParts;
 import io.ratiskv.server.membership.StaleDiskCheck;
 import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.raft.disk.MemberAddresses;
+import io.ratiskv.server.raft.disk.StoredAddresses;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +80,7 @@ final class GroupJoin {
         if (!directory.begun()) {
             return;
         }
+        warnIfMoved();
         Optional<String> contradiction = staleDiskCheck.contradiction(directory.memberId(), directory.logEnd());
         if (contradiction.isPresent()) {
             LOG.warn(
@@ -90,6 +92,24 @@ final class GroupJoin {
                     contradiction.get());
             directory.startNewIncarnation();
             formation = formation();
+        }
+    }
+
+    /** Members that have moved one at a time are replaced through the cluster; a majority that has moved cannot be. */
+    private void warnIfMoved() throws IOException {
+        List<MemberAddresses> stored = StoredAddresses.read(directory.root());
+        List<String> differences = stored.stream()
+                .flatMap(member -> config.cluster().member(member.id()).stream()
+                        .filter(configured -> !configured.raft().toString().equals(member.raftAddress()))
+                        .map(configured ->
+                                member.id() + " at " + configured.raft() + " instead of " + member.raftAddress()))
+                .toList();
+        if (!differences.isEmpty() && 2 * differences.size() >= stored.size()) {
+            LOG.warn(
+                    "cluster.peers has other addresses than the cluster has recorded, and the recorded ones apply: {}. If"
+                            + " the members have moved, stop them, keep their data, and run 'kvctl member relocate' on each"
+                            + " data directory.",
+                    String.join(", ", differences));
         }
     }
 

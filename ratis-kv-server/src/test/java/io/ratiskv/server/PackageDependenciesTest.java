@@ -129,7 +129,9 @@ class PackageDependenciesTest {
                     Set.of("access", "audit", "command", "consensus", "propose", "tls", "transport.tls")),
             entry("transport.tls", Set.of("access", "runtime", "tls")),
             entry("audit", Set.of("access", "runtime")),
-            entry("restore", Set.of("raft", "raft.disk", "apply", "command")),
+            entry(
+                    "restore",
+                    Set.of("raft", "raft.disk", "apply", "command", "consensus", "config", "runtime", "storage")),
             entry(
                     "raft",
                     Set.of(

@@ -6,8 +6,8 @@ import java.util.Set;
 public final class RestoreException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private static final Set<String> ABOUT_THE_FILE =
-            Set.of("NOT_A_BACKUP", "UNKNOWN_FORMAT", "CUT_OFF", "DAMAGED", "WRONG_STATE", "SAME_CLUSTER");
+    private static final Set<String> ABOUT_THE_FILE = Set.of(
+            "NOT_A_BACKUP", "UNKNOWN_FORMAT", "CUT_OFF", "DAMAGED", "WRONG_STATE", "SAME_CLUSTER", "WRONG_PEERS");
 
     private final String reason;
 

@@ -33,6 +33,12 @@ public final class RestoreTool {
      */
     public record Restored(String origin, long revision, long keys, boolean isSecured) {}
 
+    /** The last entry of a member's log; the index is -1 if it has none. */
+    public record Position(String clusterId, String member, long term, long index) {}
+
+    /** A member's addresses, as a disk records them. */
+    public record Peer(String member, String raftAddress, String clientAddress) {}
+
     public RestoreTool(ServerJvm server, Steps steps) {
         this.server = server;
         this.steps = steps;
@@ -83,6 +89,31 @@ public final class RestoreTool {
                         Long.parseLong(done.get(2)),
                         Long.parseLong(done.get(3)),
                         Boolean.parseBoolean(done.get(4)));
+    }
+
+    /** Reads how far a member's data directory reaches. */
+    public Position position(Path directory) throws IOException, InterruptedException {
+        List<String> done = run(List.of("position", directory.toString()));
+        return new Position(done.get(1), done.get(2), Long.parseLong(done.get(3)), Long.parseLong(done.get(4)));
+    }
+
+    /**
+     * Makes a backup file from a member's data directory.
+     *
+     * @return why the backup lacks entries that the member had; empty if it lacks none
+     */
+    public String salvage(Path directory, Path file) throws IOException, InterruptedException {
+        return run(List.of("salvage", directory.toString(), file.toString())).get(1);
+    }
+
+    /** Replaces the members' addresses in a stopped member's data directory, and returns the result. */
+    public List<Peer> relocate(Path directory, String peers) throws IOException, InterruptedException {
+        List<String> done = run(List.of("relocate", directory.toString(), peers));
+        List<Peer> members = new ArrayList<>();
+        for (int i = 1; i < done.size(); i += 3) {
+            members.add(new Peer(done.get(i), done.get(i + 1), done.get(i + 2)));
+        }
+        return members;
     }
 
     /** Runs the program and returns the fields of its last line of output. */

@@ -173,6 +173,7 @@ public final class BackupDownload {
         CallOptions longDeadline =
                 options.deadline().compareTo(ASK_AGAIN_MIN) < 0 ? options.withDeadline(ASK_AGAIN_MIN) : options;
         long begunNanos = System.nanoTime();
+        boolean hadLeader = true;
         try {
             while (true) {
                 try {
@@ -182,8 +183,21 @@ public final class BackupDownload {
                         throw late;
                     }
                     MemberStatus alive = (MemberStatus) await.apply(cluster.status(from, options));
+                    // Once may be an election.
+                    if (alive.leaderId().isEmpty() && !hadLeader) {
+                        throw new UnavailableException(
+                                "the backup cannot start, because the member at " + from
+                                        + " has no leader. If a majority of the"
+                                        + " members is lost for good, 'kvctl snapshot salvage' saves this member's data",
+                                late.tried(),
+                                null);
+                    }
+                    hadLeader = !alive.leaderId().isEmpty();
                     progress.accept(new BackupProgress(
-                            "the member at " + from + ", " + alive.memberId() + ", is still preparing a copy", 0, 0));
+                            "the member at " + from + ", " + alive.memberId()
+                                    + (hadLeader ? ", is still preparing a copy" : ", is waiting for a leader"),
+                            0,
+                            0));
                     pause();
                 }
             }

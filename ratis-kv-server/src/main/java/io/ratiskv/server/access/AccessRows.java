@@ -140,8 +140,6 @@ final class AccessRows {
 
     private static StoreException corrupt(@Nullable Throwable cause) {
         return new StoreException(
-                StoreException.Kind.CORRUPT,
-                "users or roles cannot be read: wipe this member, the others re-fill it",
-                cause);
+                StoreException.Kind.CORRUPT, "users or roles cannot be read: " + StoreException.REFILL, cause);
     }
 }

@@ -43,8 +43,7 @@ final class ByteCounters {
                 if (row == null) {
                     throw new StoreException(
                             StoreException.Kind.CORRUPT,
-                            "the usage of the quota of " + quota.holder()
-                                    + " is missing: wipe this member, and the others will restore its data");
+                            "the usage of the quota of " + quota.holder() + " is missing: " + StoreException.REFILL);
                 }
                 counters.put(quota.id(), ByteCounter.ofRow(quota.keys(), row));
             }

@@ -73,8 +73,7 @@ final class SessionRows {
     }
 
     private static StoreException unreadable(String what, @Nullable Throwable cause) {
-        return new StoreException(
-                StoreException.Kind.CORRUPT, what + ": wipe this member, the others re-fill it", cause);
+        return new StoreException(StoreException.Kind.CORRUPT, what + ": " + StoreException.REFILL, cause);
     }
 
     private static SessionRow encode(Session session) {

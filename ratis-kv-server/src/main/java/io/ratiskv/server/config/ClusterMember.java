@@ -1,5 +1,10 @@
 package io.ratiskv.server.config;
 
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
 /**
  * The name and advertised addresses of a member: {@code id=raftHost:raftPort/clientHost:clientPort}.
  *
@@ -18,6 +23,30 @@ public record ClusterMember(String id, Address raft, Address client) {
         String id = Values.name(text.substring(0, equals));
         return new ClusterMember(
                 id, address(text.substring(equals + 1, slash), id), address(text.substring(slash + 1), id));
+    }
+
+    /**
+     * Parses a value of {@code cluster.peers}.
+     *
+     * @throws IllegalArgumentException with a message that continues a sentence about the value
+     */
+    public static List<ClusterMember> parseAll(String text) {
+        List<ClusterMember> members = new ArrayList<>();
+        Set<String> used = new HashSet<>();
+        for (String item : text.split(",", -1)) {
+            try {
+                ClusterMember member = parse(item.strip());
+                if (!used.add(member.id())
+                        || !used.add(member.raft().toString())
+                        || !used.add(member.client().toString())) {
+                    throw new InvalidValue("uses the name or an address of " + member + " twice");
+                }
+                members.add(member);
+            } catch (InvalidValue e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            }
+        }
+        return members;
     }
 
     private static Address address(String text, String id) throws InvalidValue {

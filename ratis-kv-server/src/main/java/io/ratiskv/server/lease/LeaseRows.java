@@ -88,8 +88,7 @@ final class LeaseRows {
                 if (lease == null) {
                     throw new StoreException(
                             StoreException.Kind.CORRUPT,
-                            "a key of lease " + id + " is there, but the lease is not: wipe this member, the others"
-                                    + " re-fill it");
+                            "a key of lease " + id + " is there, but the lease is not: " + StoreException.REFILL);
                 }
                 int bytes = (int) row.getLong();
                 lease.keys.put(Arrays.copyOfRange(key, MEMBER_KEY_AT, key.length), bytes);

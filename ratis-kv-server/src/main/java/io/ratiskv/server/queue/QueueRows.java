@@ -315,7 +315,6 @@ final class QueueRows {
     }
 
     static StoreException corrupt(String what) {
-        return new StoreException(
-                StoreException.Kind.CORRUPT, "queues have " + what + ": wipe this member, the others re-fill it");
+        return new StoreException(StoreException.Kind.CORRUPT, "queues have " + what + ": " + StoreException.REFILL);
     }
 }

@@ -18,6 +18,7 @@ import io.ratiskv.server.raft.workaround.ReplayStart;
 import io.ratiskv.server.raft.workaround.SnapshotInstall;
 import io.ratiskv.server.runtime.FatalFaultHandler;
 import io.ratiskv.server.storage.StoreClosedException;
+import io.ratiskv.server.storage.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -310,8 +311,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         faults.halt(
                 "Could not apply log entry " + index
                         + ". If the disk is full or failing, repair it and start this member again; if it happens"
-                        + " again at the same entry, wipe its data directory, and the other members will send it"
-                        + " the data.",
+                        + " again at the same entry, then " + StoreException.REFILL + ".",
                 e);
     }
 

@@ -19,6 +19,7 @@ import io.ratiskv.server.raft.workaround.CatchUpRetention;
 import io.ratiskv.server.raft.workaround.DivisionWatchdog;
 import io.ratiskv.server.runtime.Alarm;
 import io.ratiskv.server.runtime.FatalFaultHandler;
+import io.ratiskv.server.storage.StoreException;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -366,9 +367,8 @@ public final class RatisMember implements AutoCloseable {
         String advice = MachineFault.isCauseOf(e)
                 ? " That is a fault of this machine or process, not of the data: fix it and start the"
                         + " member again. Do not delete the directory."
-                : " The rest of the cluster continues without this member. If the disk is healthy and the"
-                        + " other members are running, wipe this directory and start the member again: they will"
-                        + " send it the data.";
+                : " Check the disk. Then, " + StoreException.REFILL
+                        + ". Without such a majority, keep the directory: 'kvctl snapshot salvage' saves what is readable.";
         return new DataDirectoryException(
                 "member.data-directory " + directory.root() + " cannot be recovered: " + rootCause(e) + "." + advice,
                 e);

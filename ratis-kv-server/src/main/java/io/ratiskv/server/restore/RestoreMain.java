@@ -1,16 +1,22 @@
 package io.ratiskv.server.restore;
 
 import io.ratiskv.server.apply.StateLimits;
+import io.ratiskv.server.config.ClusterMember;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
+import io.ratiskv.server.raft.disk.MemberAddresses;
 import io.ratiskv.server.raft.disk.NewMemberDisk;
+import io.ratiskv.server.raft.disk.StoredAddresses;
+import io.ratiskv.server.raft.disk.SurvivorDisk;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The process that verifies and restores backups for {@code kvctl snapshot}, which presents the results to the user. It
+ * The process that works on backups and data directories for {@code kvctl}, which presents the results to the user. It
  * prints lines of tab-separated fields on standard output: {@code progress WHAT BYTES TOTAL}, {@code done FIELDS…},
  * {@code refused REASON SENTENCE}, {@code failed SENTENCE}.
  *
@@ -18,6 +24,9 @@ import java.util.List;
  * verify FILE WORK-DIRECTORY
  * restore FILE CLUSTER REVISIONS-FORWARD same|other keep|refuse MEMBER=DIRECTORY…
  * restore-reset-access … the same, without the users and roles of the backup
+ * position DIRECTORY
+ * salvage DIRECTORY FILE
+ * relocate DIRECTORY PEERS
  * </pre>
  */
 public final class RestoreMain {
@@ -52,13 +61,24 @@ public final class RestoreMain {
             } else if (args.length >= RESTORE_WORDS_MIN
                     && (args[0].equals("restore") || args[0].equals(RESET_ACCESS))) {
                 restore(args);
+            } else if (args.length == 2 && args[0].equals("position")) {
+                position(Path.of(args[1]));
+            } else if (args.length == 3 && args[0].equals("salvage")) {
+                salvage(Path.of(args[1]), Path.of(args[2]));
+            } else if (args.length == 3 && args[0].equals("relocate")) {
+                relocate(Path.of(args[1]), args[2]);
             } else {
-                throw new IllegalArgumentException("neither verify nor restore with their arguments");
+                throw new IllegalArgumentException("not one of this program's commands with its arguments");
             }
             return 0;
         } catch (RestoreRefused e) {
             print("refused", e.reason().name(), String.valueOf(e.getMessage()));
             return REFUSED;
+        } catch (AccessDeniedException e) {
+            print(
+                    "failed",
+                    "this user has no permission for " + e.getFile() + ": run the command as the member's user");
+            return FAILED;
         } catch (IOException | DataDirectoryException | IllegalArgumentException e) {
             print("failed", e.getMessage() == null ? e.toString() : e.getMessage());
             return FAILED;
@@ -101,6 +121,55 @@ public final class RestoreMain {
                 Long.toString(made.state().state().revision()),
                 Long.toString(made.state().keys()),
                 Boolean.toString(made.isSecured()));
+    }
+
+    private void position(Path directory) throws IOException {
+        try (SurvivorDisk disk = SurvivorDisk.open(directory)) {
+            SurvivorDisk.Position end = disk.end();
+            print(
+                    "done",
+                    disk.memberFile().clusterId(),
+                    disk.memberFile().member().name(),
+                    Long.toString(end.term()),
+                    Long.toString(end.index()));
+        }
+    }
+
+    private void salvage(Path directory, Path file) throws IOException, RestoreRefused {
+        try (SurvivorDisk disk = SurvivorDisk.open(directory)) {
+            print(
+                    "done",
+                    new Salvage(disk, StateLimits.defaults(), this::progress)
+                            .into(file)
+                            .damage());
+        } catch (NoSuchFileException e) {
+            throw new IOException(
+                    e.getFile()
+                            + " does not exist. If the member is running, it may have just replaced the file: repeat the command",
+                    e);
+        }
+    }
+
+    /** Reports the members that the disk knows, each with its name and its two addresses. */
+    private void relocate(Path directory, String peers) throws IOException, RestoreRefused {
+        List<ClusterMember> members;
+        try {
+            members = ClusterMember.parseAll(peers);
+        } catch (IllegalArgumentException e) {
+            throw new RestoreRefused(RestoreRefused.Reason.WRONG_PEERS, "the list of peers " + e.getMessage());
+        }
+        StoredAddresses.replace(
+                directory,
+                members.stream()
+                        .map(member -> new MemberAddresses(
+                                member.id(),
+                                member.raft().toString(),
+                                member.client().toString()))
+                        .toList());
+        List<String> fields = new ArrayList<>(List.of("done"));
+        StoredAddresses.read(directory)
+                .forEach(member -> fields.addAll(List.of(member.id(), member.raftAddress(), member.clientAddress())));
+        print(fields.toArray(String[]::new));
     }
 
     private void progress(String what, long bytes, long total) {

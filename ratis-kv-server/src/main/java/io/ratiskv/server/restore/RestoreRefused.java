@@ -19,7 +19,9 @@ final class RestoreRefused extends Exception {
         NOT_EMPTY,
         /** The new cluster would have the name of the old one. */
         SAME_CLUSTER,
-        NO_ROOM
+        NO_ROOM,
+        /** The new addresses are malformed. */
+        WRONG_PEERS
     }
 
     private final Reason reason;

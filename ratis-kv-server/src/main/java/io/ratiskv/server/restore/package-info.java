@@ -1,6 +1,6 @@
 /**
  * Verifies a backup file and creates the data directories of a new cluster from it, offline. Start with
- * {@link Restore}.
+ * {@link Restore}. {@link Salvage} makes a backup file from the data directory of a member that has lost its cluster.
  *
  * <p>Invariants: existing data is never overwritten, and an unfinished directory is not a valid member directory.
  *

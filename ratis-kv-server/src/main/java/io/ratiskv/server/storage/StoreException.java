@@ -7,6 +7,11 @@ import org.jspecify.annotations.Nullable;
  * must stop, because it could diverge from the others if it continued.
  */
 public final class StoreException extends RuntimeException {
+    /** The remedy for a store that cannot be used. It deletes nothing, because this may be the last copy of the data. */
+    public static final String REFILL =
+            "if a majority of the members is running without this one, move its data directory"
+                    + " aside, and start it on an empty one: they will send it the data";
+
     private static final long serialVersionUID = 1L;
 
     /** What kind of fault. */

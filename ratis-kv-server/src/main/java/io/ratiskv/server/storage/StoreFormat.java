@@ -59,7 +59,7 @@ public final class StoreFormat {
                     StoreException.Kind.FORMAT,
                     "the store in " + path + " has format " + found + ", but this build reads "
                             + (newest == OLDEST ? "format " + OLDEST : "formats " + OLDEST + " to " + newest)
-                            + " only: use the version that wrote it, or wipe the member and let the others re-fill it");
+                            + " only: use the version that wrote it; or, " + StoreException.REFILL);
         }
     }
 

@@ -22,7 +22,7 @@ class MachineFaultTest {
     void what_the_machine_lacks_is_never_answered_with_the_advice_to_delete_data() {
         assertThat(advice(new NoClassDefFoundError("Could not initialize class org.rocksdb.Options")))
                 .contains("Do not delete the directory")
-                .doesNotContain("wipe");
+                .doesNotContain("aside");
         assertThat(MachineFault.isCauseOf(new OutOfMemoryError("Java heap space")))
                 .isTrue();
         assertThat(MachineFault.isCauseOf(new AccessDeniedException("raft-meta")))
@@ -41,8 +41,8 @@ class MachineFaultTest {
     @Test
     void damaged_or_missing_files_are_replaced_from_the_others() {
         assertThat(advice(new IOException("Log entry corrupted: checksum mismatch")))
-                .contains("wipe this directory");
-        assertThat(advice(new NoSuchFileException("log_0-17"))).contains("wipe this directory");
+                .contains("move its data directory aside");
+        assertThat(advice(new NoSuchFileException("log_0-17"))).contains("move its data directory aside");
     }
 
     private String advice(Throwable cause) {

@@ -259,7 +259,7 @@ class RatisMemberIT {
         assertThatThrownBy(this::start)
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("cannot be recovered")
-                .hasMessageContaining("wipe this directory");
+                .hasMessageContaining("move its data directory aside");
     }
 
     @Test

@@ -32,6 +32,7 @@ public final class SnapshotCommand extends CommandGroup {
                 .addSubcommand(new SnapshotInspectCommand(session))
                 .addSubcommand(new SnapshotVerifyCommand(session))
                 .addSubcommand(new SnapshotRestoreCommand(session))
+                .addSubcommand(new SnapshotSalvageCommand(session))
                 .addSubcommand(new SnapshotScheduleCommand(session))
                 .addSubcommand(new SnapshotTakeCommand(session));
     }

@@ -37,6 +37,7 @@ public final class MemberCommand extends CommandGroup {
                 .addSubcommand(new Add(session))
                 .addSubcommand(new Remove(session))
                 .addSubcommand(new Replace(session))
+                .addSubcommand(new MemberRelocateCommand(session))
                 .addSubcommand(new MoveLeader(session));
     }
 

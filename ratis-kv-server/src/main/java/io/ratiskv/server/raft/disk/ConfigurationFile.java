@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConfigurationFile {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFile.class);
-    private static final String NAME = "raft-meta.conf";
+    static final String NAME = "raft-meta.conf";
 
     private final Path group;
     private final Path file;
@@ -96,7 +96,7 @@ public final class ConfigurationFile {
     }
 
     /** Returns null if the file is missing or holds no configuration. */
-    private static @Nullable LogEntryProto read(Path path) throws IOException {
+    static @Nullable LogEntryProto read(Path path) throws IOException {
         if (!Files.isRegularFile(path)) {
             return null;
         }
@@ -109,7 +109,7 @@ public final class ConfigurationFile {
         }
     }
 
-    private static void write(LogEntryProto entry, Path target) throws IOException {
+    static void write(LogEntryProto entry, Path target) throws IOException {
         // Not Ratis' temporary name, which its apply thread may be using.
         Path draft = target.resolveSibling(NAME + ".new");
         Files.write(draft, entry.toByteArray());

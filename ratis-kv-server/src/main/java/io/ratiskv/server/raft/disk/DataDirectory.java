@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 public final class DataDirectory implements AutoCloseable {
-    private static final String RAFT = "raft";
-    private static final String STORE = "store";
-    private static final String EARLIER = "earlier";
+    static final String RAFT = "raft";
+    static final String STORE = "store";
+    static final String EARLIER = "earlier";
     private static final String BACKUPS = "backups";
     static final String RESTORED = "restored";
     static final String LOCK = "lock";
@@ -66,6 +66,11 @@ public final class DataDirectory implements AutoCloseable {
     /** Derives the numeric Raft group id from the cluster's name. The id also names the group's directory. */
     public static RaftGroupId groupId(String clusterId) {
         return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(("ratis-kv/" + clusterId).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Ratis' directory of the group, below a data directory or its {@code earlier/}. */
+    static Path groupDirectory(Path root, String clusterId) {
+        return root.resolve(RAFT).resolve(groupId(clusterId).getUuid().toString());
     }
 
     /**
@@ -167,8 +172,7 @@ public final class DataDirectory implements AutoCloseable {
      * a majority.
      */
     public void begin(List<MemberAddresses> group) throws IOException {
-        Path ofGroup = raft().resolve(groupId(file.clusterId()).getUuid().toString());
-        makeDurably(ofGroup);
+        makeDurably(groupDirectory(root, file.clusterId()));
         String origin = group.isEmpty() ? "" : file.origin();
         replace(new MemberFile(file.clusterId(), file.member(), MemberFile.Stage.BEGUN, group, origin));
         if (origin.isEmpty()) {

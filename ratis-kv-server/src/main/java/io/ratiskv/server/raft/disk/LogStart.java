@@ -31,7 +31,7 @@ public final class LogStart {
     private LogStart() {}
 
     /** @param last index of its last entry; below {@code first}: it has none */
-    private record Segment(Path file, long first, long last, boolean open) {}
+    record Segment(Path file, long first, long last, boolean open) {}
 
     /**
      * Finishes changes of the log's files that a crash or a power cut has interrupted, and that Ratis 3.3.0 refuses: a
@@ -141,7 +141,7 @@ public final class LogStart {
         return kept;
     }
 
-    private static List<Segment> segments(Path current) throws IOException {
+    static List<Segment> segments(Path current) throws IOException {
         List<Segment> segments = new ArrayList<>();
         try (Stream<Path> files = Files.list(current)) {
             for (Path file : files.toList()) {

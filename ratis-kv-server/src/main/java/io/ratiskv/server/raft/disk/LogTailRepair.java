@@ -71,7 +71,7 @@ public final class LogTailRepair {
         return false;
     }
 
-    private static int lastNonZero(byte[] bytes) {
+    static int lastNonZero(byte[] bytes) {
         int i = bytes.length - 1;
         while (i >= 0 && bytes[i] == 0) {
             i--;

@@ -37,6 +37,14 @@ public record MemberFile(String clusterId, MemberId member, Stage stage, List<Me
         group = List.copyOf(group);
     }
 
+    /** As {@link #read}, for a directory that an operator has named. */
+    static MemberFile require(Path root) throws IOException {
+        if (!Files.isRegularFile(root.resolve(NAME))) {
+            throw new DataDirectoryException(root + " is not a member's data directory: it has no readable " + NAME);
+        }
+        return read(root);
+    }
+
     /** @throws DataDirectoryException if the file is of a format that this build does not know */
     public static MemberFile read(Path root) throws IOException {
         Properties file = new Properties();

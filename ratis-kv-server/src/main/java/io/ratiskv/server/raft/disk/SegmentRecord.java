@@ -43,6 +43,18 @@ final class SegmentRecord {
         return new SegmentRecord(bytes, start, at, (long) bytes.length + 1);
     }
 
+    /** Returns the record of an entry. */
+    static byte[] of(LogEntryProto entry) {
+        byte[] payload = entry.toByteArray();
+        byte[] length = varint(payload.length);
+        ByteBuffer record = ByteBuffer.allocate(length.length + payload.length + CRC_BYTES)
+                .put(length)
+                .put(payload);
+        CRC32C crc = new CRC32C();
+        crc.update(record.array(), 0, record.position());
+        return record.putInt((int) crc.getValue()).array();
+    }
+
     /** The offset after the checksum, which may be beyond the end of the file. */
     long end() {
         return end;

@@ -1,0 +1,102 @@
+package io.ratiskv.cli.command.backup;
+
+import io.ratiskv.cli.local.RestoreTool;
+import io.ratiskv.cli.local.ServerJvm;
+import io.ratiskv.cli.output.Format;
+import io.ratiskv.cli.output.Row;
+import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.Session;
+import io.ratiskv.client.Backup;
+import io.ratiskv.client.BackupFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "salvage",
+        description = {
+            "Makes a backup from the data directory of one member, when a majority of the members is lost for good. The"
+                    + " member may be running or stopped, and its directory is not changed. 'snapshot restore' then creates a"
+                    + " new cluster.",
+            "Without FILE, only shows where the member's log ends. Of several survivors, choose the one with the highest"
+                    + " term, and among those the highest index.",
+            "Exits with 1 if the backup was made, but damage has cost entries that the member had."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  kvctl snapshot salvage --data-dir /var/lib/ratis-kv",
+            "  kvctl snapshot salvage last.backup --data-dir /var/lib/ratis-kv"
+        })
+final class SnapshotSalvageCommand implements Callable<Integer> {
+    private final Session session;
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "The backup file to create. It must not exist.")
+    private @Nullable Path file;
+
+    @Option(
+            names = "--data-dir",
+            required = true,
+            paramLabel = "DIRECTORY",
+            description = "Data directory of the surviving member.")
+    private Path dataDirectory = Path.of("");
+
+    SnapshotSalvageCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        try (TransferProgress progress = new TransferProgress(session.console())) {
+            RestoreTool tool = new RestoreTool(ServerJvm.ofProcess(ServerJvm.HEAP, List.of()), progress::at);
+            if (file == null) {
+                show(tool.position(session.resolve(dataDirectory)));
+                return ExitCode.OK;
+            }
+            String damage = tool.salvage(session.resolve(dataDirectory), session.resolve(file));
+            progress.close();
+            return report(file, damage);
+        }
+    }
+
+    private void show(RestoreTool.Position end) {
+        Row row = new Row()
+                .text("cluster", end.clusterId())
+                .text("member", end.member())
+                .number("term", end.term())
+                .number("index", end.index());
+        session.output(Format.SIMPLE)
+                .one(
+                        row,
+                        "member " + end.member() + " of cluster " + end.clusterId()
+                                + (end.index() < 0
+                                        ? " has no data"
+                                        : " ends at term " + end.term() + ", index " + end.index()));
+    }
+
+    private int report(Path saved, String damage) throws IOException {
+        Backup backup = BackupFiles.inspect(session.resolve(saved));
+        session.output(Format.SIMPLE)
+                .one(
+                        BackupRows.full(saved, backup).text("damage", damage),
+                        "saved " + BackupRows.sentence(saved, backup));
+        if (!damage.isEmpty()) {
+            session.console().note("kvctl: the backup ends early: " + damage);
+        }
+        session.console()
+                .note("the backup ends at term " + backup.term() + ", index " + backup.index()
+                        + ". Writes that had not reached member "
+                        + backup.memberId()
+                        + " are missing, even if they were acknowledged, and its last writes may be ones"
+                        + " that never were");
+        return damage.isEmpty() ? ExitCode.OK : ExitCode.NO;
+    }
+}

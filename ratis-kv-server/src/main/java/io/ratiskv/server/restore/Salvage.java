@@ -1,0 +1,233 @@
+package io.ratiskv.server.restore;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.ratiskv.protocol.BackupFile;
+import io.ratiskv.protocol.BackupManifest;
+import io.ratiskv.protocol.BackupPiece;
+import io.ratiskv.protocol.backup.BackupFileWriter;
+import io.ratiskv.server.apply.ReplicatedState;
+import io.ratiskv.server.apply.RestoredStateInit;
+import io.ratiskv.server.apply.StateCopy;
+import io.ratiskv.server.apply.StateLimits;
+import io.ratiskv.server.command.CommandBatch;
+import io.ratiskv.server.raft.disk.DurableFiles;
+import io.ratiskv.server.raft.disk.MemberFile;
+import io.ratiskv.server.raft.disk.SurvivorDisk;
+import io.ratiskv.server.raft.disk.SurvivorDisk.Position;
+import io.ratiskv.server.restore.RestoreRefused.Reason;
+import io.ratiskv.server.runtime.Version;
+import io.ratiskv.server.storage.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+
+/**
+ * Makes a backup file from one member's data directory, without a cluster. It copies the newest usable state, and
+ * applies the rest of the member's log to the copy.
+ *
+ * <p>That includes the entries that the member did not know to be committed. The leader may have acknowledged them, for
+ * which this member's copy was enough.
+ *
+ * <p>Thread: one.
+ */
+final class Salvage {
+    private static final int PIECE_BYTES = 1 << 20;
+
+    private final SurvivorDisk disk;
+    private final StateLimits limits;
+    private final RestoreProgress steps;
+    /** Why the copies that were tried could not be used. */
+    private final List<String> problems = new ArrayList<>();
+
+    /** @param damage why the backup lacks entries that the member had; empty if it lacks none */
+    record Saved(StateCopy state, String damage) {}
+
+    /** Puts a copy of the state in a directory that does not exist, and returns whether it could. */
+    private interface Source {
+        boolean copyTo(Path store) throws IOException;
+    }
+
+    /** @param minIndex the source is passed over if it ends before this entry */
+    private record Base(Source source, long minIndex) {}
+
+    Salvage(SurvivorDisk disk, StateLimits limits, RestoreProgress steps) {
+        this.disk = disk;
+        this.limits = limits;
+        this.steps = steps;
+    }
+
+    /** Works in a temporary directory beside the file. */
+    Saved into(Path file) throws IOException, RestoreRefused {
+        if (Files.exists(file)) {
+            throw new FileAlreadyExistsException(
+                    file.toString(), null, "the file exists, and a backup never overwrites one: choose another name");
+        }
+        Position end = disk.end();
+        Path work = Files.createTempDirectory(
+                Objects.requireNonNull(file.toAbsolutePath().getParent()), file.getFileName() + ".work");
+        try {
+            Path store = work.resolve("store");
+            Path copy = work.resolve("copy");
+            for (Base base : bases()) {
+                DurableFiles.deleteTree(store);
+                DurableFiles.deleteTree(copy);
+                Optional<Saved> saved = replay(base, store, copy, end);
+                if (saved.isPresent()) {
+                    write(copy, saved.get().state(), work.resolve("draft"), file);
+                    return saved.get();
+                }
+            }
+        } finally {
+            DurableFiles.deleteTree(work);
+        }
+        throw new RestoreRefused(
+                Reason.DAMAGED,
+                "the directory holds no usable data" + (problems.isEmpty() ? "" : ": " + String.join("; ", problems))
+                        + ". Keep it, and use another member's directory or a backup");
+    }
+
+    /** The newest first. The empty state leads to a log that was never shortened. */
+    private List<Base> bases() throws IOException {
+        List<SurvivorDisk.Snapshot> snapshots = disk.snapshots();
+        Source store = target -> {
+            if (disk.hasStore()) {
+                disk.copyStore(target);
+            }
+            return disk.hasStore();
+        };
+        List<Base> bases = new ArrayList<>();
+        for (SurvivorDisk.Snapshot snapshot : snapshots) {
+            bases.add(new Base(store, snapshot.position().index()));
+            bases.add(new Base(
+                    target -> {
+                        Optional<String> problem = disk.copySnapshot(snapshot, target);
+                        problem.ifPresent(problems::add);
+                        return problem.isEmpty();
+                    },
+                    -1));
+        }
+        bases.add(new Base(store, -1));
+        bases.add(new Base(target -> true, -1));
+        return bases;
+    }
+
+    private Optional<Saved> replay(Base base, Path store, Path copy, Position end) throws IOException {
+        steps.at("copying the state", 0, 1);
+        if (!base.source().copyTo(store)) {
+            return Optional.empty();
+        }
+        try {
+            Optional<String> damage;
+            StateCopy made;
+            try (ReplicatedState state = ReplicatedState.open(store, limits)) {
+                if (state.applied().index() < base.minIndex()) {
+                    return Optional.empty();
+                }
+                damage = applyLog(state);
+                if (state.applied().index() < 0) {
+                    damage.ifPresent(problems::add);
+                    return Optional.empty();
+                }
+                made = state.checkpoint(copy);
+            }
+            steps.at("checking the state", 0, 1);
+            RestoredStateInit.inspect(store, limits);
+            Position reached =
+                    new Position(made.position().term(), made.position().index());
+            if (damage.isEmpty() && reached.compareTo(end) >= 0) {
+                return Optional.of(new Saved(made, ""));
+            }
+            damage.ifPresent(problems::add);
+            return Optional.of(new Saved(
+                    made,
+                    problems.isEmpty()
+                            ? "the log does not lead to entry " + end.index()
+                            : String.join("; ", problems)));
+        } catch (StoreException e) {
+            if (e.kind() == StoreException.Kind.FORMAT || e.kind() == StoreException.Kind.NO_SPACE) {
+                throw new IOException(e.getMessage(), e);
+            }
+            problems.add(String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private Optional<String> applyLog(ReplicatedState state) throws IOException {
+        steps.at("applying the log", 0, 1);
+        return disk.read(new Position(state.applied().term(), state.applied().index()), (position, commands) -> {
+            if (commands == null) {
+                state.applyNothing(position.term(), position.index());
+            } else {
+                state.apply(position.term(), position.index(), CommandBatch.parseFrom(commands));
+            }
+        });
+    }
+
+    private void write(Path copy, StateCopy state, Path draft, Path file) throws IOException {
+        BackupManifest manifest = manifest(copy, state);
+        long total =
+                manifest.getFilesList().stream().mapToLong(BackupFile::getSize).sum();
+        try (BackupFileWriter writer = BackupFileWriter.begin(draft, manifest)) {
+            while (!writer.isComplete()) {
+                int number = writer.file();
+                try (InputStream in = Files.newInputStream(
+                        copy.resolve(manifest.getFiles(number).getName()))) {
+                    for (byte[] piece = in.readNBytes(PIECE_BYTES);
+                            piece.length > 0;
+                            piece = in.readNBytes(PIECE_BYTES)) {
+                        writer.add(BackupPiece.newBuilder()
+                                .setFile(number)
+                                .setOffset(writer.offset())
+                                .setData(UnsafeByteOperations.unsafeWrap(piece))
+                                .build());
+                        steps.at("writing", writer.bytes(), total);
+                    }
+                }
+            }
+            writer.finish(file);
+        }
+    }
+
+    private BackupManifest manifest(Path copy, StateCopy state) throws IOException {
+        MemberFile member = disk.memberFile();
+        BackupManifest.Builder manifest = BackupManifest.newBuilder()
+                .setFormat(UnpackedBackup.FORMAT)
+                .setId(UUID.randomUUID().toString())
+                .setClusterId(member.clusterId())
+                .setMemberId(member.member().name())
+                .setIncarnation(member.member().incarnation())
+                .setVersion(Version.current())
+                .setTerm(state.position().term())
+                .setIndex(state.position().index())
+                .setRevision(state.state().revision())
+                .setCompactRevision(state.state().compactRevision())
+                .setKeys(state.keys())
+                .setLogTimeMs(state.state().logTimeMillis())
+                .setStateHash(state.state().stateHash())
+                .setTakenAtMs(System.currentTimeMillis());
+        try (Stream<Path> files = Files.list(copy)) {
+            for (Path path : files.sorted().toList()) {
+                CRC32C checksum = new CRC32C();
+                try (InputStream in = new CheckedInputStream(Files.newInputStream(path), checksum)) {
+                    long size = in.transferTo(OutputStream.nullOutputStream());
+                    manifest.addFiles(BackupFile.newBuilder()
+                            .setName(path.getFileName().toString())
+                            .setSize(size)
+                            .setCrc32C((int) checksum.getValue()));
+                }
+            }
+        }
+        return manifest.build();
+    }
+}
