@@ -85,10 +85,12 @@ class DisasterRecoveryIT {
         kvctl.here("kill", "n3").expect(0);
         String file = directory.resolve("last.backup").toString();
 
-        assertThat(kvctl.here(
+        assertThat(kvctl.run(
                                 "snapshot",
                                 "save",
                                 file,
+                                "--timeout",
+                                "10s",
                                 "--from",
                                 "127.0.0.1:" + port,
                                 "--endpoints",

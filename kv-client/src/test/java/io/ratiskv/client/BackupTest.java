@@ -50,9 +50,10 @@ class BackupTest {
     @Test
     void a_member_that_takes_longer_than_a_deadline_to_make_the_copy_is_asked_again_for_the_same_one()
             throws IOException {
+        member.knowsLeader("n1");
         member.script(request -> request.hasBackup()
                         && request.getBackup().hasOpen()
-                        && reported.stream().noneMatch(what -> what.contains("is waiting for a leader"))
+                        && reported.stream().noneMatch(what -> what.contains("is still preparing a copy"))
                 ? Action.LOSE_REQUEST
                 : BackupTest::answered);
         Path file = directory.resolve("b");

@@ -106,6 +106,7 @@ public final class FakeMember implements AutoCloseable {
     private final FakeWatches watches;
     private final List<Request> seen = new CopyOnWriteArrayList<>();
     private final List<String> callers = new CopyOnWriteArrayList<>();
+    private volatile String leaderId = "";
     private volatile Function<Request, Action> script = request -> Action.SERVE;
     private volatile Welcome welcome = Welcome.newBuilder().setVersion(1).build();
     private volatile CountDownLatch resumed = new CountDownLatch(0);
@@ -154,6 +155,11 @@ public final class FakeMember implements AutoCloseable {
 
     public int port() {
         return socket.getLocalPort();
+    }
+
+    /** The leader that its status names; none at first. */
+    public void knowsLeader(String id) {
+        leaderId = id;
     }
 
     /** From now on; not for the greeting and status. */
@@ -301,6 +307,7 @@ public final class FakeMember implements AutoCloseable {
                     Response.newBuilder()
                             .setStatus(StatusResponse.newBuilder()
                                     .setMemberId(address())
+                                    .setLeaderId(leaderId)
                                     .addAllMembers(members))
                             .build());
             return;

@@ -20,10 +20,13 @@ import io.ratiskv.server.storage.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -73,9 +76,12 @@ final class Salvage {
             throw new FileAlreadyExistsException(
                     file.toString(), null, "the file exists, and a backup never overwrites one: choose another name");
         }
+        Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
+        if (!Files.isDirectory(parent)) {
+            throw new IOException("there is no directory " + parent);
+        }
         Position end = disk.end();
-        Path work = Files.createTempDirectory(
-                Objects.requireNonNull(file.toAbsolutePath().getParent()), file.getFileName() + ".work");
+        Path work = Files.createTempDirectory(parent, file.getFileName() + ".work");
         try {
             Path store = work.resolve("store");
             Path copy = work.resolve("copy");
@@ -93,8 +99,16 @@ final class Salvage {
         }
         throw new RestoreRefused(
                 Reason.DAMAGED,
-                "the directory holds no usable data" + (problems.isEmpty() ? "" : ": " + String.join("; ", problems))
-                        + ". Keep it, and use another member's directory or a backup");
+                "the directory holds no usable data: " + explanation("it has no store, snapshot or log")
+                        + ". Keep it, and try another member's directory or a backup");
+    }
+
+    private String explanation(String otherwise) {
+        String found = problems.isEmpty() ? otherwise : String.join("; ", new LinkedHashSet<>(problems));
+        return found
+                + (disk.isRunning()
+                        ? "; stop the member and repeat the command, which can then use its store too"
+                        : "");
     }
 
     /** The newest first. The empty state leads to a log that was never shortened. */
@@ -124,7 +138,14 @@ final class Salvage {
 
     private Optional<Saved> replay(Base base, Path store, Path copy, Position end) throws IOException {
         steps.at("copying the state", 0, 1);
-        if (!base.source().copyTo(store)) {
+        try {
+            if (!base.source().copyTo(store)) {
+                return Optional.empty();
+            }
+        } catch (AccessDeniedException | NoSuchFileException notDamage) {
+            throw notDamage;
+        } catch (IOException e) {
+            problems.add("a copy of the state has failed: " + e.getMessage());
             return Optional.empty();
         }
         try {
@@ -145,20 +166,18 @@ final class Salvage {
             RestoredStateInit.inspect(store, limits);
             Position reached =
                     new Position(made.position().term(), made.position().index());
-            if (damage.isEmpty() && reached.compareTo(end) >= 0) {
+            if (end.equals(Position.NONE)) {
+                problems.add("the log is missing, and the store may lack its last entries");
+            } else if (damage.isEmpty() && reached.compareTo(end) >= 0) {
                 return Optional.of(new Saved(made, ""));
             }
             damage.ifPresent(problems::add);
-            return Optional.of(new Saved(
-                    made,
-                    problems.isEmpty()
-                            ? "the log does not lead to entry " + end.index()
-                            : String.join("; ", problems)));
+            return Optional.of(new Saved(made, explanation("the log does not lead to entry " + end.index())));
         } catch (StoreException e) {
             if (e.kind() == StoreException.Kind.FORMAT || e.kind() == StoreException.Kind.NO_SPACE) {
                 throw new IOException(e.getMessage(), e);
             }
-            problems.add(String.valueOf(e.getMessage()));
+            problems.add(String.valueOf(e.getMessage()).replace(": " + StoreException.REFILL, ""));
             return Optional.empty();
         }
     }

@@ -21,8 +21,7 @@ final class StoreDirectory {
     /** Holds the reason. Made when damage is first seen, so that a restart does not serve what is left. */
     static final String CORRUPT_FLAG = "CORRUPT";
 
-    private static final String WHAT_TO_DO =
-            ": stop this member, delete the directory and start it again; the other members re-fill it";
+    private static final String WHAT_TO_DO = ": " + StoreException.REFILL;
 
     private final Path path;
     private volatile @Nullable FileStore disk;

@@ -196,6 +196,36 @@ class SalvageTest {
         try (DataDirectory member = DataDirectory.open(root, "old", "n1")) {
             member.startNewIncarnation();
         }
+        new WrittenDisk(root).segment(1, 0, 3, true, SalvageTest::put);
+
+        assertComplete(30);
+    }
+
+    @Test
+    void a_store_whose_log_is_lost_is_saved_with_a_warning_while_its_member_waits() throws Exception {
+        DurableFiles.deleteTree(root.resolve("raft"));
+        try (DataDirectory waiting = DataDirectory.open(root, "old", "n1")) {
+            Salvage.Saved saved = salvage();
+
+            assertThat(saved.state().keys()).isEqualTo(15);
+            assertThat(saved.damage()).contains("the log is missing");
+        }
+    }
+
+    @Test
+    void damage_in_an_entry_that_the_state_contains_costs_nothing() throws Exception {
+        flipBit(closed, offsetOf(closed, "value7"));
+
+        assertComplete(30);
+    }
+
+    @Test
+    void a_snapshot_that_was_received_and_not_yet_installed_is_used() throws Exception {
+        Path snapshot = disk.snapshot(1, 9);
+        Path transfer =
+                Files.createDirectories(snapshot.resolve("../../tmp/snapshot-1").normalize());
+        Files.move(snapshot, transfer.resolve(snapshot.getFileName()));
+        DurableFiles.deleteTree(disk.store());
 
         assertComplete(30);
     }
@@ -203,10 +233,11 @@ class SalvageTest {
     @Test
     void a_directory_without_usable_data_is_refused_and_leaves_no_file() throws Exception {
         damageTables(disk.snapshot(1, 9));
-        DurableFiles.deleteTree(disk.store());
+        damageTables(disk.store());
 
         assertThatThrownBy(this::salvage)
                 .isInstanceOf(RestoreRefused.class)
+                .hasMessageNotContaining("aside")
                 .hasMessageContainingAll("does not match its checksum", "entries 0 to 4 are missing");
         assertThatThrownBy(() -> SurvivorDisk.open(directory)).isInstanceOf(DataDirectoryException.class);
         assertThat(directory.toFile().list()).containsExactly("n1");

@@ -208,7 +208,7 @@ class RocksStoreTest {
         assertThatThrownBy(() -> RocksStore.open(path, SMALL))
                 .isInstanceOf(StoreException.class)
                 .hasMessageContaining("block checksum mismatch in 000009.sst")
-                .hasMessageContaining("delete the directory");
+                .hasMessageContaining("move its data directory aside");
     }
 
     @Test

@@ -78,7 +78,7 @@ final class SnapshotSalvageCommand implements Callable<Integer> {
                         row,
                         "member " + end.member() + " of cluster " + end.clusterId()
                                 + (end.index() < 0
-                                        ? " has no data"
+                                        ? " has no log; a backup may still be made from its store"
                                         : " ends at term " + end.term() + ", index " + end.index()));
     }
 

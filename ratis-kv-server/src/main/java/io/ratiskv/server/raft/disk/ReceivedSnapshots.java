@@ -140,7 +140,7 @@ public final class ReceivedSnapshots {
     }
 
     /** The newest whole snapshot among the leftovers, if it is newer than those in place. */
-    private Optional<Path> recoverable(String clusterId) throws IOException {
+    Optional<Path> recoverable(String clusterId) throws IOException {
         Path home = group.resolve(SNAPSHOTS);
         long newest =
                 list(home).stream().mapToLong(SnapshotArchive::indexOf).max().orElse(-1);

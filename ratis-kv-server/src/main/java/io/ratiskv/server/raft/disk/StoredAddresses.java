@@ -63,13 +63,20 @@ public final class StoredAddresses {
             throw new DataDirectoryException(
                     root + " belongs to member " + own + ", which the list of peers does not name");
         }
-        String owner = Files.getOwner(root.resolve(MemberFile.NAME)).getName();
-        if (System.getProperty("user.name").equals("root") && !owner.equals("root")) {
-            throw new DataDirectoryException(root + " belongs to the user " + owner
-                    + ", who could not write the new files: run the command as that user");
-        }
+        requireOwner(root);
         try (Closeable lock = DataDirectory.lock(root)) {
             change.replaceIn(root, MemberFile.read(root));
+        }
+    }
+
+    /** The member could not write files that root has created. */
+    private static void requireOwner(Path root) throws IOException {
+        Path probe = Files.createTempFile(root, "owner", ".tmp");
+        String user = Files.getOwner(probe).getName();
+        Files.delete(probe);
+        String owner = Files.getOwner(root.resolve(MemberFile.NAME)).getName();
+        if (user.equals("root") && !owner.equals(user)) {
+            throw new DataDirectoryException(root + " belongs to the user " + owner + ": run the command as that user");
         }
     }
 

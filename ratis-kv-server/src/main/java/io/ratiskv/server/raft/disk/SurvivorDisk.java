@@ -7,8 +7,10 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -68,11 +70,16 @@ public final class SurvivorDisk implements Closeable {
     /** @throws DataDirectoryException if this is not a member's directory */
     public static SurvivorDisk open(Path root) throws IOException {
         MemberFile file = MemberFile.require(root);
-        // A member that has set its data aside may never have received the new data.
-        Path earlier = root.resolve(DataDirectory.EARLIER);
-        boolean isEmpty = LogEnd.of(root.resolve(DataDirectory.RAFT)) == LogEnd.NOTHING;
-        return new SurvivorDisk(
-                file, isEmpty && Files.isDirectory(earlier) ? earlier : root, share(root.resolve(DataDirectory.LOCK)));
+        Closeable lock = share(root.resolve(DataDirectory.LOCK));
+        SurvivorDisk current = new SurvivorDisk(file, root, lock);
+        // A member that has set its data aside may have received little of the new data, or none.
+        SurvivorDisk earlier = new SurvivorDisk(file, root.resolve(DataDirectory.EARLIER), lock);
+        try {
+            return Files.isDirectory(earlier.data) && earlier.end().compareTo(current.end()) >= 0 ? earlier : current;
+        } catch (IOException | RuntimeException e) {
+            current.close();
+            throw e;
+        }
     }
 
     /** A shared lock needs no write access. */
@@ -120,24 +127,29 @@ public final class SurvivorDisk implements Closeable {
 
     /** Newest first. */
     public List<Snapshot> snapshots() throws IOException {
-        Path home = group.resolve("sm");
-        if (!Files.isDirectory(home)) {
-            return List.of();
+        List<Path> directories = new ArrayList<>();
+        if (Files.isDirectory(group.resolve("sm"))) {
+            try (Stream<Path> entries = Files.list(group.resolve("sm"))) {
+                directories.addAll(entries.toList());
+            }
         }
-        try (Stream<Path> entries = Files.list(home)) {
-            return entries.map(entry -> SNAPSHOT.matcher(entry.getFileName().toString()))
-                    .filter(Matcher::matches)
-                    .map(name -> new Snapshot(
-                            home.resolve(name.group()),
-                            new Position(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)))))
-                    .sorted(Comparator.comparing(Snapshot::position).reversed())
-                    .toList();
+        new ReceivedSnapshots(group).recoverable(file.clusterId()).ifPresent(directories::add);
+        List<Snapshot> snapshots = new ArrayList<>();
+        for (Path directory : directories) {
+            Matcher name = SNAPSHOT.matcher(directory.getFileName().toString());
+            if (name.matches()) {
+                snapshots.add(new Snapshot(
+                        directory, new Position(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)))));
+            }
         }
+        snapshots.sort(Comparator.comparing(Snapshot::position).reversed());
+        return snapshots;
     }
 
     /** Whether there is a store that no process is changing. */
     public boolean hasStore() {
-        return !isRunning() && Files.isDirectory(data.resolve(DataDirectory.STORE));
+        return (!isRunning() || data.endsWith(DataDirectory.EARLIER))
+                && Files.isDirectory(data.resolve(DataDirectory.STORE));
     }
 
     /** @param target must not exist */
@@ -206,7 +218,14 @@ public final class SurvivorDisk implements Closeable {
             if (segment.first() > next) {
                 return Optional.of("entries " + next + " to " + (segment.first() - 1) + " are missing from the log");
             }
-            byte[] bytes = Files.readAllBytes(segment.file());
+            byte[] bytes;
+            try {
+                bytes = Files.readAllBytes(segment.file());
+            } catch (AccessDeniedException | NoSuchFileException notDamage) {
+                throw notDamage;
+            } catch (IOException e) {
+                return Optional.of(segment.file() + " cannot be read: " + e.getMessage());
+            }
             int dataEnd = LogTailRepair.lastNonZero(bytes) + 1;
             int at = LogEnd.HEADER_BYTES;
             for (long index = segment.first(); segment.open() ? at < dataEnd : index <= segment.last(); index++) {
@@ -215,6 +234,13 @@ public final class SurvivorDisk implements Closeable {
                     boolean isHarmless = segment.open() ? record.torn(dataEnd) : segment.last() < next;
                     if (isHarmless) {
                         break;
+                    }
+                    // The state has this entry already, and the record's length is intact.
+                    if (index < next
+                            && record.end() < dataEnd
+                            && SegmentRecord.at(bytes, (int) record.end()).whole()) {
+                        at = (int) record.end();
+                        continue;
                     }
                     return Optional.of("entry " + index + " in " + segment.file() + " is damaged");
                 }
