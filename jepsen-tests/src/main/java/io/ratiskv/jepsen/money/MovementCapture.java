@@ -54,7 +54,7 @@ final class MovementCapture implements AutoCloseable {
                 .createTables(false);
         try (Connection connection = database.connect(place);
                 Statement statement = connection.createStatement()) {
-            for (String sql : sync.ddl(capture)) {
+            for (String sql : TableSync.ddl(capture)) {
                 statement.execute(sql);
             }
         }
