@@ -51,6 +51,7 @@ final class SyncCommandIT {
     Path directory;
 
     private List<Integer> ports = List.of();
+    private int metricsPort;
     private String shop = "";
     private String billing = "";
 
@@ -64,7 +65,7 @@ final class SyncCommandIT {
 
     @BeforeEach
     void choose_ports() throws IOException {
-        ports = FreePorts.free(6);
+        ports = FreePorts.free(5);
         Files.writeString(directory.resolve("shop.password"), PASSWORD + "\n");
         Files.writeString(directory.resolve("billing.password"), "\ufeff" + PASSWORD + "\r\n");
     }
@@ -96,7 +97,11 @@ final class SyncCommandIT {
             }
             Process process = startRun();
             try {
-                eventually(() -> assertThat(printed("run.out")).contains("orders\tretrying\tstore: "));
+                await().atMost(TIMEOUT)
+                        .until(() -> !process.isAlive() || printed("run.out").contains("orders\tretrying\tstore: "));
+                assertThat(process.isAlive())
+                        .as("sync run has exited: %s", printed("run.err"))
+                        .isTrue();
                 try (KvServer member = startMember()) {
                     rowsAndMessagesArrive();
                     aHeldRowIsDiscarded();
@@ -158,7 +163,7 @@ final class SyncCommandIT {
         assertThat(offline("sync ddl other.yaml").expect(ExitCode.USAGE).err)
                 .contains("database shop: Access denied", "database billing: FATAL: password", "its password-file");
 
-        Files.writeString(other, file.replace(mysqlUrl(), "jdbc:mysql://127.0.0.1:" + ports.get(5) + "/shop"));
+        Files.writeString(other, file.replace(mysqlUrl(), "jdbc:mysql://127.0.0.1:" + ports.get(4) + "/shop"));
         Run unreachable = offline("sync ddl other.yaml").expect(ExitCode.UNAVAILABLE);
         assertThat(unreachable.err).contains("cannot connect to database shop", "server is running");
         assertThat(unreachable.out).contains("-- Job billing-customers");
@@ -220,7 +225,7 @@ final class SyncCommandIT {
         assertThat(as("sync", "sync check sync.yaml orders").expect(ExitCode.NO).out)
                 .contains("was holding: row 2");
         eventually(() -> assertThat(printed("run.out")).contains("orders\tholding"));
-        try (InputStream page = URI.create("http://127.0.0.1:" + ports.get(4) + "/metrics")
+        try (InputStream page = URI.create("http://127.0.0.1:" + metricsPort + "/metrics")
                 .toURL()
                 .openStream()) {
             assertThat(new String(page.readAllBytes(), UTF_8))
@@ -316,6 +321,8 @@ final class SyncCommandIT {
 
     /** In a process of its own, which can receive a signal and has only the jars that users get. */
     private Process startRun() throws IOException, URISyntaxException {
+        // Not with the other ports, because the tests of another module could take it in the meantime.
+        metricsPort = FreePorts.free();
         List<String> classPath = new ArrayList<>();
         classPath.add(Path.of(Kvctl.class
                         .getProtectionDomain()
@@ -336,7 +343,7 @@ final class SyncCommandIT {
                 "sync",
                 "run",
                 directory.resolve("sync.yaml").toString(),
-                "--metrics=" + ports.get(4),
+                "--metrics=" + metricsPort,
                 "--timeout=3s");
         builder.environment().putAll(environment("sync"));
         return builder.redirectOutput(directory.resolve("run.out").toFile())
