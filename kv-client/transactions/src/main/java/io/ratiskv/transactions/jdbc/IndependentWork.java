@@ -5,8 +5,8 @@ import java.util.Set;
 
 /**
  * Recognizes the callers that ask for a connection in order to commit on their own: Spring, when it suspends a
- * transaction for {@code REQUIRES_NEW}, and the table generators of Hibernate and Spring, which must not hand out a range of ids that a
- * rollback would release.
+ * transaction for {@code REQUIRES_NEW}, and the table generators of Hibernate and Spring, which must not hand out a
+ * range of ids that a rollback would release.
  *
  * <p>JDBC has no way to express this request, so it is read from the call stack. A caller that is not recognized cannot
  * commit on its own: its work joins the transaction or is refused.

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each connection of a branch its own settings, such as the schema and the role, on the session that they share.
- * The session returns to the pool with its original settings: PostgreSQL limits each change to its transaction, and on MySQL they are restored.
- * Costs no round trip until the application changes a setting.
+ * The session returns to the pool with its original settings: PostgreSQL limits each change to its transaction, and on
+ * MySQL they are restored. Costs no round trip until the application changes a setting.
  */
 final class SessionSettings {
     /** The settings that determine the current user, in the order in which they must be set. */

@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Splits SQL into statements and tokens by the lexical rules of PostgreSQL or of MySQL, so that comments and quoted text are never
- * mistaken for commands. Accepts any input: reporting syntax errors is left to the server.
+ * Splits SQL into statements and tokens by the lexical rules of PostgreSQL or of MySQL, so that comments and quoted
+ * text are never mistaken for commands. Accepts any input: reporting syntax errors is left to the server.
  */
 final class SqlTokens {
     enum TokenType {

@@ -1,6 +1,7 @@
 /**
  * Implements one database's part of a transaction (a branch): a single session whose local commits are deferred, and
- * which is prepared at the end. Start with {@link io.ratiskv.transactions.jdbc.Branch}. {@code Dialect} and {@code SharedSession} contain what differs between PostgreSQL and MySQL or MariaDB. This package is internal;
+ * which is prepared at the end. Start with {@link io.ratiskv.transactions.jdbc.Branch}. {@code Dialect} and
+ * {@code SharedSession} contain what differs between PostgreSQL and MySQL or MariaDB. This package is internal;
  * applications see only a {@code javax.sql.DataSource}.
  *
  * <p>Invariant: the database's list of prepared transactions determines a branch's state, never an error of the driver.
