@@ -5,6 +5,10 @@ import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,7 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Free loopback ports for members of tests. They lie below the kernel's ephemeral range, so that no outgoing connection
  * takes one before its member does; below those of the tests of other modules, and of a cluster that somebody started;
- * and JVMs that run tests at the same time look for them in different places.
+ * and a file lock reserves each against the other JVMs that run tests, even while its member is down.
  */
 public final class FreePorts {
     private static final int LOWEST = 4_000;
@@ -34,10 +38,16 @@ public final class FreePorts {
     /** Which of them this is, from 1; 0: not set, and the last slice is as good as any. */
     private static final int FORK = Integer.parseInt(System.getProperty("server.fork", "0"));
 
-    /** Were handed out last: two members of one test would get the same one otherwise, since neither listens yet. */
-    private static final Deque<Integer> RECENT = new ArrayDeque<>();
+    /** One byte for each port. Modules that are tested in parallel use the same fork numbers. */
+    private static final Path RESERVATIONS =
+            Path.of(System.getProperty("java.io.tmpdir"), "ratis-kv-test-ports-" + System.getProperty("user.name"));
 
-    private static final int RECENT_MAX = 100;
+    /** Reservations of the ports that were handed out last; a member may not be listening yet. */
+    private static final Deque<FileLock> RECENT = new ArrayDeque<>();
+
+    private static FileChannel reservations;
+
+    private static final int RECENT_MAX = 60;
 
     private FreePorts() {}
 
@@ -49,12 +59,8 @@ public final class FreePorts {
                 throw new IllegalStateException("no " + count + " free loopback ports in " + TRIES_MAX + " tries");
             }
             int port = any(FORK);
-            if (!RECENT.contains(port) && isFree(port)) {
+            if (RECENT.stream().noneMatch(lock -> lock.position() == port) && isFree(port) && reserve(port)) {
                 ports.add(port);
-                RECENT.add(port);
-                if (RECENT.size() > RECENT_MAX) {
-                    RECENT.remove();
-                }
             }
         }
         return ports;
@@ -68,6 +74,26 @@ public final class FreePorts {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         int slice = LOWEST + Math.floorMod(fork - 1, FORKS) * SLICE;
         return slice + random.nextInt(BLOCKS) * 2 * HTTP_ABOVE + random.nextInt(HTTP_ABOVE);
+    }
+
+    private static boolean reserve(int port) {
+        try {
+            if (reservations == null) {
+                // Never closed, which would release all reservations.
+                reservations = FileChannel.open(RESERVATIONS, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            }
+            FileLock lock = reservations.tryLock(port, 1, false);
+            if (lock == null) {
+                return false;
+            }
+            RECENT.add(lock);
+            if (RECENT.size() > RECENT_MAX) {
+                RECENT.remove().release();
+            }
+            return true;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static boolean isFree(int port) {
