@@ -19,6 +19,7 @@ import io.ratiskv.server.storage.StoreStatistics;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -106,6 +107,15 @@ public final class ReplicatedState implements AutoCloseable {
      * @throws IllegalArgumentException if the index is not after the applied one; see {@link #isApplied}
      */
     public List<byte[]> apply(long term, long index, CommandBatch batch) {
+        return apply(term, index, batch, Long.MAX_VALUE);
+    }
+
+    /**
+     * Like the other overload, but never writes a revision above a limit.
+     *
+     * @throws RevisionLimitException if the entry exceeds the limit; the state must then be closed and opened again
+     */
+    public List<byte[]> apply(long term, long index, CommandBatch batch, long revisionMax) {
         if (!limits.formats().reads(batch.getFormat())) {
             throw new UnknownFormatException(index, batch.getFormat(), limits.formats());
         }
@@ -127,10 +137,16 @@ public final class ReplicatedState implements AutoCloseable {
                 // commands.
                 applier.expire(txn, events, now);
                 tables.byteCounters().step(txn, hash);
+                if (txn.revision() > revisionMax) {
+                    throw new RevisionLimitException(OptionalInt.empty());
+                }
             }
             for (int i = done; i < batch.getCommandsCount(); i++) {
                 hash.add(now);
                 answers.add(applier.apply(batch.getCommands(i), txn, events, now));
+                if (txn.revision() > revisionMax) {
+                    throw new RevisionLimitException(OptionalInt.of(i));
+                }
                 long unwritten = txn.sizeBytes() + tables.queues().unsavedBytes();
                 boolean step = unwritten > limits.batchBytesMax() || notifications.isDue();
                 if (i + 1 < batch.getCommandsCount()

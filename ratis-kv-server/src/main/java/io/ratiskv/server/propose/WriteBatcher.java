@@ -329,7 +329,8 @@ public final class WriteBatcher implements AutoCloseable {
     }
 
     private CommandBatch entry(LogStatus status, List<PendingWrite> batch) {
-        CommandBatch.Builder entry = CommandBatch.newBuilder().setLogTimeMs(clock.stamp(status));
+        CommandBatch.Builder entry =
+                CommandBatch.newBuilder().setLogTimeMs(clock.stamp(status)).setWallTimeMs(System.currentTimeMillis());
         int format = gate.least();
         for (PendingWrite w : batch) {
             entry.addCommands(w.command);
