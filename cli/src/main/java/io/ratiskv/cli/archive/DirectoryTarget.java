@@ -1,0 +1,206 @@
+package io.ratiskv.cli.archive;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/**
+ * Stores an archive in a directory. An object is written to a draft and synced, and then hard-linked under its name,
+ * which fails atomically if the name is taken, also on NFS.
+ */
+public final class DirectoryTarget implements ArchiveTarget {
+    private static final String DRAFTS = "drafts";
+
+    /** A draft of this age was left by a crash. */
+    private static final Duration DRAFT_AGE_MAX = Duration.ofDays(1);
+
+    private final Path root;
+    private final AtomicBoolean draftsAreCleaned = new AtomicBoolean();
+
+    public DirectoryTarget(Path root) {
+        this.root = root.toAbsolutePath();
+    }
+
+    @Override
+    public boolean create(String name, byte[] content) throws IOException {
+        Path file = root.resolve(name);
+        Path folder = requireNonNull(file.getParent());
+        try {
+            createDirectory(root.resolve(DRAFTS));
+            createDirectory(folder);
+            if (!draftsAreCleaned.getAndSet(true)) {
+                deleteOldDrafts();
+            }
+            Path draft = root.resolve(DRAFTS).resolve(UUID.randomUUID().toString());
+            try {
+                Files.write(draft, content, StandardOpenOption.CREATE_NEW);
+                sync(draft);
+                boolean isCreated = link(file, draft);
+                // The other writer may not have synced it yet, and the caller builds on it.
+                sync(folder);
+                return isCreated;
+            } finally {
+                Files.deleteIfExists(draft);
+            }
+        } catch (IOException e) {
+            throw failure("write", name, e);
+        }
+    }
+
+    private static boolean link(Path file, Path draft) throws IOException {
+        try {
+            Files.createLink(file, draft);
+            return true;
+        } catch (FileAlreadyExistsException taken) {
+            return false;
+        }
+    }
+
+    /** The archive holds all data, so a new root is accessible only to its owner. */
+    private void createDirectory(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
+            return;
+        }
+        Path parent = requireNonNull(directory.getParent());
+        createDirectory(parent);
+        if (directory.equals(root)
+                && root.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.createDirectories(
+                    root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        } else {
+            Files.createDirectories(directory);
+        }
+        sync(parent);
+    }
+
+    private void deleteOldDrafts() throws IOException {
+        long limit = System.currentTimeMillis() - DRAFT_AGE_MAX.toMillis();
+        for (Path draft : children(root.resolve(DRAFTS))) {
+            if (draft.toFile().lastModified() < limit) {
+                Files.deleteIfExists(draft);
+            }
+        }
+    }
+
+    private static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    @Override
+    public Optional<byte[]> read(String name) throws IOException {
+        try (InputStream in = Files.newInputStream(root.resolve(name))) {
+            return Optional.of(in.readNBytes(OBJECT_BYTES_MAX));
+        } catch (NoSuchFileException absent) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw failure("read", name, e);
+        }
+    }
+
+    @Override
+    public List<String> list(String folder, String after) throws IOException {
+        List<String> names = new ArrayList<>();
+        try {
+            collect(folder, after, names);
+        } catch (IOException e) {
+            throw failure("list", folder, e);
+        }
+        Collections.sort(names);
+        return names;
+    }
+
+    private void collect(String folder, String after, List<String> names) throws IOException {
+        for (Path child : children(root.resolve(folder))) {
+            String name = folder + child.getFileName();
+            if (name.compareTo(after) <= 0 && !after.startsWith(name + "/")) {
+                continue;
+            }
+            if (Files.isDirectory(child)) {
+                collect(name + "/", after, names);
+            } else {
+                names.add(name);
+            }
+        }
+    }
+
+    private static List<Path> children(Path directory) throws IOException {
+        try (Stream<Path> children = Files.list(directory)) {
+            return children.toList();
+        } catch (NoSuchFileException absent) {
+            return List.of();
+        } catch (UncheckedIOException e) {
+            throw requireNonNull(e.getCause());
+        }
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        try {
+            Path file = root.resolve(name);
+            Files.deleteIfExists(file);
+            Path folder = requireNonNull(file.getParent());
+            if (root.relativize(folder).getNameCount() > 1) {
+                deleteIfEmpty(folder);
+            } else {
+                // A base must be gone for good before its files are deleted.
+                sync(folder);
+            }
+        } catch (NoSuchFileException absent) {
+            // Another archiver has deleted its folder too.
+        } catch (IOException e) {
+            throw failure("delete", name, e);
+        }
+    }
+
+    private static boolean deleteIfEmpty(Path folder) throws IOException {
+        try {
+            return Files.deleteIfExists(folder);
+        } catch (DirectoryNotEmptyException inUse) {
+            return false;
+        }
+    }
+
+    private IOException failure(String verb, String name, IOException cause) {
+        String reason = cause instanceof AccessDeniedException
+                ? "permission denied"
+                : cause instanceof FileAlreadyExistsException file
+                        ? file.getFile() + " is not a directory"
+                        : cause instanceof FileSystemException known && known.getReason() != null
+                                ? known.getReason()
+                                : Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+        return new IOException("cannot " + verb + " " + root.resolve(name) + ": " + reason, cause);
+    }
+
+    @Override
+    public String location() {
+        return root.toString();
+    }
+
+    @Override
+    public Duration pieceInterval() {
+        return Duration.ofSeconds(1);
+    }
+}
