@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates, offline, the data directory of a member whose cluster starts from a given state instead of an empty one. The
@@ -25,9 +26,16 @@ public final class NewMemberDisk {
     private final Path root;
     private final String clusterId;
     private final String name;
+    private final String tolerated;
     private boolean held;
 
     public NewMemberDisk(Path root, String clusterId, String name) {
+        this(root, clusterId, name, "");
+    }
+
+    /** @param tolerated the name of an entry of the directory that is no {@link #obstacle} */
+    public NewMemberDisk(Path root, String clusterId, String name, String tolerated) {
+        this.tolerated = tolerated;
         this.root = root;
         this.clusterId = clusterId;
         this.name = name;
@@ -76,6 +84,7 @@ public final class NewMemberDisk {
             List<String> others = entries.map(p -> p.getFileName().toString())
                     .filter(entry ->
                             !entry.equals(DataDirectory.LOCK) && !entry.equals("lost+found") && !entry.endsWith(".tmp"))
+                    .filter(entry -> !entry.equals(tolerated))
                     .filter(entry -> !(entry.equals(DataDirectory.RESTORED) && isHalfMade()))
                     .toList();
             return others.isEmpty() ? Obstacle.NONE : Obstacle.NOT_EMPTY;
@@ -137,6 +146,16 @@ public final class NewMemberDisk {
      * @param mayShare whether the copy's tables may be shared, because the copy will be deleted
      */
     public void make(Path state, long term, long index, String origin, boolean mayShare) throws IOException {
+        make(state, term, index, origin, mayShare, null);
+    }
+
+    /**
+     * Creates the directory without reading the shared tables that a snapshot already describes.
+     *
+     * @param described a {@link StandbySnapshot} of the same store; it may be missing
+     */
+    public void make(Path state, long term, long index, String origin, boolean mayShare, @Nullable Path described)
+            throws IOException {
         Files.createDirectories(root);
         Path draft = root.resolve(DRAFT);
         DurableFiles.deleteTree(draft);
@@ -151,7 +170,16 @@ public final class NewMemberDisk {
                 }
             }
         }
-        SnapshotManifest manifest = SnapshotManifests.describe(draft, new SnapshotChecksums(), clusterId, term, index);
+        SnapshotChecksums known = SnapshotChecksums.of(described);
+        SnapshotManifest manifest = SnapshotManifests.describe(draft, known, clusterId, term, index);
+        for (SnapshotFile file : manifest.getFilesList()) {
+            // A copy is another file and was read; it must still match what is known about its original.
+            SnapshotFile original = known.find(state.resolve(file.getName()));
+            if (original != null && !original.equals(file)) {
+                throw new IOException(
+                        state.resolve(file.getName()) + " does not match its checksum. No data directory was created.");
+            }
+        }
         SnapshotManifests.write(draft, manifest);
         Path restored = root.resolve(DataDirectory.RESTORED);
         DurableFiles.deleteTree(restored);

@@ -164,7 +164,7 @@ public final class ReceivedSnapshots {
 
     private static boolean isWhole(Path snapshot, String clusterId) throws IOException {
         try {
-            SnapshotManifests.verify(snapshot, new SnapshotChecksums(), clusterId);
+            SnapshotManifests.verify(snapshot, clusterId);
             return true;
         } catch (SnapshotDamagedException e) {
             LOG.info("Not taken over: {}", e.getMessage());

@@ -43,7 +43,6 @@ public final class SnapshotArchive implements StateMachineStorage {
     private final String clusterId;
     private final int kept;
     private final @Nullable Path beginning;
-    private final SnapshotChecksums checksums = new SnapshotChecksums();
     private final AtomicReference<@Nullable Stored> latest = new AtomicReference<>();
     // Once for each transfer. Guarded by itself.
     private final List<Stored> sent = new ArrayList<>();
@@ -155,7 +154,7 @@ public final class SnapshotArchive implements StateMachineStorage {
         }
         SnapshotManifest manifest;
         try {
-            manifest = SnapshotManifests.verify(beginning, checksums, clusterId);
+            manifest = SnapshotManifests.verify(beginning, clusterId);
         } catch (SnapshotDamagedException e) {
             throw new IOException(e.getMessage() + " Empty the data directory and restore into it again.", e);
         }
@@ -183,7 +182,7 @@ public final class SnapshotArchive implements StateMachineStorage {
      * file once; runs while entries are applied.
      */
     public void publish(Path checkpoint, long term, long index) throws IOException {
-        SnapshotManifest manifest = SnapshotManifests.describe(checkpoint, checksums, clusterId, term, index);
+        SnapshotManifest manifest = SnapshotManifests.describe(checkpoint, checksums(), clusterId, term, index);
         SnapshotManifests.write(checkpoint, manifest);
         Path target = home().resolve("snapshot." + term + "_" + index);
         DurableFiles.deleteTree(target);
@@ -192,6 +191,11 @@ public final class SnapshotArchive implements StateMachineStorage {
         Stored taken = Stored.of(target, manifest);
         // One that a leader sent meanwhile is newer, and has replaced all that were here.
         latest.accumulateAndGet(taken, SnapshotArchive::newer);
+    }
+
+    private SnapshotChecksums checksums() {
+        Stored newest = latest.get();
+        return newest == null ? SnapshotChecksums.NONE : new SnapshotChecksums(newest.directory(), newest.manifest());
     }
 
     private static Stored newer(@Nullable Stored known, Stored taken) {
@@ -212,7 +216,7 @@ public final class SnapshotArchive implements StateMachineStorage {
         for (int i = candidates.size() - 1; i >= 0; i--) {
             Path candidate = candidates.get(i);
             try {
-                Stored stored = Stored.of(candidate, SnapshotManifests.verify(candidate, checksums, clusterId));
+                Stored stored = Stored.of(candidate, SnapshotManifests.verify(candidate, clusterId));
                 latest.set(stored);
                 return stored;
             } catch (SnapshotDamagedException e) {

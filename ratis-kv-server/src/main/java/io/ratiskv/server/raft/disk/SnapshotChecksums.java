@@ -4,46 +4,72 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Computes the CRC-32C of files. RocksDB's SST files are immutable and a checkpoint hard-links them. A file that was
- * checksummed for an earlier snapshot is therefore recognized by name, inode, size and time, and is not read again.
+ * The checksums of the tables of one snapshot, as its manifest records them. RocksDB's tables are immutable and a
+ * checkpoint hard-links them, so a table that is the same file as one of the snapshot need be neither read nor synced
+ * again. It also keeps its original checksum, so that later damage cannot become part of a valid manifest.
+ *
+ * <p>Thread: any; immutable.
  */
 final class SnapshotChecksums {
-    /** The maximum number of cached checksums. Beyond it, the cache is cleared and files are read again. */
-    private static final int REMEMBERED_MAX = 100_000;
+    static final SnapshotChecksums NONE = new SnapshotChecksums(Path.of(""), SnapshotManifest.getDefaultInstance());
 
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotChecksums.class);
     private static final int BUFFER_BYTES = 1 << 20;
 
-    private final Map<String, Integer> byIdentity = new ConcurrentHashMap<>();
+    private final Path snapshot;
+    private final Map<String, SnapshotFile> tables = new HashMap<>();
 
-    /** Of a file of a checkpoint just made. */
-    int ofCheckpointFile(Path file) throws IOException {
-        if (!file.getFileName().toString().endsWith(".sst")) {
-            return read(file);
+    SnapshotChecksums(Path snapshot, SnapshotManifest manifest) {
+        this.snapshot = snapshot;
+        for (SnapshotFile file : manifest.getFilesList()) {
+            if (isTable(file.getName())) {
+                tables.put(file.getName(), file);
+            }
         }
-        String identity =
-                file.getFileName() + " " + new TreeMap<>(Files.readAttributes(file, "unix:ino,size,lastModifiedTime"));
-        Integer known = byIdentity.get(identity);
-        if (known != null) {
-            return known;
-        }
-        int checksum = read(file);
-        if (byIdentity.size() >= REMEMBERED_MAX) {
-            byIdentity.clear();
-        }
-        byIdentity.put(identity, checksum);
-        return checksum;
     }
 
-    /** Of any file, read whole: for verification nothing is taken on trust. */
-    int read(Path file) throws IOException {
+    /** The checksums of a snapshot directory; none if it is missing or has no usable manifest. */
+    static SnapshotChecksums of(@Nullable Path snapshot) throws IOException {
+        if (snapshot == null || !Files.exists(snapshot.resolve(SnapshotManifests.FILE_NAME))) {
+            return NONE;
+        }
+        try {
+            SnapshotManifest manifest = SnapshotManifests.read(snapshot);
+            return manifest.getFormat() == SnapshotManifests.FORMAT ? new SnapshotChecksums(snapshot, manifest) : NONE;
+        } catch (SnapshotDamagedException e) {
+            LOG.warn("{} Its tables are read again.", e.getMessage());
+            return NONE;
+        }
+    }
+
+    static boolean isTable(String fileName) {
+        return fileName.endsWith(".sst");
+    }
+
+    /** The manifest's entry for a file, if that is a hard link to one of the snapshot's tables; otherwise null. */
+    @Nullable
+    SnapshotFile find(Path file) throws IOException {
+        SnapshotFile table = tables.get(file.getFileName().toString());
+        try {
+            return table != null && Files.isSameFile(file, snapshot.resolve(table.getName())) ? table : null;
+        } catch (NoSuchFileException snapshotWasDeleted) {
+            return null;
+        }
+    }
+
+    /** Reads a whole file and returns its CRC-32C. */
+    static int read(Path file) throws IOException {
         CRC32C crc = new CRC32C();
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             // Most files of a checkpoint are small, and Java fills what it allocates with zeros first.

@@ -18,9 +18,9 @@ final class SnapshotManifests {
 
     private SnapshotManifests() {}
 
-    /** Describes a checkpoint, and makes its files durable on the way. */
-    static SnapshotManifest describe(
-            Path checkpoint, SnapshotChecksums checksums, String clusterId, long term, long index) throws IOException {
+    /** Describes a checkpoint. Reads and syncs every file except the tables that {@code known} has. */
+    static SnapshotManifest describe(Path checkpoint, SnapshotChecksums known, String clusterId, long term, long index)
+            throws IOException {
         SnapshotManifest.Builder manifest = SnapshotManifest.newBuilder()
                 .setFormat(FORMAT)
                 .setVersion(version())
@@ -28,7 +28,12 @@ final class SnapshotManifests {
                 .setTerm(term)
                 .setIndex(index);
         for (Path file : files(checkpoint)) {
-            int crc = checksums.ofCheckpointFile(file);
+            SnapshotFile table = known.find(file);
+            if (table != null) {
+                manifest.addFiles(table);
+                continue;
+            }
+            int crc = SnapshotChecksums.read(file);
             DurableFiles.syncFile(file);
             manifest.addFiles(SnapshotFile.newBuilder()
                     .setName(file.getFileName().toString())
@@ -58,8 +63,7 @@ final class SnapshotManifests {
      * @throws DataDirectoryException if it is whole, and of a format that this build does not know: not ours to throw
      *     away
      */
-    static SnapshotManifest verify(Path snapshot, SnapshotChecksums checksums, String clusterId)
-            throws IOException, SnapshotDamagedException {
+    static SnapshotManifest verify(Path snapshot, String clusterId) throws IOException, SnapshotDamagedException {
         SnapshotManifest manifest = read(snapshot);
         if (manifest.getFormat() != FORMAT) {
             throw new DataDirectoryException("Snapshot " + snapshot + " has format "
@@ -77,7 +81,7 @@ final class SnapshotManifests {
             if (!Files.exists(path)) {
                 throw new SnapshotDamagedException("Snapshot " + snapshot + " lacks its file " + file.getName() + ".");
             }
-            if (Files.size(path) != file.getSize() || checksums.read(path) != file.getCrc32C()) {
+            if (Files.size(path) != file.getSize() || SnapshotChecksums.read(path) != file.getCrc32C()) {
                 throw new SnapshotDamagedException(
                         "Snapshot " + snapshot + " is damaged: " + file.getName() + " does not match its checksum.");
             }
@@ -85,7 +89,7 @@ final class SnapshotManifests {
         return manifest;
     }
 
-    private static SnapshotManifest read(Path snapshot) throws IOException, SnapshotDamagedException {
+    static SnapshotManifest read(Path snapshot) throws IOException, SnapshotDamagedException {
         Path file = snapshot.resolve(FILE_NAME);
         if (!Files.exists(file)) {
             throw new SnapshotDamagedException("Snapshot " + snapshot + " has no manifest: it was never finished.");

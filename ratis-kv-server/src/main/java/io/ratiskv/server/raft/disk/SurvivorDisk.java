@@ -168,9 +168,7 @@ public final class SurvivorDisk implements Closeable {
     public Optional<String> copySnapshot(Snapshot snapshot, Path target) throws IOException {
         try {
             copy(
-                    SnapshotManifests.verify(snapshot.directory(), new SnapshotChecksums(), file.clusterId())
-                            .getFilesList()
-                            .stream()
+                    SnapshotManifests.verify(snapshot.directory(), file.clusterId()).getFilesList().stream()
                             .map(listed -> snapshot.directory().resolve(listed.getName()))
                             .toList(),
                     target);

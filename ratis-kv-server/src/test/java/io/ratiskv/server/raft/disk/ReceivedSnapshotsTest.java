@@ -58,7 +58,7 @@ class ReceivedSnapshotsTest {
         Path snapshot = Files.createDirectories(group.resolve(home).resolve("snapshot.3_" + index));
         Files.writeString(snapshot.resolve("000007.sst"), "state at " + index);
         SnapshotManifests.write(
-                snapshot, SnapshotManifests.describe(snapshot, new SnapshotChecksums(), "shop", 3, index));
+                snapshot, SnapshotManifests.describe(snapshot, SnapshotChecksums.NONE, "shop", 3, index));
         return snapshot;
     }
 }

@@ -85,7 +85,7 @@ class SnapshotArchiveTest {
         take(3, 100, "older");
         take(3, 200, "written by a later build");
         Path later = root.resolve("snapshot.3_200");
-        SnapshotManifest ours = SnapshotManifests.describe(later, new SnapshotChecksums(), "shop", 3, 200);
+        SnapshotManifest ours = SnapshotManifests.describe(later, SnapshotChecksums.NONE, "shop", 3, 200);
         assertThat(ours.getVersion()).as("so that others can name it").isNotEmpty();
         SnapshotManifests.write(
                 later, ours.toBuilder().setFormat(7).setVersion("9.1.0").build());

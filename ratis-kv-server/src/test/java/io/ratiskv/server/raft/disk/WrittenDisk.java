@@ -55,7 +55,7 @@ public final class WrittenDisk {
     public void seal(long term, long index) throws IOException {
         Path snapshot = snapshot(term, index);
         SnapshotManifests.write(
-                snapshot, SnapshotManifests.describe(snapshot, new SnapshotChecksums(), "old", term, index));
+                snapshot, SnapshotManifests.describe(snapshot, SnapshotChecksums.NONE, "old", term, index));
     }
 
     public Path store() {

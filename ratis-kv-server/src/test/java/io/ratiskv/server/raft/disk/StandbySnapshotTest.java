@@ -1,0 +1,89 @@
+package io.ratiskv.server.raft.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A table that was changed in place shows whether it is read again: if not, it keeps its first checksum. */
+class StandbySnapshotTest {
+    @TempDir
+    Path root;
+
+    private Path snapshot;
+    private Path table;
+
+    @BeforeEach
+    void describeOneTable() throws IOException {
+        snapshot = root.resolve("standby/snapshot");
+        table = Files.createDirectories(root.resolve("standby/store")).resolve("000001.sst");
+        Files.writeString(table, "first");
+        StandbySnapshot.replace(checkpoint(), snapshot, "shop", 1, 10);
+    }
+
+    @Test
+    void aTableThatIsTheSameFileKeepsItsChecksum() throws IOException {
+        Files.writeString(table, "fir5t");
+
+        StandbySnapshot.replace(checkpoint(), snapshot, "shop", 1, 20);
+
+        assertThatThrownBy(() -> SnapshotManifests.verify(snapshot, "shop")).hasMessageContaining("000001.sst");
+    }
+
+    @Test
+    void anotherFileOfTheSameNameAndSizeIsRead() throws Exception {
+        Files.delete(table);
+        Files.writeString(table, "other");
+
+        StandbySnapshot.replace(checkpoint(), snapshot, "shop", 1, 20);
+
+        assertThat(SnapshotManifests.verify(snapshot, "shop").getIndex()).isEqualTo(20);
+    }
+
+    @Test
+    void aSnapshotWithADamagedManifestIsReplaced() throws Exception {
+        Files.writeString(snapshot.resolve(SnapshotManifests.FILE_NAME), "damaged");
+
+        StandbySnapshot.replace(checkpoint(), snapshot, "shop", 1, 20);
+
+        assertThat(SnapshotManifests.verify(snapshot, "shop").getIndex()).isEqualTo(20);
+    }
+
+    @Test
+    void aNewMemberTakesOverTheChecksumsOfSharedTables() throws IOException {
+        Files.writeString(table, "fir5t");
+
+        new NewMemberDisk(root, "new", "n1", "standby").make(checkpoint(), 0, 0, "origin", true, snapshot);
+
+        assertThatThrownBy(() -> SnapshotManifests.verify(root.resolve(DataDirectory.RESTORED), "new"))
+                .hasMessageContaining("000001.sst");
+    }
+
+    @Test
+    void aNewMemberIsNotMadeFromACopyOfADamagedTable() throws IOException {
+        Files.writeString(table, "fir5t");
+        NewMemberDisk disk = new NewMemberDisk(root, "new", "n1", "standby");
+
+        assertThatThrownBy(() -> disk.make(checkpoint(), 0, 0, "origin", false, snapshot))
+                .hasMessageContaining("000001.sst does not match its checksum");
+        assertThat(disk.isOwn()).isFalse();
+    }
+
+    @Test
+    void onlyTheToleratedEntryIsNoObstacle() throws IOException {
+        assertThat(new NewMemberDisk(root, "new", "n1", "standby").obstacle("")).isEqualTo(NewMemberDisk.Obstacle.NONE);
+        assertThat(new NewMemberDisk(root, "new", "n1").obstacle("")).isEqualTo(NewMemberDisk.Obstacle.NOT_EMPTY);
+    }
+
+    private Path checkpoint() throws IOException {
+        Path checkpoint = Files.createDirectories(root.resolve("standby/checkpoint"));
+        Files.createLink(checkpoint.resolve(table.getFileName()), table);
+        Files.writeString(checkpoint.resolve("CURRENT"), "MANIFEST-000001");
+        return checkpoint;
+    }
+}
