@@ -79,6 +79,12 @@
             <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
         <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>${hikaricp.version}</version></dependency>
+        <!-- Signs the requests of an archive in S3. It has no dependencies. -->
+        <dependency>
+            <groupId>com.github.davidmoten</groupId>
+            <artifactId>aws-lightweight-client-java</artifactId>
+            <version>${aws-client.version}</version>
+        </dependency>
         <!-- The metrics of 'kvctl sync run'. -->
         <dependency>
             <groupId>io.ratiskv</groupId>
@@ -152,7 +158,7 @@
                         <configuration>
                             <includeScope>runtime</includeScope>
                             <!-- Only kvctl needs them. Netty would load all of Bouncy Castle's curves at a member's first handshake. -->
-                            <excludeGroupIds>org.bouncycastle,org.postgresql,org.mariadb.jdbc,com.zaxxer</excludeGroupIds>
+                            <excludeGroupIds>org.bouncycastle,org.postgresql,org.mariadb.jdbc,com.zaxxer,com.github.davidmoten</excludeGroupIds>
                             <excludeArtifactIds>kv-telemetry</excludeArtifactIds>
                             <prefix>lib</prefix>
                             <pathSeparator>:</pathSeparator>

@@ -22,7 +22,7 @@ jobs:
           apt-get update
           apt-get install -y --no-install-recommends ca-certificates curl git bzip2 procps openjdk-17-jdk-headless
       - uses: actions/checkout@v4
-      # For MySQL, which Debian does not package.
+      # For MySQL and SeaweedFS, which Debian does not package.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -83,12 +83,12 @@ class ImageFilesIT {
     private void assertOnlyKvctlHasBouncyCastleAndTheJdbcDrivers() {
         assertThat(directory.resolve("root/app/kvctl"))
                 .content()
-                .contains("bcprov", "bcpkix", "bcutil", "postgresql", "mariadb", "HikariCP");
+                .contains("bcprov", "bcpkix", "bcutil", "postgresql", "mariadb", "HikariCP", "aws-lightweight");
         for (Path ofMembers : List.of(directory.resolve("root/app/class-path"), TARGET.resolve("member.classpath"))) {
             assertThat(ofMembers)
                     .content()
                     .contains("ratis-kv-server", "kv-sql-sync")
-                    .doesNotContain("bcprov", "postgresql", "mariadb", "HikariCP", "kv-telemetry");
+                    .doesNotContain("bcprov", "postgresql", "mariadb", "HikariCP", "kv-telemetry", "aws-lightweight");
         }
     }
 

@@ -99,8 +99,10 @@ class ReleaseIT {
         assertThat(root.resolve("lib").resolve(original.getFileName())).hasSameBinaryContentAs(original);
         assertThat(root.resolve("licenses/LGPL-2.1.txt")).content().contains("GNU LESSER GENERAL PUBLIC LICENSE");
         assertThat(root.resolve("lib")).isDirectoryNotContaining("glob:**/mysql*");
-        assertThat(root.resolve("lib/kvctl.classpath")).content().contains("mariadb", "HikariCP");
-        assertThat(root.resolve("lib/member.classpath")).content().doesNotContain("mariadb", "HikariCP");
+        assertThat(root.resolve("lib/kvctl.classpath")).content().contains("mariadb", "HikariCP", "aws-lightweight");
+        assertThat(root.resolve("lib/member.classpath"))
+                .content()
+                .doesNotContain("mariadb", "HikariCP", "aws-lightweight");
     }
 
     @Test

@@ -43,11 +43,12 @@ import java.util.zip.ZipOutputStream;
  */
 final class ImageRoot {
     /**
-     * Modules that jdeps finds for the class path, TLS with elliptic curves and the HTTP port; java.sql is kvctl's.
+     * Modules that jdeps finds for the class path, TLS with elliptic curves and the HTTP port. Only kvctl uses
+     * java.net.http and java.sql.
      */
     private static final String MODULES =
-            "java.base,java.logging,java.management,java.naming,java.sql,java.xml,jdk.crypto.ec,jdk.jfr,"
-                    + "jdk.management,jdk.unsupported,jdk.zipfs";
+            "java.base,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml,jdk.crypto.ec,"
+                    + "jdk.jfr,jdk.management,jdk.unsupported,jdk.zipfs";
 
     /**
      * With a heap of 32 GB or more, which is half the memory of a large machine, the JVM uses uncompressed pointers,
@@ -69,7 +70,7 @@ final class ImageRoot {
 
     /** Not for members. Netty would load all of Bouncy Castle's curves at a member's first handshake. */
     private static final Pattern KVCTL_ONLY =
-            Pattern.compile(".*/(bc[a-z]+-jdk18on|postgresql|mariadb-java-client|HikariCP|kv-telemetry)-.*");
+            Pattern.compile(".*/(bc[a-z]+-jdk18on|postgresql|mariadb-java-client|HikariCP|kv-telemetry|aws)-.*");
 
     /** Under the LGPL, so it is copied unmodified. */
     private static final String MARIADB_DRIVER = "mariadb-java-client-";
