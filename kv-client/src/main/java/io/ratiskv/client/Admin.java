@@ -83,6 +83,15 @@ public interface Admin {
     Backup backup(Path file, String endpoint, Consumer<BackupProgress> progress) throws IOException;
 
     /**
+     * Returns the requests that a continuous archive is made from.
+     *
+     * @throws UnsupportedOperationException if the implementation has no log
+     */
+    default ArchiveSource archiveSource() {
+        throw new UnsupportedOperationException("archiveSource");
+    }
+
+    /**
      * Returns the watches of the member at {@code endpoint}: as many as fit into one response, and the number omitted.
      */
     WatchList watches(String endpoint);

@@ -29,6 +29,7 @@ import io.ratiskv.server.raft.RatisMember;
 import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.LogWrites;
+import io.ratiskv.server.raft.disk.UnarchivedLog;
 import io.ratiskv.server.runtime.FatalFaultHandler;
 import io.ratiskv.server.runtime.PeriodicTask;
 import io.ratiskv.server.runtime.Stops;
@@ -191,7 +192,7 @@ public final class KvServer implements AutoCloseable {
         BackupService backups = MemberBackups.open(
                 on.preGroup().directory(),
                 config.cluster().id(),
-                on.member().state(),
+                on.member(),
                 reading.reads(),
                 writing.space()::diskFull,
                 copier(),
@@ -199,7 +200,9 @@ public final class KvServer implements AutoCloseable {
                 BackupLimits.of(config.backup().bytesPerSecond()),
                 timer);
         PeriodicTask.every(timer, BACKUP_CHECK_MILLIS, "check backups", backups::tick);
-        on.preGroup().monitoring().gauges().of(backups);
+        UnarchivedLog unarchived = on.member().committedLog().unarchived();
+        unarchived.limit(config.backup().unarchivedBytesMax());
+        on.preGroup().monitoring().gauges().of(backups, unarchived);
         return backups;
     }
 

@@ -4,6 +4,7 @@ import static io.ratiskv.client.internal.support.BlockingCalls.await;
 
 import io.ratiskv.client.AccessControl;
 import io.ratiskv.client.Admin;
+import io.ratiskv.client.ArchiveSource;
 import io.ratiskv.client.AsyncKvClient;
 import io.ratiskv.client.Backup;
 import io.ratiskv.client.BackupProgress;
@@ -29,6 +30,7 @@ import io.ratiskv.client.WatchList;
 import io.ratiskv.client.WatchListener;
 import io.ratiskv.client.WatchStream;
 import io.ratiskv.client.access.ClusterAccess;
+import io.ratiskv.client.backup.ArchiveRequests;
 import io.ratiskv.client.backup.BackupDownload;
 import io.ratiskv.client.connection.CallOptions;
 import io.ratiskv.client.connection.Cluster;
@@ -206,6 +208,11 @@ public final class BlockingKvClient extends BlockingKv implements KvClient {
         @Override
         public Backup backup(Path file, String endpoint, Consumer<BackupProgress> progress) throws IOException {
             return new BackupDownload(cluster, options, BlockingCalls::await, file, endpoint, progress).run();
+        }
+
+        @Override
+        public ArchiveSource archiveSource() {
+            return new ArchiveRequests(cluster, options, BlockingCalls::await);
         }
 
         @Override

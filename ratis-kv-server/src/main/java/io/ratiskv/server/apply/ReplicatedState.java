@@ -271,6 +271,16 @@ public final class ReplicatedState implements AutoCloseable {
         return summary;
     }
 
+    /** Like {@link #summary}, but waits for a large entry that is being applied in steps. */
+    public StateSummary summaryBetweenEntries() {
+        writer.lock();
+        try {
+            return summary;
+        } finally {
+            writer.unlock();
+        }
+    }
+
     /** The statistics after the last applied entry. Does not wait for an entry that is being applied. */
     public StateStatistics figures() {
         return figures.withStoreBytes(store.diskBytes());

@@ -1,5 +1,7 @@
 package io.ratiskv.server.backup;
 
+import io.ratiskv.protocol.ArchiveRead;
+import io.ratiskv.protocol.BackupClose;
 import io.ratiskv.protocol.BackupClosed;
 import io.ratiskv.protocol.BackupPiece;
 import io.ratiskv.protocol.BackupRead;
@@ -38,10 +40,11 @@ public final class BackupService {
     /** A piece that would have to wait longer must be requested again. */
     private static final long PIECE_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-    private static final Pattern ID = Pattern.compile("[A-Za-z0-9-]{1,64}");
+    static final Pattern ID = Pattern.compile("[A-Za-z0-9-]{1,64}");
 
     private final Path home;
     private final BackupSource source;
+    private final LogFeed log;
     private final Executor copier;
     private final Executor reads;
     private final BackupLimits limits;
@@ -63,9 +66,16 @@ public final class BackupService {
      * @param reads bounded: rejects what is too much
      */
     public BackupService(
-            Path home, BackupSource source, Executor copier, Executor reads, BackupLimits limits, BackupTime time) {
+            Path home,
+            BackupSource source,
+            LogSource log,
+            Executor copier,
+            Executor reads,
+            BackupLimits limits,
+            BackupTime time) {
         this.home = home;
         this.source = source;
+        this.log = new LogFeed(log, limits.pieceBytesMax());
         this.copier = copier;
         this.reads = reads;
         this.limits = limits;
@@ -81,7 +91,13 @@ public final class BackupService {
         return switch (request.getStepCase()) {
             case OPEN -> open(request.getOpen().getId(), deadlineNanos);
             case READ -> read(request.getRead());
-            case CLOSE -> close(request.getClose().getId());
+            case CLOSE -> close(request.getClose());
+            case READ_LOG -> readLog(request.getReadLog(), deadlineNanos);
+            case ARCHIVED -> {
+                CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
+                run(reads, () -> answer.complete(log.archived(request.getArchived())), answer);
+                yield answer;
+            }
             case STEP_NOT_SET ->
                 CompletableFuture.failedFuture(
                         BackupRefused.malformed("the request has no step that this member knows"));
@@ -247,7 +263,21 @@ public final class BackupService {
         }
     }
 
-    private CompletableFuture<BackupResponse> close(String id) {
+    private CompletableFuture<BackupResponse> readLog(ArchiveRead request, long deadlineNanos) {
+        CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
+        source.whenFresh(
+                deadlineNanos,
+                () -> run(reads, () -> answer.complete(log.read(request)), answer),
+                refusal -> answer.completeExceptionally(BackupRefused.because(refusal)));
+        return answer;
+    }
+
+    private CompletableFuture<BackupResponse> close(BackupClose request) {
+        String id = request.getId();
+        if (request.getSaved() && copies.containsKey(id)) {
+            long seconds = time.wallSeconds();
+            copier.execute(() -> remember(id, seconds));
+        }
         drop(id);
         return CompletableFuture.completedFuture(BackupResponse.newBuilder()
                 .setClosed(BackupClosed.getDefaultInstance())

@@ -1,5 +1,6 @@
 /**
- * Serves copies of the store, which clients fetch in pieces. Start with {@link BackupService}.
+ * Serves copies of the store, which clients fetch in pieces, and the committed log, which archivers read.
+ * Start with {@link BackupService}.
  *
  * <p>Invariants: a copy never changes, so a client can resume after a lost connection. An idle copy is deleted soon.
  *

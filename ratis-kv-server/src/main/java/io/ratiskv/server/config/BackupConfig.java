@@ -6,8 +6,9 @@ import java.util.List;
  * Settings for the backups that clients download.
  *
  * @param bytesPerSecond the maximum rate at which all backups together read from this member's disk
+ * @param unarchivedBytesMax the maximum size of the purged log that is kept for archives
  */
-public record BackupConfig(long bytesPerSecond) {
+public record BackupConfig(long bytesPerSecond, long unarchivedBytesMax) {
     static final Setting<Long> BYTES_PER_SECOND = Setting.bytes(
             "backup.bytes-per-second",
             64L << 20,
@@ -17,9 +18,18 @@ public record BackupConfig(long bytesPerSecond) {
                     + " disk, so that they do not delay reads and writes. A backup reads the store twice: once"
                     + " to compute checksums and once to send it.");
 
-    static final List<Setting<?>> SETTINGS = List.of(BYTES_PER_SECOND);
+    static final Setting<Long> ARCHIVE_KEEP_BYTES = Setting.bytes(
+            "archive.keep-bytes",
+            2L << 30,
+            0,
+            1L << 50,
+            "Maximum size of the purged Raft log that this member keeps on disk for an archiver that is behind or"
+                    + " stopped. Beyond it, or when the disk is short of space, that log is deleted and the archive"
+                    + " gets a gap. Nothing is kept unless an archiver has run.");
+
+    static final List<Setting<?>> SETTINGS = List.of(BYTES_PER_SECOND, ARCHIVE_KEEP_BYTES);
 
     static BackupConfig from(Settings settings) {
-        return new BackupConfig(settings.get(BYTES_PER_SECOND));
+        return new BackupConfig(settings.get(BYTES_PER_SECOND), settings.get(ARCHIVE_KEEP_BYTES));
     }
 }

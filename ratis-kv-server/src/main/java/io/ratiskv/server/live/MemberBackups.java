@@ -9,6 +9,7 @@ import io.ratiskv.server.backup.BackupSource;
 import io.ratiskv.server.backup.BackupTime;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.raft.LiveState;
+import io.ratiskv.server.raft.RatisMember;
 import io.ratiskv.server.raft.disk.DataDirectory;
 import io.ratiskv.server.read.ReadService;
 import io.ratiskv.server.runtime.Version;
@@ -51,7 +52,7 @@ public final class MemberBackups implements BackupSource {
     public static BackupService open(
             DataDirectory directory,
             String clusterId,
-            LiveState live,
+            RatisMember member,
             ReadService reads,
             Supplier<Optional<Refusal>> diskFull,
             Executor copier,
@@ -60,7 +61,8 @@ public final class MemberBackups implements BackupSource {
             ScheduledExecutorService timer) {
         return new BackupService(
                 directory.backups(),
-                new MemberBackups(directory, clusterId, live, reads, diskFull),
+                new MemberBackups(directory, clusterId, member.state(), reads, diskFull),
+                new MemberLog(clusterId, directory, member.state(), member.committedLog()),
                 copier,
                 pieces,
                 limits,

@@ -4,6 +4,7 @@ package io.ratiskv.server.metrics;
 public final class BackupMetrics {
     public final SampledGauge lastStreamed;
     public final SampledGauge heldCopies;
+    public final SampledGauge unarchived;
 
     BackupMetrics(Meters meters) {
         lastStreamed = meters.gauge(
@@ -13,5 +14,7 @@ public final class BackupMetrics {
                 "Unix time at which a backup was last downloaded completely from this member; 0 if never.");
         heldCopies = meters.gauge(
                 "backup", "held", Unit.COPIES, "Copies of the store that are currently being created or downloaded.");
+        unarchived = meters.gauge(
+                "backup", "unarchived", Unit.BYTES, "Purged log that this member keeps because an archive lacks it.");
     }
 }

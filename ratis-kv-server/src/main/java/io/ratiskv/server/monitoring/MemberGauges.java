@@ -15,6 +15,7 @@ import io.ratiskv.server.metrics.WatchMetrics;
 import io.ratiskv.server.propose.WriteBatcher;
 import io.ratiskv.server.raft.RatisMember;
 import io.ratiskv.server.raft.disk.LogWrites;
+import io.ratiskv.server.raft.disk.UnarchivedLog;
 import io.ratiskv.server.read.ReadPool;
 import io.ratiskv.server.read.ReadService;
 import io.ratiskv.server.space.SpaceLevel;
@@ -172,7 +173,8 @@ public final class MemberGauges {
         levels.overflows.from(watches::overflows);
     }
 
-    public void of(BackupService backups) {
+    public void of(BackupService backups, UnarchivedLog unarchived) {
+        metrics.backup.unarchived.from(unarchived::bytes);
         metrics.backup.lastStreamed.from(backups::lastStreamedSeconds);
         metrics.backup.heldCopies.from(backups::held);
     }

@@ -78,6 +78,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     private volatile @Nullable ConfigurationFile configurationFile;
     private volatile @Nullable ElectionFence electionFence;
     private volatile boolean removed;
+    private volatile long installedIndex = -1;
 
     KvStateMachine(
             SnapshotArchive archive,
@@ -164,6 +165,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
             if (installed == null) {
                 throw new IOException("the snapshot just received is damaged or missing");
             }
+            installedIndex = installed.position().getIndex();
             loader.discardLiveStore();
             load(installed, applied -> false);
             install.ends();
@@ -397,6 +399,11 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         RaftServer.Division division = division();
         configurationFile()
                 .storeUpTo(division.getRaftLog(), index, division.getRaftConf().getLogEntryIndex());
+    }
+
+    /** The last entry of the newest snapshot that a leader sent to this process; -1 if there was none. */
+    long installedIndex() {
+        return installedIndex;
     }
 
     /** Bytes of log applied since the counter was last taken. */

@@ -14,6 +14,7 @@ import io.ratiskv.server.raft.disk.LogTailRepair;
 import io.ratiskv.server.raft.disk.LogWrites;
 import io.ratiskv.server.raft.disk.ReceivedSnapshots;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
+import io.ratiskv.server.raft.disk.UnarchivedLog;
 import io.ratiskv.server.raft.workaround.CacheEviction;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
 import io.ratiskv.server.raft.workaround.DivisionWatchdog;
@@ -142,7 +143,7 @@ public final class RatisMember implements AutoCloseable {
                     machine,
                     archive,
                     logTail,
-                    index -> division.getRaftLog().purge(index),
+                    new CommittedLog(division, machine, new UnarchivedLog(directory.unarchived())),
                     observer);
             RatisLog log = new RatisLog(division, machine, config.log().entryBytesMax());
             RatisMember member = new RatisMember(
@@ -192,6 +193,10 @@ public final class RatisMember implements AutoCloseable {
 
     public LiveState state() {
         return live;
+    }
+
+    public CommittedLog committedLog() {
+        return snapshots.log();
     }
 
     public SnapshotTaker snapshots() {

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +42,7 @@ public final class SnapshotTaker implements AutoCloseable {
     private final KvStateMachine machine;
     private final SnapshotArchive archive;
     private final LogTail logTail;
-    private final LongConsumer dropLog;
+    private final CommittedLog log;
     private final RaftObserver observer;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread t = new Thread(task, "snapshot");
@@ -64,17 +63,13 @@ public final class SnapshotTaker implements AutoCloseable {
 
     private record Times(long durationMicros, long pauseMicros) {}
 
-    /**
-     * @param dropLog has Ratis drop its log up to an entry, as far as whole segments go; it does nothing if that is
-     *     gone already
-     */
     SnapshotTaker(
             RaftMemberConfig config,
             LiveState live,
             KvStateMachine machine,
             SnapshotArchive archive,
             LogTail logTail,
-            LongConsumer dropLog,
+            CommittedLog log,
             RaftObserver observer) {
         this.observer = observer;
         this.logTail = logTail;
@@ -82,7 +77,7 @@ public final class SnapshotTaker implements AutoCloseable {
         this.live = live;
         this.machine = machine;
         this.archive = archive;
-        this.dropLog = dropLog;
+        this.log = log;
     }
 
     void start() {
@@ -115,9 +110,14 @@ public final class SnapshotTaker implements AutoCloseable {
         archive.keepOne(full);
     }
 
-    /** While disk space is short, nothing is retained for members that are catching up. */
+    /** While disk space is short, nothing is retained for members that are catching up, or for archives. */
     public void diskIsShort(boolean now) {
         logTail.retention().diskIsShort(now);
+        log.diskIsShort(now);
+    }
+
+    CommittedLog log() {
+        return log;
     }
 
     public Figures last() {
@@ -204,6 +204,6 @@ public final class SnapshotTaker implements AutoCloseable {
         archive.deleteOlder();
         // The configuration may have been in that part of the log only.
         machine.syncNames();
-        dropLog.accept(logTail.droppable(upTo, machine.getLastAppliedTermIndex().getIndex()));
+        log.purge(logTail.droppable(upTo, machine.getLastAppliedTermIndex().getIndex()));
     }
 }

@@ -3,6 +3,10 @@ package io.ratiskv.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.ratiskv.protocol.ArchiveChunk;
+import io.ratiskv.protocol.ArchiveRead;
+import io.ratiskv.protocol.ArchivedEntry;
 import io.ratiskv.protocol.BackupClose;
 import io.ratiskv.protocol.BackupManifest;
 import io.ratiskv.protocol.BackupOpen;
@@ -25,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -344,8 +349,67 @@ class BackupServiceTest {
         opened(service, "four");
     }
 
+    @Test
+    void an_entry_larger_than_a_response_is_continued_at_an_offset() {
+        BackupService service = service();
+
+        assertThat(readLog(service, 1, 0).join().getChunk().getEntriesList())
+                .extracting(entry -> entry.getData().size())
+                .containsExactly(30, 70);
+        assertThat(readLog(service, 2, 70).join().getChunk().getEntriesList())
+                .extracting(entry -> entry.getData().size())
+                .containsExactly(80);
+        assertThat(readLog(service, 0, 0).join().getChunk().getPurged()).isTrue();
+        assertRefused("malformed", readLog(service, 2, 151)::join);
+    }
+
+    @Test
+    void a_member_that_is_cut_off_does_not_claim_that_its_log_is_complete() {
+        Refusal noLeader = Refusal.of(ErrorCode.UNAVAILABLE, "no leader");
+        notFresh = Optional.of(noLeader);
+
+        assertThatThrownBy(readLog(service(), 1, 0)::join).hasRootCauseMessage("no leader");
+    }
+
+    /** Entries 1 and 2, of 30 and 150 bytes. */
+    private static final class TwoEntries implements LogSource {
+        @Override
+        public ArchiveChunk.Builder mark() {
+            return ArchiveChunk.newBuilder().setIndex(2);
+        }
+
+        @Override
+        public Optional<List<ArchivedEntry>> read(long from, long to, int bytes) {
+            return from < 1
+                    ? Optional.empty()
+                    : Optional.of(Stream.of(30, 150)
+                            .skip(from - 1)
+                            .map(size -> ArchivedEntry.newBuilder()
+                                    .setSize(size)
+                                    .setData(ByteString.copyFrom(new byte[size]))
+                                    .build())
+                            .toList());
+        }
+
+        @Override
+        public void archived(String archive, long index) {
+            throw new AssertionError("no test reports a position");
+        }
+    }
+
+    private CompletableFuture<BackupResponse> readLog(BackupService service, long from, int offset) {
+        CompletableFuture<BackupResponse> answer = service.handle(
+                BackupRequest.newBuilder()
+                        .setReadLog(ArchiveRead.newBuilder().setFromIndex(from).setOffset(offset))
+                        .build(),
+                0);
+        reads.runAll();
+        return answer;
+    }
+
     private BackupService service() {
-        BackupService service = new BackupService(directory, new TwoFiles(), copier, reads, limits, time);
+        BackupService service =
+                new BackupService(directory, new TwoFiles(), new TwoEntries(), copier, reads, limits, time);
         copier.runAll();
         return service;
     }

@@ -225,6 +225,11 @@ public final class DataDirectory implements AutoCloseable {
         return root.resolve(BACKUPS);
     }
 
+    /** The purged log segments that an archive lacks. */
+    public Path unarchived() {
+        return root.resolve("unarchived");
+    }
+
     /** The group's initial snapshot. It is removed once Raft has adopted it. */
     public Path restored() {
         return root.resolve(RESTORED);

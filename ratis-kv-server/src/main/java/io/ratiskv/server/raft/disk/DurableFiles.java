@@ -56,7 +56,7 @@ public final class DurableFiles {
     }
 
     /** Makes a directory and all below it durable, but not its own name. */
-    static void syncTree(Path root) throws IOException {
+    public static void syncTree(Path root) throws IOException {
         Files.walkFileTree(root, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
