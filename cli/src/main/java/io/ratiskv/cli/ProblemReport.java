@@ -1,5 +1,6 @@
 package io.ratiskv.cli;
 
+import io.ratiskv.cli.archive.ArchiveException;
 import io.ratiskv.cli.bulk.LoadException;
 import io.ratiskv.cli.cert.CertificateFileException;
 import io.ratiskv.cli.local.LocalClusterException;
@@ -49,7 +50,9 @@ record ProblemReport(int exitCode, String message, String next) {
         if (failure instanceof PartlyDoneException) {
             return new ProblemReport(ExitCode.UNKNOWN, text(failure), "run the same command again to finish");
         }
-        if (failure instanceof UsageException || failure instanceof CertificateFileException) {
+        if (failure instanceof UsageException
+                || failure instanceof ArchiveException
+                || failure instanceof CertificateFileException) {
             return new ProblemReport(ExitCode.USAGE, text(failure), "");
         }
         if (failure instanceof LocalClusterException) {

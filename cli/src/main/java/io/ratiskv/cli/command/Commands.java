@@ -5,7 +5,9 @@ import io.ratiskv.cli.command.access.QuotaCommand;
 import io.ratiskv.cli.command.access.RoleCommand;
 import io.ratiskv.cli.command.access.SecurityCommand;
 import io.ratiskv.cli.command.access.UserCommand;
+import io.ratiskv.cli.command.backup.ArchiveCommand;
 import io.ratiskv.cli.command.backup.SnapshotCommand;
+import io.ratiskv.cli.command.backup.StandbyCommand;
 import io.ratiskv.cli.command.bench.BenchCommand;
 import io.ratiskv.cli.command.bench.PlanCommand;
 import io.ratiskv.cli.command.cluster.CheckCommand;
@@ -74,6 +76,8 @@ public final class Commands {
         commands.put("quota", () -> QuotaCommand.of(session));
         commands.put("security", () -> SecurityCommand.of(session));
         commands.put("snapshot", () -> SnapshotCommand.of(session));
+        commands.put("archive", () -> ArchiveCommand.of(session));
+        commands.put("standby", () -> StandbyCommand.of(session));
         commands.put("top", () -> new TopCommand(session));
         commands.put("doctor", () -> new DoctorCommand(session));
         commands.put("console", () -> new ConsoleCommand(session));

@@ -33,6 +33,36 @@ public final class RestoreTool {
      */
     public record Restored(String origin, long revision, long keys, boolean isSecured) {}
 
+    /**
+     * The cluster that a restore creates.
+     *
+     * @param mayKeepName whether it may have the old cluster's name
+     * @param keepOwn whether to keep a directory that already belongs to that member of the new cluster, instead of
+     *     failing
+     * @param resetAccess whether to omit the old users and roles
+     * @param directories the data directories by member name
+     */
+    public record NewCluster(
+            String id,
+            long revisionsForward,
+            boolean mayKeepName,
+            boolean keepOwn,
+            boolean resetAccess,
+            Map<String, Path> directories) {
+        List<String> words(List<String> before, String source) {
+            List<String> words = new ArrayList<>(before);
+            words.addAll(List.of(
+                    resetAccess ? "restore-reset-access" : "restore",
+                    source,
+                    id,
+                    Long.toString(revisionsForward),
+                    mayKeepName ? "same" : "other",
+                    keepOwn ? "keep" : "refuse"));
+            directories.forEach((member, directory) -> words.add(member + "=" + directory));
+            return words;
+        }
+    }
+
     /** The last entry of a member's log; the index is -1 if it has none. */
     public record Position(String clusterId, String member, long term, long index) {}
 
@@ -55,33 +85,16 @@ public final class RestoreTool {
     }
 
     /**
-     * Creates the data directories of a new cluster.
+     * Creates the data directories of a new cluster from a backup.
      *
-     * @param keepOwn whether to keep a directory that already belongs to that member of the new cluster, instead of
-     *     failing
-     * @param resetAccess whether to omit the users and roles of the backup
-     * @param directories the data directories by member name
      * @return null if all directories were kept
      * @throws RestoreException if the restore is rejected; nothing was changed
      */
-    public @Nullable Restored restore(
-            Path file,
-            String clusterId,
-            long revisionsForward,
-            boolean sameCluster,
-            boolean keepOwn,
-            boolean resetAccess,
-            Map<String, Path> directories)
-            throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(List.of(
-                resetAccess ? "restore-reset-access" : "restore",
-                file.toString(),
-                clusterId,
-                Long.toString(revisionsForward),
-                sameCluster ? "same" : "other",
-                keepOwn ? "keep" : "refuse"));
-        directories.forEach((member, directory) -> words.add(member + "=" + directory));
-        List<String> done = run(words);
+    public @Nullable Restored restore(Path file, NewCluster cluster) throws IOException, InterruptedException {
+        return restored(run(cluster.words(List.of(), file.toString())));
+    }
+
+    static @Nullable Restored restored(List<String> done) {
         return done.get(1).isEmpty()
                 ? null
                 : new Restored(
@@ -89,6 +102,25 @@ public final class RestoreTool {
                         Long.parseLong(done.get(2)),
                         Long.parseLong(done.get(3)),
                         Boolean.parseBoolean(done.get(4)));
+    }
+
+    /** Starts an empty replica, which becomes the data directories of a new cluster when it is finished. */
+    public ReplicaProcess replay(String oldClusterId, NewCluster cluster) throws IOException {
+        return replica(cluster.words(List.of("from-archive"), oldClusterId));
+    }
+
+    /** Like {@link #replay}, but continues the standby in the one member's directory. */
+    public ReplicaProcess promote(String oldClusterId, NewCluster cluster) throws IOException {
+        return replica(cluster.words(List.of("from-standby"), oldClusterId));
+    }
+
+    /** Opens the replica of a standby, or creates it in an empty directory. */
+    public ReplicaProcess standby(Path directory) throws IOException {
+        return replica(List.of("standby", directory.toString()));
+    }
+
+    private ReplicaProcess replica(List<String> words) throws IOException {
+        return new ReplicaProcess(server.program(MAIN_CLASS, words), steps);
     }
 
     /** Reads how far a member's data directory reaches. */

@@ -5,6 +5,7 @@ import io.ratiskv.protocol.BackupManifest;
 import io.ratiskv.server.apply.RestoredStateInit;
 import io.ratiskv.server.apply.StateCopy;
 import io.ratiskv.server.apply.StateLimits;
+import io.ratiskv.server.apply.StateSummary;
 import io.ratiskv.server.raft.disk.DurableFiles;
 import io.ratiskv.server.raft.disk.NewMemberDisk;
 import io.ratiskv.server.restore.RestoreRefused.Reason;
@@ -21,19 +22,23 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the data directories of a new cluster's members from a backup file. Members that start on them form a cluster
+ * Creates the data directories of a new cluster's members from a backup file or a replayed archive. Members that start on them form a cluster
  * just as members on empty disks do, all with the same initial state. Directories that are restored on different
- * machines, from the same file and with the same options, can form one cluster.
+ * machines, from the same state and with the same options, can form one cluster.
  *
  * <p>Thread: one.
  */
 final class Restore {
+    /** The directory of a standby within its data directory. */
+    static final String STANDBY = "standby";
+
+    private static final String REPLAY = "replay.tmp";
     private static final String WORK = "restore.tmp";
     private static final int ORIGIN_BYTES = 16;
 
-    private final Path file;
     private final String clusterId;
     private final long revisionsForward;
     private final boolean sameClusterAllowed;
@@ -47,14 +52,12 @@ final class Restore {
      * @param resetAccess whether the new cluster starts without the users and roles of the old one
      */
     Restore(
-            Path file,
             String clusterId,
             long revisionsForward,
             boolean sameClusterAllowed,
             boolean resetAccess,
             StateLimits limits,
             RestoreProgress steps) {
-        this.file = file;
         this.clusterId = clusterId;
         this.revisionsForward = revisionsForward;
         this.sameClusterAllowed = sameClusterAllowed;
@@ -78,43 +81,108 @@ final class Restore {
      *     now, empty
      * @throws IOException if the disk fails; to be repeated
      */
-    Made into(List<NewMemberDisk> disks) throws IOException, RestoreRefused {
+    Made fromFile(Path file, List<NewMemberDisk> disks) throws IOException, RestoreRefused {
         BackupManifest manifest = UnpackedBackup.manifestOf(file);
-        requireOtherCluster(manifest);
-        for (NewMemberDisk disk : disks) {
-            requireFree(disk, "");
-        }
-        try (DirectoryLocks ignored = DirectoryLocks.all(disks)) {
-            return unpacked(manifest, disks);
+        try (DirectoryLocks ignored = claim(manifest.getClusterId(), disks)) {
+            requireSpace(manifest, disks);
+            Path work = newWork(disks);
+            try (UnpackedBackup unpacked = UnpackedBackup.of(file, work.resolve("backup"), steps)) {
+                String origin = origin(unpacked.sha256());
+                requireFree(disks, origin);
+                steps.at("checking the state", 0, 1);
+                unpacked.requireTrue(limits);
+                return make(unpacked.directory(), null, origin, disks);
+            } finally {
+                DurableFiles.deleteTree(work);
+            }
         }
     }
 
-    private Made unpacked(BackupManifest manifest, List<NewMemberDisk> disks) throws IOException, RestoreRefused {
-        requireSpace(manifest, disks);
+    /** Like {@link #fromFile}, from the state that the feed builds in a temporary store. */
+    Made fromArchive(String oldClusterId, ReplicaFeed feed, List<NewMemberDisk> disks)
+            throws IOException, RestoreRefused {
+        try (DirectoryLocks ignored = claim(oldClusterId, disks)) {
+            Path home = disks.get(0).root().resolve(REPLAY);
+            DurableFiles.deleteTree(home);
+            try {
+                return replayed(oldClusterId, feed, home, disks);
+            } finally {
+                DurableFiles.deleteTree(home);
+            }
+        }
+    }
+
+    /** Like {@link #fromFile}, from the standby in the directory. It remains a standby until the member's data is complete. */
+    Made fromStandby(String oldClusterId, ReplicaFeed feed, NewMemberDisk disk) throws IOException, RestoreRefused {
+        try (DirectoryLocks ignored = claim(oldClusterId, List.of(disk))) {
+            Path home = disk.root().resolve(STANDBY);
+            Made made = replayed(oldClusterId, feed, home, List.of(disk));
+            Path old = disk.root().resolve(REPLAY);
+            DurableFiles.deleteTree(old);
+            Files.move(home, old);
+            DurableFiles.deleteTree(old);
+            return made;
+        }
+    }
+
+    /** Runs a standby until the feed ends. */
+    static void standBy(Path root, ReplicaFeed feed, StateLimits limits) throws IOException, RestoreRefused {
+        NewMemberDisk disk = new NewMemberDisk(root, "", "", STANDBY);
+        requireFree(List.of(disk), "");
+        try (DirectoryLocks ignored = DirectoryLocks.all(List.of(disk));
+                ReplicaStore store = new ReplicaStore(root.resolve(STANDBY), limits)) {
+            feed.into(store);
+        }
+    }
+
+    private DirectoryLocks claim(String oldClusterId, List<NewMemberDisk> disks) throws IOException, RestoreRefused {
+        requireOtherCluster(oldClusterId);
+        requireFree(disks, "");
+        return DirectoryLocks.all(disks);
+    }
+
+    private static Path newWork(List<NewMemberDisk> disks) throws IOException {
         Path work = disks.get(0).root().resolve(WORK);
         DurableFiles.deleteTree(work);
-        Files.createDirectory(work);
-        try (UnpackedBackup unpacked = UnpackedBackup.of(file, work.resolve("backup"), steps)) {
-            String origin = origin(unpacked.sha256());
-            for (NewMemberDisk disk : disks) {
-                requireFree(disk, origin);
+        return Files.createDirectory(work);
+    }
+
+    private Made replayed(String oldClusterId, ReplicaFeed feed, Path home, List<NewMemberDisk> disks)
+            throws IOException, RestoreRefused {
+        try (ReplicaStore store = new ReplicaStore(home, limits)) {
+            feed.into(store);
+            Path work = newWork(disks);
+            try {
+                Path copy = work.resolve("backup");
+                StateSummary old = store.checkpoint(copy).state();
+                store.close();
+                // Not the index, which Raft's own entries advance without changing the state.
+                String origin =
+                        origin((oldClusterId + " " + old.revision() + " " + old.logTimeMillis() + " " + old.stateHash())
+                                .getBytes(StandardCharsets.UTF_8));
+                requireFree(disks, origin);
+                return make(copy, store.snapshot(), origin, disks);
+            } finally {
+                DurableFiles.deleteTree(work);
             }
-            steps.at("checking the state", 0, 1);
-            unpacked.requireTrue(limits);
-            Path state = work.resolve("state");
-            StateCopy made = RestoredStateInit.make(unpacked.directory(), state, limits, revisionsForward, resetAccess);
-            boolean isSecured = RestoredStateInit.requiresPermissions(unpacked.directory(), limits);
-            for (int i = 0; i < disks.size(); i++) {
-                steps.at("writing " + disks.get(i).root(), i, disks.size());
-                if (!disks.get(i).isMade(origin)) {
-                    disks.get(i)
-                            .make(state, made.position().term(), made.position().index(), origin, i == 0);
-                }
-            }
-            return new Made(origin, made, isSecured);
-        } finally {
-            DurableFiles.deleteTree(work);
         }
+    }
+
+    /**
+     * @param old a store in the work directory, which is changed
+     * @param described a snapshot that has the checksums of its tables
+     */
+    private Made make(Path old, @Nullable Path described, String origin, List<NewMemberDisk> disks) throws IOException {
+        Path state = old.resolveSibling("state");
+        StateCopy made = RestoredStateInit.make(old, state, limits, revisionsForward, resetAccess);
+        boolean isSecured = RestoredStateInit.requiresPermissions(old, limits);
+        for (int i = 0; i < disks.size(); i++) {
+            steps.at("writing " + disks.get(i).root(), i, disks.size());
+            if (!disks.get(i).isMade(origin)) {
+                disks.get(i).make(state, made.position().term(), made.position().index(), origin, i == 0, described);
+            }
+        }
+        return new Made(origin, made, isSecured);
     }
 
     /**
@@ -131,13 +199,19 @@ final class Restore {
         }
     }
 
-    private void requireOtherCluster(BackupManifest manifest) throws RestoreRefused {
-        if (!sameClusterAllowed && manifest.getClusterId().equals(clusterId)) {
+    private void requireOtherCluster(String oldClusterId) throws RestoreRefused {
+        if (!sameClusterAllowed && oldClusterId.equals(clusterId)) {
             throw new RestoreRefused(
                     Reason.SAME_CLUSTER,
                     "the backup is of cluster '" + clusterId
                             + "', and the new cluster would have the same name: clients could take one for the other."
                             + " Choose another one, or give --same-cluster-id if the old cluster is permanently gone");
+        }
+    }
+
+    private static void requireFree(List<NewMemberDisk> disks, String origin) throws IOException, RestoreRefused {
+        for (NewMemberDisk disk : disks) {
+            requireFree(disk, origin);
         }
     }
 
@@ -179,11 +253,11 @@ final class Restore {
         }
     }
 
-    /** The same for every restore of the same file with the same options. */
-    private String origin(byte[] sha256) {
+    /** The same for every restore of the same state with the same options. */
+    private String origin(byte[] source) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(sha256);
+            digest.update(source);
             digest.update(
                     ByteBuffer.allocate(Long.BYTES).putLong(revisionsForward).flip());
             digest.update(clusterId.getBytes(StandardCharsets.UTF_8));

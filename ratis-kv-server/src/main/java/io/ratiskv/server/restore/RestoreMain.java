@@ -7,23 +7,31 @@ import io.ratiskv.server.raft.disk.MemberAddresses;
 import io.ratiskv.server.raft.disk.NewMemberDisk;
 import io.ratiskv.server.raft.disk.StoredAddresses;
 import io.ratiskv.server.raft.disk.SurvivorDisk;
+import io.ratiskv.server.storage.StoreException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The process that works on backups and data directories for {@code kvctl}, which presents the results to the user. It
  * prints lines of tab-separated fields on standard output: {@code progress WHAT BYTES TOTAL}, {@code done FIELDS…},
- * {@code refused REASON SENTENCE}, {@code failed SENTENCE}.
+ * {@code refused REASON SENTENCE}, {@code failed SENTENCE}. The commands that read a {@link ReplicaFeed} from standard
+ * input also print {@code at INDEX REVISION AT-LIMIT}.
  *
  * <pre>
  * verify FILE WORK-DIRECTORY
  * restore FILE CLUSTER REVISIONS-FORWARD same|other keep|refuse MEMBER=DIRECTORY…
  * restore-reset-access … the same, without the users and roles of the backup
+ * from-archive restore… with the old cluster's name in place of FILE
+ * from-standby restore… the same, for one member
+ * standby DIRECTORY
  * position DIRECTORY
  * salvage DIRECTORY FILE
  * relocate DIRECTORY PEERS
@@ -33,6 +41,9 @@ public final class RestoreMain {
     /** As "restore", but without users and roles. */
     private static final String RESET_ACCESS = "restore-reset-access";
 
+    private static final String FROM_ARCHIVE = "from-archive";
+    private static final String FROM_STANDBY = "from-standby";
+    private static final long STOP_SECONDS = 8;
     private static final int REFUSED = 3;
     private static final int FAILED = 4;
     private static final long REPORT_EVERY_BYTES = 4 << 20;
@@ -48,9 +59,25 @@ public final class RestoreMain {
     }
 
     public static void main(String[] args) {
+        CountDownLatch ended = new CountDownLatch(1);
+        if (args.length > 0 && List.of(FROM_ARCHIVE, FROM_STANDBY, "standby").contains(args[0])) {
+            // Ctrl-C and service managers signal this process together with kvctl, which then ends the feed in order.
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> awaitBriefly(ended), "stop"));
+        }
         int code = new RestoreMain(System.out).run(args);
         System.out.flush();
+        ended.countDown();
         System.exit(code);
+    }
+
+    private static void awaitBriefly(CountDownLatch ended) {
+        try {
+            if (!ended.await(STOP_SECONDS, TimeUnit.SECONDS)) {
+                new RestoreMain(System.out).print("failed", "the server's restore program was stopped by a signal");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private int run(String[] args) {
@@ -60,7 +87,13 @@ public final class RestoreMain {
                 print("done");
             } else if (args.length >= RESTORE_WORDS_MIN
                     && (args[0].equals("restore") || args[0].equals(RESET_ACCESS))) {
-                restore(args);
+                restore("", args);
+            } else if (args.length > RESTORE_WORDS_MIN
+                    && (args[0].equals(FROM_ARCHIVE) || args[0].equals(FROM_STANDBY))) {
+                restore(args[0], Arrays.copyOfRange(args, 1, args.length));
+            } else if (args.length == 2 && args[0].equals("standby")) {
+                Restore.standBy(Path.of(args[1]), feed(), StateLimits.defaults());
+                print("done");
             } else if (args.length == 2 && args[0].equals("position")) {
                 position(Path.of(args[1]));
             } else if (args.length == 3 && args[0].equals("salvage")) {
@@ -82,18 +115,35 @@ public final class RestoreMain {
         } catch (IOException | DataDirectoryException | IllegalArgumentException e) {
             print("failed", e.getMessage() == null ? e.toString() : e.getMessage());
             return FAILED;
+        } catch (StoreException e) {
+            print("failed", String.valueOf(e.getMessage()).replace(": " + StoreException.REFILL, ""));
+            return FAILED;
         } catch (RuntimeException e) {
             print("failed", e.toString());
             return FAILED;
         }
     }
 
-    private void restore(String[] args) throws IOException, RestoreRefused {
+    private ReplicaFeed feed() {
+        return new ReplicaFeed(
+                System.in,
+                store -> print(
+                        "at",
+                        Long.toString(store.index()),
+                        Long.toString(store.revision()),
+                        Boolean.toString(store.isAtLimit())));
+    }
+
+    private void restore(String source, String[] args) throws IOException, RestoreRefused {
         String clusterId = args[2];
         List<NewMemberDisk> disks = new ArrayList<>();
         for (String word : List.of(args).subList(RESTORE_WORDS_MIN - 1, args.length)) {
             int equals = word.indexOf('=');
-            disks.add(new NewMemberDisk(Path.of(word.substring(equals + 1)), clusterId, word.substring(0, equals)));
+            disks.add(new NewMemberDisk(
+                    Path.of(word.substring(equals + 1)),
+                    clusterId,
+                    word.substring(0, equals),
+                    source.equals(FROM_STANDBY) ? Restore.STANDBY : ""));
         }
         if (args[5].equals("keep")) {
             for (NewMemberDisk disk : List.copyOf(disks)) {
@@ -107,14 +157,17 @@ public final class RestoreMain {
             }
         }
         Restore restore = new Restore(
-                Path.of(args[1]),
                 clusterId,
                 Long.parseLong(args[3]),
                 args[4].equals("same"),
                 args[0].equals(RESET_ACCESS),
                 StateLimits.defaults(),
                 this::progress);
-        Restore.Made made = restore.into(disks);
+        Restore.Made made = switch (source) {
+            case FROM_ARCHIVE -> restore.fromArchive(args[1], feed(), disks);
+            case FROM_STANDBY -> restore.fromStandby(args[1], feed(), disks.get(0));
+            default -> restore.fromFile(Path.of(args[1]), disks);
+        };
         print(
                 "done",
                 made.origin(),

@@ -108,12 +108,16 @@ final class UnpackedBackup implements AutoCloseable {
                             + manifest.getVersion() + ")");
         }
         for (BackupFile one : manifest.getFilesList()) {
-            if (!one.getName().matches("[A-Za-z0-9][A-Za-z0-9._-]*")) {
+            if (!isFileName(one.getName())) {
                 throw new RestoreRefused(
                         Reason.DAMAGED, "the backup " + file + " names a file that no store has: " + one.getName());
             }
         }
         return manifest;
+    }
+
+    static boolean isFileName(String name) {
+        return name.matches("[A-Za-z0-9][A-Za-z0-9._-]*");
     }
 
     private static void unpack(

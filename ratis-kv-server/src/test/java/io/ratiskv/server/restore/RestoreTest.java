@@ -58,7 +58,7 @@ class RestoreTest {
 
     @Test
     void each_member_gets_a_directory_and_all_have_one_origin() throws Exception {
-        Restore.Made made = restore("new").into(disks("n1", "n2", "n3"));
+        Restore.Made made = restore("new").fromFile(backup, disks("n1", "n2", "n3"));
 
         assertThat(made.state().state().revision()).isEqualTo(held.state().revision() + FORWARD);
         assertThat(made.state().keys()).isEqualTo(100);
@@ -78,7 +78,7 @@ class RestoreTest {
         Path given = Files.createDirectory(directory.resolve("given"));
         Files.setPosixFilePermissions(given, PosixFilePermissions.fromString("rwxr-x---"));
 
-        restore("new").into(disks("made", "given"));
+        restore("new").fromFile(backup, disks("made", "given"));
 
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("made"))))
                 .isEqualTo("rwx------");
@@ -88,33 +88,34 @@ class RestoreTest {
 
     @Test
     void restored_on_another_machine_it_has_the_same_origin_and_otherwise_another() throws Exception {
-        String one = restore("new").into(disks("a")).origin();
-        assertThat(restore("new").into(disks("b")).origin()).isEqualTo(one);
-        assertThat(restore("newer").into(disks("c")).origin()).isNotEqualTo(one);
+        String one = restore("new").fromFile(backup, disks("a")).origin();
+        assertThat(restore("new").fromFile(backup, disks("b")).origin()).isEqualTo(one);
+        assertThat(restore("newer").fromFile(backup, disks("c")).origin()).isNotEqualTo(one);
         Path good = backup;
         backup = save("later.backup", directory.resolve("copy"), manifest -> manifest.setTakenAtMs(7));
-        assertThat(restore("new").into(disks("e")).origin())
+        assertThat(restore("new").fromFile(backup, disks("e")).origin())
                 .as("of another backup")
                 .isNotEqualTo(one);
         backup = good;
-        assertThat(new Restore(backup, "new", FORWARD + 1, false, false, LIMITS, (w, b, t) -> {})
-                        .into(disks("d"))
+        assertThat(new Restore("new", FORWARD + 1, false, false, LIMITS, (w, b, t) -> {})
+                        .fromFile(backup, disks("d"))
                         .origin())
                 .isNotEqualTo(one);
     }
 
     @Test
     void the_same_restore_again_is_success_and_another_one_is_refused() throws Exception {
-        restore("new").into(disks("n1"));
+        restore("new").fromFile(backup, disks("n1"));
         Path n1 = directory.resolve("n1").resolve("member.properties");
         String made = Files.readString(n1);
-        restore("new").into(disks("n1", "n2"));
+        restore("new").fromFile(backup, disks("n1", "n2"));
 
         assertThat(n1).as("the incarnation that was drawn for it").hasContent(made);
         assertThat(directory.resolve("n2").resolve("member.properties")).exists();
         assertRefused(
                 Reason.NOT_EMPTY,
-                () -> new Restore(backup, "new", FORWARD + 1, false, false, LIMITS, (w, b, t) -> {}).into(disks("n1")));
+                () -> new Restore("new", FORWARD + 1, false, false, LIMITS, (w, b, t) -> {})
+                        .fromFile(backup, disks("n1")));
     }
 
     @Test
@@ -122,13 +123,13 @@ class RestoreTest {
         Path live = directory.resolve("live");
         try (DataDirectory running = DataDirectory.open(live, "old", "live")) {
             assertThat(running.firstBoot()).isTrue();
-            assertRefused(Reason.IN_USE, () -> restore("new").into(disks("live")));
+            assertRefused(Reason.IN_USE, () -> restore("new").fromFile(backup, disks("live")));
         }
-        assertRefused(Reason.NOT_EMPTY, () -> restore("new").into(disks("live")));
+        assertRefused(Reason.NOT_EMPTY, () -> restore("new").fromFile(backup, disks("live")));
 
         Path other = Files.createDirectories(directory.resolve("other"));
         Files.writeString(other.resolve("precious.txt"), "mine");
-        assertRefused(Reason.NOT_EMPTY, () -> restore("new").into(disks("n1", "other")));
+        assertRefused(Reason.NOT_EMPTY, () -> restore("new").fromFile(backup, disks("n1", "other")));
         assertThat(other.resolve("precious.txt")).hasContent("mine");
         assertThat(directory.resolve("n1")).as("all or none").doesNotExist();
     }
@@ -139,10 +140,10 @@ class RestoreTest {
         RestoreProgress looking = (what, bytes, total) -> {
             if (what.startsWith("checking") || what.startsWith("writing")) {
                 refusals.add(refusals(() -> DataDirectory.open(directory.resolve("n2"), "new", "n2")));
-                refusals.add(refusals(() -> restore("new").into(disks("n3", "n2"))));
+                refusals.add(refusals(() -> restore("new").fromFile(backup, disks("n3", "n2"))));
             }
         };
-        new Restore(backup, "new", FORWARD, false, false, LIMITS, looking).into(disks("n1", "n2"));
+        new Restore("new", FORWARD, false, false, LIMITS, looking).fromFile(backup, disks("n1", "n2"));
 
         assertThat(refusals).hasSizeGreaterThanOrEqualTo(6).allMatch(sentence -> sentence.contains("in use by"));
         try (DataDirectory opened = DataDirectory.open(directory.resolve("n2"), "new", "n2")) {
@@ -154,19 +155,19 @@ class RestoreTest {
     void an_unrelated_directory_with_the_name_that_a_restore_uses_is_not_deleted() throws Exception {
         Path theirs = Files.createDirectories(directory.resolve("n1").resolve("restored"));
         Files.writeString(theirs.resolve("precious.txt"), "mine");
-        assertRefused(Reason.NOT_EMPTY, () -> restore("new").into(disks("n1")));
+        assertRefused(Reason.NOT_EMPTY, () -> restore("new").fromFile(backup, disks("n1")));
         assertThat(theirs.resolve("precious.txt")).hasContent("mine");
     }
 
     @Test
     void a_restore_that_was_killed_before_the_directory_counted_is_repeated() throws Exception {
-        String origin = restore("new").into(disks("n1")).origin();
+        String origin = restore("new").fromFile(backup, disks("n1")).origin();
         Files.delete(directory.resolve("n1").resolve("member.properties"));
         Path half = Files.createDirectories(directory.resolve("n1").resolve("restored.tmp"));
         Files.writeString(half.resolve("CURRENT"), "half");
         Files.createDirectories(directory.resolve("n1").resolve("restore.tmp").resolve("backup"));
 
-        assertThat(restore("new").into(disks("n1")).origin()).isEqualTo(origin);
+        assertThat(restore("new").fromFile(backup, disks("n1")).origin()).isEqualTo(origin);
         assertThat(directory.resolve("n1").resolve("restored.tmp")).doesNotExist();
         assertThat(directory.resolve("n1").resolve("restore.tmp")).doesNotExist();
     }
@@ -180,15 +181,15 @@ class RestoreTest {
                 .addFiles(BackupFile.newBuilder().setName("a.sst").setSize(1L << 58))
                 .build();
         BackupFileWriter.begin(backup, huge).close();
-        assertRefused(Reason.NO_ROOM, () -> restore("new").into(disks("n1", "n2", "n3")));
+        assertRefused(Reason.NO_ROOM, () -> restore("new").fromFile(backup, disks("n1", "n2", "n3")));
         assertThat(directory.resolve("n1").resolve("restore.tmp")).doesNotExist();
     }
 
     @Test
     void the_name_of_the_old_cluster_is_refused_unless_it_is_meant() throws Exception {
-        assertRefused(Reason.SAME_CLUSTER, () -> restore("old").into(disks("n1")));
+        assertRefused(Reason.SAME_CLUSTER, () -> restore("old").fromFile(backup, disks("n1")));
 
-        new Restore(backup, "old", FORWARD, true, false, LIMITS, (w, b, t) -> {}).into(disks("n1"));
+        new Restore("old", FORWARD, true, false, LIMITS, (w, b, t) -> {}).fromFile(backup, disks("n1"));
         assertThat(directory.resolve("n1").resolve("member.properties")).exists();
     }
 
@@ -201,8 +202,8 @@ class RestoreTest {
             int at = random.nextInt(bytes.length);
             bytes[at] ^= (byte) (1 << random.nextInt(8));
             Path damaged = Files.write(directory.resolve("damaged"), bytes);
-            assertThatThrownBy(() -> new Restore(damaged, "new", FORWARD, false, false, LIMITS, (w, b, t) -> {})
-                            .into(disks("n1")))
+            assertThatThrownBy(() -> new Restore("new", FORWARD, false, false, LIMITS, (w, b, t) -> {})
+                            .fromFile(damaged, disks("n1")))
                     .as("byte %d", at)
                     .isInstanceOf(RestoreRefused.class);
             assertThatThrownBy(() -> Restore.verify(damaged, directory.resolve("work"), LIMITS, (w, b, t) -> {}))
@@ -215,7 +216,7 @@ class RestoreTest {
     @Test
     void a_format_that_this_build_does_not_know_is_refused() throws Exception {
         backup = save("later.backup", directory.resolve("copy"), manifest -> manifest.setFormat(2));
-        assertRefused(Reason.UNKNOWN_FORMAT, () -> restore("new").into(disks("n1")));
+        assertRefused(Reason.UNKNOWN_FORMAT, () -> restore("new").fromFile(backup, disks("n1")));
     }
 
     @Test
@@ -228,7 +229,7 @@ class RestoreTest {
                 manifest -> manifest.setIndex(7))) {
             Files.deleteIfExists(directory.resolve("lie.backup"));
             backup = save("lie.backup", directory.resolve("copy"), lie);
-            assertRefused(Reason.WRONG_STATE, () -> restore("new").into(disks("n1")));
+            assertRefused(Reason.WRONG_STATE, () -> restore("new").fromFile(backup, disks("n1")));
         }
     }
 
@@ -238,7 +239,7 @@ class RestoreTest {
                 "path.backup",
                 directory.resolve("copy"),
                 manifest -> manifest.getFilesBuilder(0).setName("../evil"));
-        assertRefused(Reason.DAMAGED, () -> restore("new").into(disks("n1")));
+        assertRefused(Reason.DAMAGED, () -> restore("new").fromFile(backup, disks("n1")));
     }
 
     @Test
@@ -251,7 +252,7 @@ class RestoreTest {
 
     @Test
     void a_member_whose_restored_state_was_taken_away_does_not_begin_with_nothing() throws Exception {
-        restore("new").into(disks("n1"));
+        restore("new").fromFile(backup, disks("n1"));
         Path restored = directory.resolve("n1").resolve("restored");
         try (Stream<Path> files = Files.list(restored)) {
             for (Path file : files.toList()) {
@@ -266,7 +267,7 @@ class RestoreTest {
     }
 
     private Restore restore(String clusterId) {
-        return new Restore(backup, clusterId, FORWARD, false, false, LIMITS, (what, bytes, total) -> {});
+        return new Restore(clusterId, FORWARD, false, false, LIMITS, (what, bytes, total) -> {});
     }
 
     private List<NewMemberDisk> disks(String... names) {

@@ -1,0 +1,37 @@
+package io.ratiskv.cli.archive;
+
+/** Signals a problem with an archive's content or with what was asked of it. Repeating the call does not help. */
+public final class ArchiveException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    /** What is wrong. */
+    public enum Reason {
+        /** One object is damaged, missing or from another archive. Other objects may make up for it. */
+        BAD_OBJECT,
+        /** The archive cannot be used in this way. */
+        REFUSED
+    }
+
+    private final Reason reason;
+
+    private ArchiveException(Reason reason, String message) {
+        super(message);
+        this.reason = reason;
+    }
+
+    static ArchiveException refused(String message) {
+        return new ArchiveException(Reason.REFUSED, message);
+    }
+
+    static ArchiveException badObject(String name, String problem) {
+        return new ArchiveException(Reason.BAD_OBJECT, "the object " + name + " " + problem);
+    }
+
+    /** Returns the message if only one object is bad, and throws this exception otherwise. */
+    String ofBadObject() {
+        if (reason != Reason.BAD_OBJECT) {
+            throw this;
+        }
+        return String.valueOf(getMessage());
+    }
+}

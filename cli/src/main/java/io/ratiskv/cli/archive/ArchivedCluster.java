@@ -1,0 +1,36 @@
+package io.ratiskv.cli.archive;
+
+import io.ratiskv.client.Admin;
+import io.ratiskv.client.ArchiveSource;
+import io.ratiskv.client.Member;
+import java.util.List;
+
+/** The cluster as an archiver sees it. Thread-safe. */
+public interface ArchivedCluster {
+    String id();
+
+    /** The current members; needs a majority. */
+    List<Member> members();
+
+    ArchiveSource source();
+
+    /** Adapts a client. */
+    static ArchivedCluster of(Admin admin) {
+        return new ArchivedCluster() {
+            @Override
+            public String id() {
+                return admin.clusterId();
+            }
+
+            @Override
+            public List<Member> members() {
+                return admin.members();
+            }
+
+            @Override
+            public ArchiveSource source() {
+                return admin.archiveSource();
+            }
+        };
+    }
+}

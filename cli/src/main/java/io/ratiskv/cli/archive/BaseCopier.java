@@ -1,0 +1,155 @@
+package io.ratiskv.cli.archive;
+
+import io.ratiskv.client.ArchiveSource.Copy;
+import io.ratiskv.client.ArchiveSource.Mark;
+import io.ratiskv.client.ArchiveSource.StoreFile;
+import io.ratiskv.client.Backup;
+import io.ratiskv.client.KvException;
+import io.ratiskv.client.Member;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds a base to the archive. It copies from the same member as the last base if it can, and only the files that the last
+ * base lacks. Members compact independently, so another member means a full copy.
+ *
+ * <p>Thread: one.
+ */
+final class BaseCopier {
+    private static final int PART_BYTES = 8 << 20;
+
+    /** A base is due when the log since the last one exceeds this and a quarter of the store. */
+    private static final long LOG_BYTES_MIN = 64L << 20;
+
+    private static final int STORE_TO_LOG = 4;
+
+    private final Archive archive;
+    private final ArchivedCluster cluster;
+    private final InstantSource clock;
+    private final LogEnd log;
+
+    /** Tells how far the log is archived. */
+    interface LogEnd {
+        /** Waits a limited time until the archive has this entry, and returns its last piece. */
+        LogPiece reaching(long index) throws IOException, InterruptedException;
+    }
+
+    /** A new base, and how much of it had to be copied. */
+    record Added(Base base, long copiedBytes) {}
+
+    BaseCopier(Archive archive, ArchivedCluster cluster, InstantSource clock, LogEnd log) {
+        this.archive = archive;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.log = log;
+    }
+
+    /** Whether the end of the log can be restored from this base. */
+    static boolean leadsTo(@Nullable Base base, LogPiece tail) {
+        return base != null && base.state().index() >= tail.newestGap().last();
+    }
+
+    static boolean isDue(@Nullable Base newest, LogPiece tail, Duration every, long now) {
+        return newest == null
+                || !leadsTo(newest, tail)
+                || tail.logBytes() - newest.logBytes() >= Math.max(LOG_BYTES_MIN, newest.bytes() / STORE_TO_LOG)
+                || (Math.abs(now - newest.time()) >= every.toMillis() && tail.number() > newest.piece());
+    }
+
+    Added copy(@Nullable Base parent) throws IOException, InterruptedException {
+        long startedAt = clock.millis();
+        LogPiece before = log.reaching(-1);
+        try (Copy copy = open(parent)) {
+            Backup state = copy.description();
+            archive.requireCluster(state.clusterId());
+            // This also shows that the copy is from the cluster whose log is archived.
+            LogPiece after = log.reaching(state.index());
+            Map<StoreFile, Base.File> known = reusable(parent);
+            List<Base.File> files = new ArrayList<>();
+            long copied = 0;
+            String prefix = Archive.newPartPrefix(startedAt);
+            for (StoreFile file : copy.files()) {
+                Base.File shared = known.get(file);
+                files.add(shared != null ? shared : upload(copy, files.size(), prefix));
+                copied += shared != null ? 0 : file.size();
+            }
+            Base base = new Base(
+                    new Mark(state.index(), state.revision(), state.stateHash()),
+                    before.number(),
+                    Math.max(state.takenAt().toEpochMilli(), after.newest().stamp()),
+                    before.logBytes(),
+                    state.memberId(),
+                    copy.format(),
+                    files);
+            publish(base, parent, startedAt);
+            copy.saved();
+            return new Added(base, copied);
+        }
+    }
+
+    private Copy open(@Nullable Base parent) {
+        Optional<Member> same = cluster.members().stream()
+                .filter(member -> parent != null && member.id().equals(parent.member()))
+                .findFirst();
+        try {
+            return cluster.source().openCopy(same.map(Member::clientAddress).orElse(""));
+        } catch (KvException failure) {
+            if (same.isEmpty()) {
+                throw failure;
+            }
+            return cluster.source().openCopy("");
+        }
+    }
+
+    /** A file with a missing part is copied again, which is also how an operator repairs a damaged one. */
+    private Map<StoreFile, Base.File> reusable(@Nullable Base parent) throws IOException {
+        Map<StoreFile, Base.File> files = new HashMap<>();
+        if (parent != null) {
+            Set<String> existing = archive.parts().keySet();
+            parent.files().stream()
+                    .filter(one -> existing.containsAll(one.parts()))
+                    .forEach(one -> files.put(one.file(), one));
+        }
+        return files;
+    }
+
+    private Base.File upload(Copy copy, int number, String prefix) throws IOException {
+        StoreFile file = copy.files().get(number);
+        List<String> parts = new ArrayList<>();
+        CRC32C crc = new CRC32C();
+        for (long offset = 0; offset < file.size(); offset += PART_BYTES) {
+            byte[] part = copy.read(number, offset, (int) Math.min(PART_BYTES, file.size() - offset));
+            crc.update(part);
+            String name = prefix + number + "-" + parts.size();
+            archive.addPart(name, part);
+            parts.add(name);
+        }
+        if ((int) crc.getValue() != file.checksum()) {
+            throw new IOException("member " + copy.description().memberId() + " sent a file " + file.name()
+                    + " that does not match its checksum; check that member's disk");
+        }
+        return new Base.File(file, parts);
+    }
+
+    /**
+     * Another archiver may prune meanwhile. It deletes a base before it reads which files the others need, so the shared
+     * files are safe if the parent still exists once the new base is listed.
+     */
+    private void publish(Base base, @Nullable Base parent, long startedAt) throws IOException {
+        if (archive.add(base)
+                && ((parent != null && !archive.has(parent))
+                        || clock.millis() - startedAt > Pruner.UNLISTED_AGE_MAX.toMillis() / 2)) {
+            archive.delete(base);
+            throw new IOException("the base took so long that its files may have been pruned");
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.ratiskv.cli.command.backup;
+
+import io.ratiskv.cli.archive.ArchiveKey;
+import io.ratiskv.cli.archive.ArchiveTarget;
+import io.ratiskv.cli.archive.ArchivedCluster;
+import io.ratiskv.cli.archive.Archiver;
+import io.ratiskv.cli.archive.LogPiece;
+import io.ratiskv.cli.command.common.MetricsPort;
+import io.ratiskv.cli.command.common.ShutdownSignal;
+import io.ratiskv.cli.output.Format;
+import io.ratiskv.cli.output.Row;
+import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.Session;
+import io.ratiskv.cli.session.UsageException;
+import io.ratiskv.client.KvClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "run",
+        description = {
+            "Copies the committed log to an archive as it grows, adds a base copy of the store when one is due, and deletes"
+                    + " what is older than --keep. Writes never wait for it.",
+            "Runs until interrupted, and retries failures. Several archivers may write the same archive."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  kvctl archive run /mnt/backups/shop",
+            "  kvctl archive run s3://backups/shop --keep 30d --key-file archive.key --metrics 9410",
+            "  kvctl archive run s3://backups/shop --once     archive what is acknowledged by now, and exit"
+        })
+final class ArchiveRunCommand implements Callable<Integer> {
+    private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
+    private static final Duration INTERVAL_MAX = Duration.ofSeconds(30);
+    private static final Duration PERIOD_MIN = Duration.ofSeconds(1);
+
+    private final Session session;
+
+    @Parameters(index = "0", paramLabel = "TARGET", description = ArchiveOptions.TARGET)
+    private String location = "";
+
+    @Mixin
+    private ArchiveOptions archive = new ArchiveOptions();
+
+    @Option(
+            names = "--keep",
+            paramLabel = "TIME",
+            description = "How far back every point stays restorable. Default: 14d.")
+    private Duration keep = Duration.ofDays(14);
+
+    @Option(
+            names = "--interval",
+            paramLabel = "TIME",
+            description = "Time between two pieces of the log, 100ms to 30s. Default: 1s, or 5s for S3.")
+    private @Nullable Duration interval;
+
+    @Option(
+            names = "--base-every",
+            paramLabel = "TIME",
+            description = "The longest time between two bases; a fast-growing log causes more. Default: 1d.")
+    private Duration baseEvery = Duration.ofDays(1);
+
+    @Option(names = "--once", description = "Archive all writes that are acknowledged by now, and exit.")
+    private boolean once;
+
+    @Option(names = "--metrics", paramLabel = "[HOST:]PORT", description = MetricsPort.DESCRIPTION)
+    private @Nullable String metrics;
+
+    ArchiveRunCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (keep.compareTo(PERIOD_MIN) < 0 || baseEvery.compareTo(PERIOD_MIN) < 0) {
+            throw new UsageException("--keep and --base-every must be at least 1s");
+        }
+        if (interval != null && (interval.compareTo(INTERVAL_MIN) < 0 || interval.compareTo(INTERVAL_MAX) > 0)) {
+            throw new UsageException("--interval must be 100ms to 30s");
+        }
+        ArchiveTarget target = ArchiveOptions.target(session, location);
+        ArchiveKey key = archive.key(session);
+        try (KvClient db = session.connect()) {
+            Archiver archiver = new Archiver(
+                    target,
+                    key,
+                    ArchivedCluster.of(db.admin()),
+                    new Archiver.Options(interval == null ? target.pieceInterval() : interval, keep, baseEvery),
+                    InstantSource.system(),
+                    session.console()::note);
+            return once ? runOnce(archiver) : run(archiver);
+        }
+    }
+
+    private int runOnce(Archiver archiver) throws IOException, InterruptedException {
+        archiver.runOnce();
+        LogPiece.Complete complete = archiver.status().tail().complete();
+        String time = Instant.ofEpochMilli(complete.time()).toString();
+        session.output(Format.SIMPLE)
+                .one(
+                        new Row().number("revision", complete.mark().revision()).text("completeAt", time),
+                        "archived revision " + complete.mark().revision() + ", with all writes up to " + time);
+        return ExitCode.OK;
+    }
+
+    private int run(Archiver archiver) throws IOException {
+        try (MetricsPort port = metrics == null
+                        ? null
+                        : new MetricsPort(MetricsPort.address(metrics), () -> ArchiveMetrics.of(archiver.status()));
+                ShutdownSignal shutdown = new ShutdownSignal(Thread.currentThread()::interrupt)) {
+            try {
+                archiver.run();
+            } catch (InterruptedException stopped) {
+                session.console().note("stopped");
+            }
+            return shutdown.endsWith(ExitCode.OK);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.ratiskv.cli.command.backup;
+
+import io.ratiskv.cli.archive.RestorePoint;
+import io.ratiskv.cli.session.Console;
+import io.ratiskv.cli.session.Times;
+import io.ratiskv.cli.session.UsageException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Selects the point of an archive at which a restore or a promotion ends. */
+final class PointOptions {
+    @Option(
+            names = "--to",
+            paramLabel = "TIME",
+            description = "End with the last write up to this time: " + Times.FORMS + ".")
+    private @Nullable String time;
+
+    @Option(names = "--before-revision", paramLabel = "REVISION", description = "End just before this revision.")
+    private @Nullable Long revision;
+
+    boolean isGiven() {
+        return time != null || revision != null;
+    }
+
+    RestorePoint point(Console console) {
+        if (time != null && revision != null) {
+            throw new UsageException("give either --to or --before-revision");
+        }
+        if (revision != null) {
+            if (revision < 2) {
+                throw new UsageException("--before-revision must be at least 2, because an empty store has revision 1");
+            }
+            return RestorePoint.before(revision);
+        }
+        if (time == null) {
+            return RestorePoint.LATEST;
+        }
+        Instant to =
+                Times.parse("--to", time, Instant.now(), ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS);
+        console.note("restoring to " + to);
+        return RestorePoint.at(to);
+    }
+}

@@ -1,0 +1,171 @@
+package io.ratiskv.cli.command.backup;
+
+import io.ratiskv.cli.archive.Archive;
+import io.ratiskv.cli.archive.ArchiveException;
+import io.ratiskv.cli.archive.Replay;
+import io.ratiskv.cli.archive.RestorePoint;
+import io.ratiskv.cli.archive.StandbyDirectory;
+import io.ratiskv.cli.local.ReplicaProcess;
+import io.ratiskv.cli.local.RestoreException;
+import io.ratiskv.cli.local.RestoreTool;
+import io.ratiskv.cli.local.RestoreTool.NewCluster;
+import io.ratiskv.cli.local.RestoreTool.Restored;
+import io.ratiskv.cli.session.ExitCode;
+import io.ratiskv.cli.session.Session;
+import io.ratiskv.cli.session.UsageException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "promote",
+        description = {
+            "Turns a standby into the data directory of a new cluster's member. It stops 'standby run', seals the archive,"
+                    + " and applies the rest of it. The seal stops the old site's archiver, and makes all standbys end at the"
+                    + " same entry, so that they can form one cluster.",
+            "It does not stop the old cluster. Make sure first that its clients can no longer write to it."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  kvctl standby promote --data-dir /data --member n1 --new-cluster-id shop-2",
+            "  kvctl standby promote --data-dir /data --member n1 --new-cluster-id shop-2 --to '2026-03-02 14:05'"
+        })
+final class StandbyPromoteCommand implements Callable<Integer> {
+    /** How long a running standby may take to stop. */
+    private static final Duration STOP_WAIT_MAX = Duration.ofSeconds(60);
+
+    private static final Duration STOP_POLL = Duration.ofMillis(100);
+
+    private final Session session;
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "TARGET", description = "The archive, if it has moved.")
+    private @Nullable String location;
+
+    @Option(names = "--data-dir", required = true, paramLabel = "DIRECTORY", description = "The standby's directory.")
+    private Path directory = Path.of("");
+
+    @Option(
+            names = "--without-archive",
+            description =
+                    "Promote what has been applied, because the archive is unreachable or damaged. Promote only one"
+                            + " standby in this way, and add the other members with 'kvctl member add'.")
+    private boolean withoutArchive;
+
+    @Mixin
+    private NewClusterOptions newCluster = new NewClusterOptions();
+
+    @Mixin
+    private PointOptions end = new PointOptions();
+
+    @Mixin
+    private ArchiveOptions options = new ArchiveOptions();
+
+    @Mixin
+    private HeapOption heap = new HeapOption();
+
+    StandbyPromoteCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        newCluster.check();
+        if (withoutArchive && end.isGiven()) {
+            throw new UsageException("--to and --before-revision need the archive");
+        }
+        Path root = session.resolve(directory);
+        NewCluster cluster = newCluster.oneMemberIn(root);
+        RestorePoint point = end.point(session.console());
+        RestoreReport report = new RestoreReport(session, cluster);
+        StandbyDirectory place = new StandbyDirectory(root);
+        Optional<StandbyDirectory.State> known = place.read();
+        if (known.isEmpty()) {
+            return notAStandby(root, cluster, report);
+        }
+        Archive archive = withoutArchive ? null : open(place, known.get());
+        try (Closeable promoting = place.promoting();
+                ReplayProgress progress = new ReplayProgress(session.console());
+                ReplicaProcess replica =
+                        whenStopped(heap.tool(progress::at), known.get().clusterId(), cluster)) {
+            if (replica.isUnneeded()) {
+                report.unchanged();
+                return ExitCode.OK;
+            }
+            long completeAt = archive == null
+                    ? place.read().orElseThrow().progress().completeAt()
+                    : applyRest(archive, new Replay(archive, replica, place.progressIn(archive), progress), point);
+            long revision = replica.position().revision();
+            Restored restored = replica.finish();
+            progress.close();
+            report.ofArchive("promoted " + directory, restored, revision, completeAt);
+            if (restored.isSecured()) {
+                session.console().note("the old cluster was secured: the member needs security.certificates");
+            }
+        }
+        session.console()
+                .note(
+                        "promote every member in cluster.peers before its first start, then start the members with cluster.bootstrap=true");
+        return ExitCode.OK;
+    }
+
+    private int notAStandby(Path root, NewCluster cluster, RestoreReport report) throws IOException {
+        if (!Files.exists(root.resolve("member.properties"))) {
+            throw new UsageException(directory + " is not the directory of a standby");
+        }
+        // The server refuses a member's directory, unless it is this member's and --keep-own is given.
+        try (ReplicaProcess unneeded = heap.tool((what, done, total) -> {}).promote("", cluster)) {
+            if (!unneeded.isUnneeded()) {
+                throw new UsageException(directory + " has already been promoted; start its member");
+            }
+        }
+        report.unchanged();
+        return ExitCode.OK;
+    }
+
+    private Archive open(StandbyDirectory place, StandbyDirectory.State known) throws IOException {
+        String advice = "; if the archive is lost, --without-archive promotes what has been applied";
+        try {
+            Archive archive = options.open(session, location == null ? known.target() : location);
+            place.progressIn(archive);
+            return archive;
+        } catch (IOException e) {
+            throw new IOException(e.getMessage() + advice, e);
+        } catch (ArchiveException e) {
+            throw new UsageException(e.getMessage() + advice);
+        }
+    }
+
+    private static ReplicaProcess whenStopped(RestoreTool tool, String oldClusterId, NewCluster cluster)
+            throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + STOP_WAIT_MAX.toNanos();
+        while (true) {
+            try {
+                return tool.promote(oldClusterId, cluster);
+            } catch (RestoreException e) {
+                if (!e.reason().equals("IN_USE") || System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+                Thread.sleep(STOP_POLL.toMillis());
+            }
+        }
+    }
+
+    /** Seals only once the replay is known to work, because a seal cannot be undone. */
+    private static long applyRest(Archive archive, Replay replay, RestorePoint point) throws IOException {
+        replay.restore(point);
+        archive.seal(System.currentTimeMillis());
+        if (point.equals(RestorePoint.LATEST)) {
+            replay.restore(point);
+        }
+        return replay.progress().completeAt();
+    }
+}

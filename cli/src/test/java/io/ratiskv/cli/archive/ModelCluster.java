@@ -1,0 +1,163 @@
+package io.ratiskv.cli.archive;
+
+import io.ratiskv.client.ArchiveSource;
+import io.ratiskv.client.Backup;
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.Member;
+import io.ratiskv.client.UnavailableException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Three members with one log. Each entry with data creates a revision, and the state is a hash of the data. */
+final class ModelCluster implements ArchivedCluster, ArchiveSource, InstantSource {
+    private static final int CHUNK_ENTRIES = 3;
+    private static final byte[] TABLE = new byte[1000];
+
+    final Map<String, Long> firstKept = new TreeMap<>(Map.of("n1", 0L, "n2", 0L, "n3", 0L));
+    final Map<String, Long> reported = new HashMap<>();
+    final Set<String> down = new HashSet<>();
+    final List<Mark> states = new ArrayList<>(List.of(new Mark(0, 1, 0)));
+    String id = "shop";
+    String incarnation = "first";
+    long now = Instant.parse("2026-03-02T14:00:00Z").toEpochMilli();
+    long leaderSkew;
+    boolean stamps = true;
+
+    private final List<Entry> log = new ArrayList<>(List.of(new Entry(0, 1, 0, Bytes.EMPTY)));
+
+    /** Writes one entry a second. */
+    void write(int entries) {
+        for (int i = 0; i < entries; i++) {
+            now += 1000;
+            log.add(new Entry(
+                    log.size(), 1, stamps ? now + leaderSkew : 0, Bytes.of("secret " + log.size() + incarnation)));
+            states.add(after(state(), log.get(log.size() - 1)));
+        }
+        now += 1;
+    }
+
+    static Mark after(Mark state, Entry entry) {
+        return entry.data().isEmpty()
+                ? new Mark(entry.index(), state.revision(), state.stateHash())
+                : new Mark(
+                        entry.index(),
+                        state.revision() + 1,
+                        31 * state.stateHash() + entry.data().hashCode());
+    }
+
+    Mark state() {
+        return states.get(states.size() - 1);
+    }
+
+    void purge(String... members) {
+        for (String member : members) {
+            firstKept.put(member, (long) log.size());
+        }
+    }
+
+    @Override
+    public Instant instant() {
+        return Instant.ofEpochMilli(now);
+    }
+
+    @Override
+    public String id() {
+        return id;
+    }
+
+    @Override
+    public List<Member> members() {
+        return firstKept.keySet().stream()
+                .map(name -> new Member(name, "", name, name + incarnation))
+                .toList();
+    }
+
+    @Override
+    public ArchiveSource source() {
+        return this;
+    }
+
+    @Override
+    public Chunk readLog(String endpoint, long fromIndex) {
+        requireUp(endpoint);
+        boolean isPurged = fromIndex < firstKept.get(endpoint);
+        List<Entry> entries = isPurged
+                ? List.of()
+                : log.stream().skip(fromIndex).limit(CHUNK_ENTRIES).toList();
+        return new Chunk(id, endpoint + incarnation, state(), isPurged, entries);
+    }
+
+    @Override
+    public void archived(String endpoint, String archiveId, long index) {
+        requireUp(endpoint);
+        reported.put(endpoint, index);
+    }
+
+    private void requireUp(String endpoint) {
+        if (down.contains(endpoint)) {
+            throw new UnavailableException(endpoint + " is down", List.of(), null);
+        }
+    }
+
+    @Override
+    public Copy openCopy(String endpoint) {
+        Mark state = state();
+        Backup description = new Backup(
+                "copy",
+                id,
+                "n2",
+                "",
+                1,
+                state.index(),
+                state.revision(),
+                0,
+                0,
+                Duration.ZERO,
+                state.stateHash(),
+                instant(),
+                2,
+                0);
+        List<byte[]> content = List.of(TABLE, state.toString().getBytes(StandardCharsets.UTF_8));
+        return new Copy() {
+            @Override
+            public Backup description() {
+                return description;
+            }
+
+            @Override
+            public int format() {
+                return 1;
+            }
+
+            @Override
+            public List<StoreFile> files() {
+                return List.of(file("1.sst", content.get(0)), file("state", content.get(1)));
+            }
+
+            @Override
+            public byte[] read(int file, long offset, int length) {
+                return Arrays.copyOfRange(content.get(file), (int) offset, (int) offset + length);
+            }
+
+            @Override
+            public void saved() {}
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    private static StoreFile file(String name, byte[] content) {
+        return new StoreFile(name, content.length, Envelope.checksum(content, content.length));
+    }
+}
