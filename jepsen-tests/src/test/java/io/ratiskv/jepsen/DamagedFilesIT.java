@@ -104,6 +104,8 @@ class DamagedFilesIT {
         isNeverServed(member -> {
             List<Path> files = FileDamage.find(member.dataDirectory().resolve("raft"), ".*\\.sst");
             FileDamage.flipBit(files.get(files.size() - 1));
+            // A start uses the snapshot only if it must rebuild the store.
+            io.ratiskv.jepsen.cluster.Directories.delete(member.dataDirectory().resolve("store"));
         });
     }
 

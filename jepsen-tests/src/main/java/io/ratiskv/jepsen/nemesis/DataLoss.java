@@ -1,5 +1,6 @@
 package io.ratiskv.jepsen.nemesis;
 
+import io.ratiskv.jepsen.cluster.Directories;
 import io.ratiskv.jepsen.cluster.LocalCluster;
 import io.ratiskv.jepsen.cluster.Member;
 import io.ratiskv.jepsen.cluster.Poll;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Evidence: the bytes that were lost, and how the member reacted.
  */
 final class DataLoss implements Nemesis {
+    private static final String BIT_FLIP = "bit-flip";
     private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration REFUSE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -68,7 +70,7 @@ final class DataLoss implements Nemesis {
 
     /** Flips one bit in a file of the log, a snapshot or the live store. */
     static DataLoss bitFlip(LocalCluster cluster) {
-        return new DataLoss("bit-flip", cluster, Victims.ONE, (member, random) -> {
+        return new DataLoss(BIT_FLIP, cluster, Victims.ONE, (member, random) -> {
             List<Path> files = new ArrayList<>(FileDamage.find(member.dataDirectory(), "log_.*|.*\\.sst|MANIFEST.*"));
             Collections.shuffle(files, random);
             FileDamage.Damage flipped = FileDamage.flipBit(files.get(0));
@@ -124,13 +126,27 @@ final class DataLoss implements Nemesis {
         }
         victim = null;
         Processes.revive(back);
-        if (damaged && !comesBack(back)) {
+        if (damaged && !(comesBack(back) && survivesRebuild(back))) {
             seen += ", refused to start";
             back.killAndWipe();
             back.start();
         }
         cluster.awaitServing(back, SETTLE_TIMEOUT);
         Poll.until(back.id() + " to catch up", SETTLE_TIMEOUT, () -> Processes.agreed(cluster.members()));
+    }
+
+    /**
+     * A start does not read the tables, so a flipped bit could stop the member during a later fault. Without its store,
+     * the member must verify its snapshot now.
+     */
+    private boolean survivesRebuild(Member back) {
+        if (!name.equals(BIT_FLIP)) {
+            return true;
+        }
+        back.kill();
+        Directories.delete(back.dataDirectory().resolve("store"));
+        back.start();
+        return comesBack(back);
     }
 
     /** Returns true if the member serves, and false if it exits. */

@@ -44,6 +44,7 @@ final class LogCheck {
             new Expected("i\\.r\\.server\\.KvServerMain ", DISKS, "the message with which a member exits"),
             new Expected("ERROR .* o\\.a\\.r(atis)?\\.", DISKS, "Ratis reports the failed disk before that message"),
             new Expected("SnapshotArchive .* Set aside as", DISKS, "a damaged snapshot is not used"),
+            new Expected("KvStateMachine .* a new snapshot is taken", DISKS, "a damaged snapshot is replaced"),
             new Expected("StateLoader The live store cannot be used", DISKS, "a damaged store is rebuilt"),
             new Expected(
                     "i\\.r\\.server\\.KvServerMain .* belongs to member ",

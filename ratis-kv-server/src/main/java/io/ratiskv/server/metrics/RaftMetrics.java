@@ -19,6 +19,7 @@ public final class RaftMetrics {
     public final Count leaderChanges;
     public final Count takenSnapshots;
     public final Count failedSnapshots;
+    public final Count damagedSnapshots;
     public final Count loadedStores;
     public final SampledGauge unfinishedLogWrite;
     public final SampledGauge snapshotIndex;
@@ -67,6 +68,8 @@ public final class RaftMetrics {
                 meters.count(SUBSYSTEM, "leader", Unit.CHANGES, "Leader changes that this member has observed.");
         takenSnapshots = meters.count(SUBSYSTEM, "taken", Unit.SNAPSHOTS, "Snapshots that this member has taken.");
         failedSnapshots = meters.count(SUBSYSTEM, "failed", Unit.SNAPSHOTS, "Snapshots that could not be taken.");
+        damagedSnapshots = meters.count(
+                SUBSYSTEM, "damaged", Unit.SNAPSHOTS, "Snapshots in which the running member found a damaged file.");
         loadedStores = meters.count(
                 SUBSYSTEM,
                 "loaded",

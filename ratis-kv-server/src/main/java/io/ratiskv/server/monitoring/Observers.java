@@ -130,6 +130,11 @@ public final class Observers {
             }
 
             @Override
+            public void snapshotDamaged() {
+                metrics.raft.damagedSnapshots.increment();
+            }
+
+            @Override
             public void snapshotFailed() {
                 metrics.raft.failedSnapshots.increment();
             }

@@ -1,6 +1,7 @@
 package io.ratiskv.server.mvcc;
 
 import io.ratiskv.server.storage.StoreReader;
+import java.util.Arrays;
 
 /**
  * Finds {@link EmptyRanges} in the background, before reads do: most members serve few reads, but may suddenly have to
@@ -12,6 +13,9 @@ import io.ratiskv.server.storage.StoreReader;
 final class EmptyRangeFinder {
     /** Keys for one time. */
     static final int STEPS_MAX = 8_192;
+
+    /** Bytes of existing keys' rows for one step of the first scan. Steps are 200 ms apart: 10 MiB a second. */
+    static final int BYTES_MAX = 2 << 20;
 
     /** As the end of an interval: there is none. */
     private static final byte[] OPEN = {0};
@@ -47,8 +51,14 @@ final class EmptyRangeFinder {
         // Asked first: the state that is walked over is not older. Writers need not wait for one that is up to date.
         EmptyRun run = mvcc.runOverWritten();
         try (VersionScanner all = scan(mvcc.store().written(), position, run)) {
+            // The scanner's own byte limit also charges for tombstones, which are what this scan is looking for.
+            long bytes = 0;
             while (all.next()) {
-                // What is passed on the way counts.
+                bytes += all.key().length + all.rowBytes();
+                if (bytes >= BYTES_MAX) {
+                    position = Arrays.copyOf(all.key(), all.key().length + 1);
+                    return;
+                }
             }
             wasEverywhere = !all.isPaused();
             position = all.key();

@@ -127,6 +127,11 @@ final class VersionScanner implements AutoCloseable {
         return key;
     }
 
+    /** The size of the row that was last read from the store. */
+    int rowBytes() {
+        return rowBytes;
+    }
+
     /** The numbers of the state; its value may be missing. */
     KeyVersion withoutValue() {
         KeyVersion state = decoded;

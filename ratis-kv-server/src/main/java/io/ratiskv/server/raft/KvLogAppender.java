@@ -54,13 +54,20 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Useless snapshot transfers.</b> The files that a follower needs during and after a transfer are retained; see
  * {@link CatchUpRetention}. No snapshot is sent before the follower has responded to a heartbeat: Ratis 3.3.0 starts a
- * transfer to a follower that is down and waits 24 s for it, even if it restarts in the meantime.
+ * transfer to a follower that is down and waits 24 s for it, even if it restarts in the meantime. Nor is one
+ * sent before its files are verified; see {@link TransferGate}.
  */
 class KvLogAppender extends GrpcLogAppender {
     private static final Logger LOG = LoggerFactory.getLogger(KvLogAppender.class);
     private static final TimeDuration CHECK_INTERVAL = TimeDuration.ONE_SECOND;
 
+    /** Bounds of one wait for a verification, which otherwise lasts until the next heartbeat is due. */
+    private static final long VERIFY_WAIT_MILLIS_MIN = 10;
+
+    private static final long VERIFY_WAIT_MILLIS_MAX = 500;
+
     private final TimeDuration stagingTimeout;
+    private final TransferGate gate;
     private final EntriesToSend toSend;
     private final KnownFollower known;
     private final CatchUpRetention.Claim claim;
@@ -80,6 +87,7 @@ class KvLogAppender extends GrpcLogAppender {
                 RaftServerConfigKeys.Log.Appender.bufferByteLimit(settings).getSize());
         this.known = new KnownFollower(follower);
         this.claim = ((KvStateMachine) server.getStateMachine()).retention().claim(known);
+        this.gate = new TransferGate(((KvStateMachine) server.getStateMachine()).verifier()::verify);
     }
 
     @Override
@@ -130,6 +138,7 @@ class KvLogAppender extends GrpcLogAppender {
         asksFirst = false;
         if (super.shouldInstallSnapshot() == null) {
             claim.sent();
+            gate.reset();
             return null;
         }
         if (getFollower()
@@ -138,12 +147,26 @@ class KvLogAppender extends GrpcLogAppender {
                         .compareTo(getServer().properties().rpcSlownessTimeout())
                 > 0) {
             asksFirst = true;
+            gate.reset();
             return null;
         }
         SnapshotArchive.Stored snapshot = claim.begin();
+        if (snapshot != null && !isVerified(snapshot)) {
+            asksFirst = true;
+            return null;
+        }
         SnapshotInfo info = snapshot == null ? null : snapshot.info();
         sent = info;
         return info;
+    }
+
+    private boolean isVerified(SnapshotArchive.Stored snapshot) {
+        long waitMillis = Math.max(VERIFY_WAIT_MILLIS_MIN, Math.min(VERIFY_WAIT_MILLIS_MAX, getHeartbeatWaitTimeMs()));
+        TransferGate.Verdict verdict = gate.await(snapshot, waitMillis);
+        if (verdict == TransferGate.Verdict.UNUSABLE) {
+            claim.end(); // Otherwise followers that catch up together would keep choosing each other's snapshot.
+        }
+        return verdict == TransferGate.Verdict.INTACT;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.ratiskv.server.raft.disk.DurableNames;
 import io.ratiskv.server.raft.disk.LogSize;
 import io.ratiskv.server.raft.disk.LogStart;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
+import io.ratiskv.server.raft.disk.SnapshotVerifier;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
 import io.ratiskv.server.raft.workaround.ElectionFence;
 import io.ratiskv.server.raft.workaround.ReplayStart;
@@ -22,6 +23,7 @@ import io.ratiskv.server.storage.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +65,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
 
     private final SnapshotArchive archive;
+    private final SnapshotVerifier verifier;
     private final StateLoader loader;
     private final LiveState live;
     private final AppliedListener appliedListener;
@@ -97,6 +100,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         this.appliedListener = appliedListener;
         this.parts = parts;
         this.faults = faults;
+        this.verifier = new SnapshotVerifier(archive, InstantSource.system(), this::snapshotDamaged);
     }
 
     // ---- life cycle -------------------------------------------------------------------------------------------
@@ -110,25 +114,24 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         configurationFile =
                 new ConfigurationFile(storage.getStorageDir().getRoot().toPath());
         electionFence = new ElectionFence(server.getDivision(groupId), faults);
-        getLifeCycle()
-                .startAndTransition(
-                        () -> {
-                            SnapshotArchive.Stored snapshot = archive.loadLatest();
-                            long replayFrom =
-                                    snapshot == null ? 0 : snapshot.position().getIndex() + 1;
-                            if (snapshot != null) {
-                                LogStart.discardConflicting(log, snapshot.position());
-                            }
-                            long logEnd = LogStart.finishChanges(log, replayFrom);
-                            LogStart.check(log, replayFrom);
-                            load(
-                                    snapshot,
-                                    applied -> applied.getIndex() <= logEnd && !LogStart.conflicts(log, applied));
-                            LogSize size = new LogSize(log);
-                            logBytesSinceSnapshot.set(size.from(replayFrom)
-                                    - size.from(getLastAppliedTermIndex().getIndex() + 1));
-                        },
-                        IOException.class);
+        getLifeCycle().startAndTransition(() -> recover(log), IOException.class);
+        verifier.start();
+    }
+
+    private void recover(Path log) throws IOException {
+        try (StateLoader.Start start = loader.start(archive)) {
+            SnapshotArchive.Stored snapshot = start.snapshot();
+            long replayFrom = snapshot == null ? 0 : snapshot.position().getIndex() + 1;
+            if (snapshot != null) {
+                LogStart.discardConflicting(log, snapshot.position());
+            }
+            long logEnd = LogStart.finishChanges(log, replayFrom);
+            LogStart.check(log, replayFrom);
+            load(snapshot, start.open(), applied -> applied.getIndex() <= logEnd && !LogStart.conflicts(log, applied));
+            LogSize size = new LogSize(log);
+            logBytesSinceSnapshot.set(
+                    size.from(replayFrom) - size.from(getLastAppliedTermIndex().getIndex() + 1));
+        }
     }
 
     /**
@@ -161,13 +164,12 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     @Override
     public void reinitialize() throws IOException {
         try {
-            SnapshotArchive.Stored installed = archive.loadLatest();
+            SnapshotArchive.Stored installed = archive.loadVerified();
             if (installed == null) {
                 throw new IOException("the snapshot just received is damaged or missing");
             }
             installedIndex = installed.position().getIndex();
-            loader.discardLiveStore();
-            load(installed, applied -> false);
+            load(installed, loader.rebuild(installed), applied -> false);
             install.ends();
         } catch (DataDirectoryException notOurs) {
             faults.halt(String.valueOf(notOurs.getMessage()), null);
@@ -184,9 +186,11 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     }
 
     /** @param inLog whether the log on disk contains an entry */
-    private void load(SnapshotArchive.@Nullable Stored snapshot, CheckedFunction<TermIndex, Boolean, IOException> inLog)
+    private void load(
+            SnapshotArchive.@Nullable Stored snapshot,
+            ReplicatedState state,
+            CheckedFunction<TermIndex, Boolean, IOException> inLog)
             throws IOException {
-        ReplicatedState state = loader.open(snapshot);
         TermIndex applied =
                 TermIndex.valueOf(state.applied().term(), state.applied().index());
         TermIndex start = replayStart.behind(
@@ -205,6 +209,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
 
     @Override
     public void close() {
+        verifier.close();
         live.closeCurrent();
     }
 
@@ -389,6 +394,29 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     }
 
     // ---- snapshots --------------------------------------------------------------------------------------------
+
+    SnapshotVerifier verifier() {
+        return verifier;
+    }
+
+    /** Damage to a table of the live store is fatal. Otherwise {@link SnapshotTaker} replaces the snapshot. */
+    private void snapshotDamaged(Path file, String sentence) {
+        observer.snapshotDamaged();
+        IOException failure = null;
+        try {
+            if (!loader.storeShares(file)) {
+                LOG.error("{} The store does not use that file, so a new snapshot is taken. Check the disk.", sentence);
+                return;
+            }
+            loader.flagCorrupt(sentence);
+        } catch (IOException e) {
+            failure = e;
+        }
+        faults.halt(
+                sentence + " The store uses the same file. Check the disk and start this member again; if it cannot"
+                        + " rebuild its store, then " + StoreException.REFILL + ".",
+                failure);
+    }
 
     ConfigurationFile configurationFile() {
         return requireNonNull(configurationFile);

@@ -26,4 +26,7 @@ public interface RaftObserver {
     default void snapshotTaken(long index, long micros, long pauseMicros) {}
 
     default void snapshotFailed() {}
+
+    /** A file of the latest snapshot does not match its checksum. Thread: verify. */
+    default void snapshotDamaged() {}
 }

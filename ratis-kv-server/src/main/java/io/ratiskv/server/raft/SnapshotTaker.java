@@ -152,7 +152,9 @@ public final class SnapshotTaker implements AutoCloseable {
             long bytesMax = spaceIsShort
                     ? Math.min(config.log().segmentBytes(), config.snapshots().logBytes())
                     : config.snapshots().logBytes();
-            if (since >= config.snapshots().entries() / part || machine.logBytesSinceSnapshot() >= bytesMax / part) {
+            if (archive.isDamaged(latest)
+                    || since >= config.snapshots().entries() / part
+                    || machine.logBytesSinceSnapshot() >= bytesMax / part) {
                 long index = take(stopping);
                 LOG.info(
                         "Took a snapshot at index {} in {} ms; applying paused for {} us.",
@@ -178,7 +180,7 @@ public final class SnapshotTaker implements AutoCloseable {
                     NotAppendedException.Reason.UNAVAILABLE, "this member is still replaying its log");
         }
         SnapshotArchive.Stored latest = archive.latest();
-        if (latest != null && latest.position().getIndex() >= applied) {
+        if (latest != null && latest.position().getIndex() >= applied && !archive.isDamaged(latest)) {
             return latest.position().getIndex();
         }
         long bytes = machine.logBytesSinceSnapshot();

@@ -9,9 +9,11 @@ import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.DurableFiles;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
 import io.ratiskv.server.raft.disk.SnapshotFile;
+import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,12 +37,49 @@ final class StateLoader {
         this.parts = parts;
     }
 
-    /** Opens a state that holds at least what the snapshot holds. */
-    ReplicatedState open(SnapshotArchive.@Nullable Stored snapshot) throws IOException {
+    /**
+     * The snapshot from which a member starts, and the live store if that holds at least as much. Closing it closes a
+     * store that {@link #open} has not handed over.
+     */
+    final class Start implements AutoCloseable {
+        private final SnapshotArchive.@Nullable Stored snapshot;
+        private @Nullable ReplicatedState usable;
+
+        private Start(SnapshotArchive.@Nullable Stored snapshot, @Nullable ReplicatedState usable) {
+            this.snapshot = snapshot;
+            this.usable = usable;
+        }
+
+        SnapshotArchive.@Nullable Stored snapshot() {
+            return snapshot;
+        }
+
+        /** Returns a state that holds at least what the snapshot holds. An unusable store is deleted only now. */
+        ReplicatedState open() throws IOException {
+            ReplicatedState state = usable;
+            usable = null;
+            return state != null ? state : rebuild(snapshot);
+        }
+
+        @Override
+        public void close() {
+            if (usable != null) {
+                usable.close();
+            }
+        }
+    }
+
+    /** Chooses the snapshot to start from. Its files are read only if the store must be rebuilt from them. */
+    Start start(SnapshotArchive archive) throws IOException {
+        SnapshotArchive.Stored snapshot = archive.loadLatest();
+        if (snapshot != null && archive.adoptedBeginning()) {
+            // A promoted standby must serve at once. The first weekly pass, which is due, verifies these tables.
+            replaceLiveStore(snapshot);
+        }
         ReplicatedState state = openAsItIs();
         long needed = snapshot == null ? -1 : snapshot.position().getIndex();
         if (state != null && state.applied().index() >= needed) {
-            return state;
+            return new Start(snapshot, state);
         }
         if (state != null) {
             LOG.info(
@@ -49,12 +88,27 @@ final class StateLoader {
                     needed);
             state.close();
         }
-        discardLiveStore();
-        if (snapshot != null) {
-            copy(snapshot);
-            parts.restored(store);
-        }
+        return new Start(archive.loadVerified(), null);
+    }
+
+    /** Replaces the live store with a verified snapshot, or with an empty store if there is none, and opens it. */
+    ReplicatedState rebuild(SnapshotArchive.@Nullable Stored verified) throws IOException {
+        replaceLiveStore(verified);
         return ReplicatedState.open(store, limits);
+    }
+
+    /** Whether a file of a snapshot is also a table of the live store. */
+    boolean storeShares(Path file) throws IOException {
+        try {
+            return Files.isSameFile(file, store.resolve(file.getFileName()));
+        } catch (NoSuchFileException notInBoth) {
+            return false;
+        }
+    }
+
+    /** Prevents the live store from being opened again. */
+    void flagCorrupt(String reason) throws IOException {
+        RocksStore.flagCorrupt(store, reason);
     }
 
     /** Formats of entries that this build reads. */
@@ -62,8 +116,12 @@ final class StateLoader {
         return limits.formats();
     }
 
-    void discardLiveStore() throws IOException {
+    private void replaceLiveStore(SnapshotArchive.@Nullable Stored snapshot) throws IOException {
         DurableFiles.deleteTree(store);
+        if (snapshot != null) {
+            copy(snapshot);
+            parts.restored(store);
+        }
     }
 
     private @Nullable ReplicatedState openAsItIs() {

@@ -78,11 +78,15 @@ final class StoreDirectory {
         }
         StoreException fault = new StoreException(kind, sentence + WHAT_TO_DO, cause);
         try {
-            Files.writeString(path.resolve(CORRUPT_FLAG), cause.getMessage() + "\n");
+            flagCorrupt(String.valueOf(cause.getMessage()));
         } catch (IOException e) {
             fault.addSuppressed(e);
         }
         return fault;
+    }
+
+    void flagCorrupt(String reason) throws IOException {
+        Files.writeString(path.resolve(CORRUPT_FLAG), reason + "\n");
     }
 
     private static StoreException.Kind kindOf(RocksDBException cause) {

@@ -126,6 +126,9 @@ class RestoredMemberIT {
         directory = DataDirectory.open(root(), "test", "n1");
         directory.begin(GroupOfOne.members(port));
         assertThatThrownBy(this::startNow).hasStackTraceContaining("restore into it again");
+        assertThatThrownBy(this::startNow)
+                .as("the next start must not be empty")
+                .hasStackTraceContaining("restore into it again");
 
         DurableFiles.deleteTree(root().resolve("restored"));
         new NewMemberDisk(root(), "test", "n1").make(parent.resolve("state"), 0, 0, "origin", false);

@@ -123,6 +123,8 @@ public final class ReceivedSnapshots {
             LOG.info("Taking over {}, which was not put in place before this member ended.", snapshot.get());
             Path home = group.resolve(SNAPSHOTS);
             Files.createDirectories(home);
+            // Later snapshots share its tables and do not sync them again.
+            DurableFiles.syncTree(snapshot.get());
             Files.move(snapshot.get(), home.resolve(snapshot.get().getFileName()));
             DurableFiles.syncDirectory(home);
             DurableFiles.syncDirectory(group);

@@ -31,13 +31,18 @@ import org.slf4j.LoggerFactory;
  * manifest is set aside. One written by a later version is kept, and stops the member.
  *
  * <p>Ratis sends the files of {@link #getLatestSnapshot()} to a lagging member, and replaces the receiver's whole
- * {@code sm/} directory with them. Ratis never verifies what it loads; {@link #loadLatest()} does.
+ * {@code sm/} directory with them. Ratis verifies nothing that it loads, and a start does not read the files
+ * either. They are verified when they are used: by {@link #loadVerified} before a store is built from them, and by
+ * {@link SnapshotVerifier} before they are sent.
  *
  * <p>Thread: {@link #publish} on {@code snapshot}, {@link #loadLatest} on {@code apply}; the rest on any.
  */
 public final class SnapshotArchive implements StateMachineStorage {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotArchive.class);
     private static final int DEPTH = 3;
+    /** A restored state is at term 0 and index 0. */
+    private static final String DAMAGED_BEGINNING = "damaged.snapshot.0_0";
+
     private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
 
     private final String clusterId;
@@ -47,6 +52,8 @@ public final class SnapshotArchive implements StateMachineStorage {
     // Once for each transfer. Guarded by itself.
     private final List<Stored> sent = new ArrayList<>();
     private volatile boolean keepsOne;
+    private volatile @Nullable Stored damaged;
+    private volatile boolean adopted;
     private @Nullable Path directory;
 
     public SnapshotArchive(String clusterId, int kept) {
@@ -63,7 +70,7 @@ public final class SnapshotArchive implements StateMachineStorage {
     }
 
     /**
-     * A verified snapshot on disk.
+     * A snapshot on disk. Its files had the sizes in its manifest, but their content may not have been verified.
      *
      * @param info the snapshot as Ratis describes it. It is cached because the log appenders request it before every
      *     message, and creating it accesses each file
@@ -154,7 +161,12 @@ public final class SnapshotArchive implements StateMachineStorage {
         }
         SnapshotManifest manifest;
         try {
-            manifest = SnapshotManifests.verify(beginning, clusterId);
+            manifest = SnapshotManifests.check(beginning, clusterId);
+            for (SnapshotFile file : manifest.getFilesList()) {
+                if (!SnapshotChecksums.isTable(file.getName())) {
+                    SnapshotManifests.verifyFile(beginning, file);
+                }
+            }
         } catch (SnapshotDamagedException e) {
             throw new IOException(e.getMessage() + " Empty the data directory and restore into it again.", e);
         }
@@ -162,7 +174,13 @@ public final class SnapshotArchive implements StateMachineStorage {
         Files.move(beginning, target, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(sm);
         DurableFiles.syncDirectory(requireNonNull(beginning.toAbsolutePath().getParent()));
+        adopted = true;
         LOG.info("The group starts from the restored state in {}.", target);
+    }
+
+    /** Whether this start is the first on a restored directory. All its files except the tables were verified then. */
+    public boolean adoptedBeginning() {
+        return adopted;
     }
 
     @Override
@@ -185,12 +203,18 @@ public final class SnapshotArchive implements StateMachineStorage {
         SnapshotManifest manifest = SnapshotManifests.describe(checkpoint, checksums(), clusterId, term, index);
         SnapshotManifests.write(checkpoint, manifest);
         Path target = home().resolve("snapshot." + term + "_" + index);
-        DurableFiles.deleteTree(target);
+        // A damaged snapshot may be replaced at the same index. Renaming it keeps the time without one short.
+        Path replaced = home().resolve("tmp.replaced");
+        DurableFiles.deleteTree(replaced);
+        if (Files.exists(target)) {
+            Files.move(target, replaced, StandardCopyOption.ATOMIC_MOVE);
+        }
         Files.move(checkpoint, target, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.syncDirectory(home());
         Stored taken = Stored.of(target, manifest);
         // One that a leader sent meanwhile is newer, and has replaced all that were here.
         latest.accumulateAndGet(taken, SnapshotArchive::newer);
+        DurableFiles.deleteTree(replaced);
     }
 
     private SnapshotChecksums checksums() {
@@ -203,7 +227,7 @@ public final class SnapshotArchive implements StateMachineStorage {
     }
 
     /**
-     * Finds the newest snapshot whose files match its manifest, and makes it the latest. Damaged ones are renamed aside
+     * Finds the newest snapshot whose files have the sizes in its manifest, and makes it the latest. Damaged ones are renamed aside
      * and logged, never served or sent.
      *
      * @throws DataDirectoryException if the newest whole one is of a format that this build does not know; it stays as
@@ -211,12 +235,27 @@ public final class SnapshotArchive implements StateMachineStorage {
      */
     @Nullable
     public Stored loadLatest() throws IOException {
+        return load(SnapshotManifests::check);
+    }
+
+    /** As {@link #loadLatest}, but reads every file and compares its checksum. */
+    @Nullable
+    public Stored loadVerified() throws IOException {
+        return load(SnapshotManifests::verify);
+    }
+
+    @FunctionalInterface
+    private interface Inspection {
+        SnapshotManifest of(Path snapshot, String clusterId) throws IOException, SnapshotDamagedException;
+    }
+
+    private @Nullable Stored load(Inspection inspection) throws IOException {
         latest.set(null);
         List<Path> candidates = snapshots();
         for (int i = candidates.size() - 1; i >= 0; i--) {
             Path candidate = candidates.get(i);
             try {
-                Stored stored = Stored.of(candidate, SnapshotManifests.verify(candidate, clusterId));
+                Stored stored = Stored.of(candidate, inspection.of(candidate, clusterId));
                 latest.set(stored);
                 return stored;
             } catch (SnapshotDamagedException e) {
@@ -226,7 +265,26 @@ public final class SnapshotArchive implements StateMachineStorage {
                 Files.move(candidate, aside, StandardCopyOption.ATOMIC_MOVE);
             }
         }
+        // There may be no log yet whose start would reveal the loss, and the group must not start empty.
+        if (beginning != null && Files.exists(home().resolve(DAMAGED_BEGINNING))) {
+            throw new IOException("the restored state in " + home().resolve(DAMAGED_BEGINNING) + " is damaged. If the"
+                    + " cluster has not run yet, empty the data directory and restore into it again.");
+        }
         return null;
+    }
+
+    /** Records that a snapshot must not be sent and must be replaced. Returns false if it is not the latest. */
+    boolean markDamaged(Stored snapshot) {
+        boolean isLatest = snapshot.equals(latest.get());
+        if (isLatest) {
+            damaged = snapshot;
+        }
+        return isLatest;
+    }
+
+    /** Whether this snapshot was found damaged while it was the latest. */
+    public boolean isDamaged(@Nullable Stored snapshot) {
+        return snapshot != null && snapshot.equals(damaged);
     }
 
     @Nullable

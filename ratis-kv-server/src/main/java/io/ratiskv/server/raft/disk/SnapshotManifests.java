@@ -56,14 +56,30 @@ final class SnapshotManifests {
         DurableFiles.syncDirectory(snapshot);
     }
 
+    /** As {@link #check}, and also reads every file and compares its checksum. */
+    static SnapshotManifest verify(Path snapshot, String clusterId) throws IOException, SnapshotDamagedException {
+        SnapshotManifest manifest = check(snapshot, clusterId);
+        for (SnapshotFile file : manifest.getFilesList()) {
+            verifyFile(snapshot, file);
+        }
+        return manifest;
+    }
+
+    static void verifyFile(Path snapshot, SnapshotFile file) throws IOException, SnapshotDamagedException {
+        checkSize(snapshot, file);
+        if (SnapshotChecksums.read(snapshot.resolve(file.getName())) != file.getCrc32C()) {
+            throw mismatch(snapshot, file);
+        }
+    }
+
     /**
-     * Reads the manifest and every file that it names.
+     * Reads the manifest and compares the sizes of the files that it names, without reading them.
      *
-     * @throws SnapshotDamagedException if anything is missing, changed or of another cluster
+     * @throws SnapshotDamagedException if anything is missing, of another size or of another cluster
      * @throws DataDirectoryException if it is whole, and of a format that this build does not know: not ours to throw
      *     away
      */
-    static SnapshotManifest verify(Path snapshot, String clusterId) throws IOException, SnapshotDamagedException {
+    static SnapshotManifest check(Path snapshot, String clusterId) throws IOException, SnapshotDamagedException {
         SnapshotManifest manifest = read(snapshot);
         if (manifest.getFormat() != FORMAT) {
             throw new DataDirectoryException("Snapshot " + snapshot + " has format "
@@ -77,16 +93,24 @@ final class SnapshotManifests {
                     + ", this member is of cluster " + clusterId + ".");
         }
         for (SnapshotFile file : manifest.getFilesList()) {
-            Path path = snapshot.resolve(file.getName());
-            if (!Files.exists(path)) {
-                throw new SnapshotDamagedException("Snapshot " + snapshot + " lacks its file " + file.getName() + ".");
-            }
-            if (Files.size(path) != file.getSize() || SnapshotChecksums.read(path) != file.getCrc32C()) {
-                throw new SnapshotDamagedException(
-                        "Snapshot " + snapshot + " is damaged: " + file.getName() + " does not match its checksum.");
-            }
+            checkSize(snapshot, file);
         }
         return manifest;
+    }
+
+    private static void checkSize(Path snapshot, SnapshotFile file) throws IOException, SnapshotDamagedException {
+        Path path = snapshot.resolve(file.getName());
+        if (!Files.exists(path)) {
+            throw new SnapshotDamagedException("Snapshot " + snapshot + " lacks its file " + file.getName() + ".");
+        }
+        if (Files.size(path) != file.getSize()) {
+            throw mismatch(snapshot, file);
+        }
+    }
+
+    private static SnapshotDamagedException mismatch(Path snapshot, SnapshotFile file) {
+        return new SnapshotDamagedException(
+                "Snapshot " + snapshot + " is damaged: " + file.getName() + " does not match its checksum.");
     }
 
     static SnapshotManifest read(Path snapshot) throws IOException, SnapshotDamagedException {

@@ -47,8 +47,19 @@ class SnapshotArchiveTest {
         take(3, 200, "newer");
         flipBit(root.resolve("snapshot.3_200/000007.sst"));
 
-        assertThat(reopened("shop").loadLatest().position().getIndex()).isEqualTo(100);
+        assertThat(reopened("shop").loadLatest().position().getIndex())
+                .as("a start reads no file")
+                .isEqualTo(200);
+        assertThat(reopened("shop").loadVerified().position().getIndex()).isEqualTo(100);
         assertThat(root.resolve("damaged.snapshot.3_200")).exists();
+    }
+
+    @Test
+    void a_file_of_another_size_is_noticed_at_start() throws IOException {
+        take(3, 100, "state");
+        Files.writeString(root.resolve("snapshot.3_100/000007.sst"), "stat");
+
+        assertThat(reopened("shop").loadLatest()).isNull();
     }
 
     @Test

@@ -1,0 +1,117 @@
+package io.ratiskv.server.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ratiskv.server.raft.disk.DurableFiles;
+import io.ratiskv.server.raft.disk.SnapshotArchive;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests, over real Ratis, that a flipped bit in a snapshot is found when the snapshot is used. */
+class DamagedSnapshotIT {
+    @TempDir
+    Path root;
+
+    @Test
+    void a_leader_replaces_a_damaged_snapshot_before_it_sends_one() throws Exception {
+        try (LocalGroup group = new LocalGroup(root, 3)) {
+            group.start("n1");
+            group.start("n2");
+            flipBit(largest(snapshotThatReplacesTheLog(group), "MANIFEST-.*"));
+
+            group.start("n3");
+
+            group.awaitAllApplied();
+            assertThat(group.member("n3").snapshots().last().index()).isPositive();
+            assertThat(group.faults).isEmpty();
+        }
+    }
+
+    @Test
+    void a_leader_with_a_damaged_table_stops_instead_of_sending_it() throws Exception {
+        try (LocalGroup group = new LocalGroup(root, 3)) {
+            group.start("n1");
+            group.start("n2");
+            Path table = largest(snapshotThatReplacesTheLog(group), ".*\\.sst");
+            flipBit(table);
+            String leader = group.leader();
+
+            group.start("n3");
+
+            await().atMost(LocalGroup.TIMEOUT).until(() -> !group.faults.isEmpty());
+            group.stop(leader);
+            await().atMost(LocalGroup.TIMEOUT)
+                    .until(() -> group.member("n3").log().status().appliedIndex() > 8);
+            assertThat(group.faults)
+                    .allMatch(fault -> fault.startsWith(leader) && fault.contains(table.getFileName() + " does not"));
+            assertThatThrownBy(() -> group.start(leader)).hasMessageContaining("no usable snapshot leads to the log");
+        }
+    }
+
+    @Test
+    void a_snapshot_is_read_at_a_start_only_if_the_store_is_rebuilt_from_it() throws Exception {
+        try (LocalGroup group = new LocalGroup(root, 1)) {
+            group.start("n1");
+            group.put("a", 10);
+            snapshot(group);
+            group.put("b", 10);
+            Path newest = snapshot(group);
+            long revision = group.member("n1").state().get().revision();
+            group.stop("n1");
+            flipBit(largest(newest, "OPTIONS-.*"));
+
+            group.start("n1");
+            group.leader();
+            group.stop("n1");
+            assertThat(newest).exists();
+
+            DurableFiles.deleteTree(group.directoryOf("n1").resolve("store"));
+            group.start("n1");
+            group.awaitAllApplied();
+            assertThat(newest.resolveSibling("damaged." + newest.getFileName())).exists();
+            assertThat(group.member("n1").state().get().revision()).isEqualTo(revision);
+            assertThat(group.faults).isEmpty();
+        }
+    }
+
+    private static Path snapshotThatReplacesTheLog(LocalGroup group) throws Exception {
+        for (int k = 0; k < 8; k++) {
+            group.put("key " + k, LocalGroup.ENTRY_BYTES_MAX * 3 / 4);
+        }
+        Path snapshot = snapshot(group);
+        await().atMost(LocalGroup.TIMEOUT)
+                .until(() ->
+                        group.member(group.leader()).division().getRaftLog().getStartIndex() > 0);
+        return snapshot;
+    }
+
+    private static Path snapshot(LocalGroup group) throws Exception {
+        RatisMember leader = group.member(group.leader());
+        leader.snapshots().takeNow().get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        return ((SnapshotArchive) leader.division().getStateMachine().getStateMachineStorage())
+                .latest()
+                .directory();
+    }
+
+    private static Path largest(Path directory, String nameRegex) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.getFileName().toString().matches(nameRegex))
+                    .max(Comparator.comparingLong(file -> file.toFile().length()))
+                    .orElseThrow();
+        }
+    }
+
+    private static void flipBit(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[20] ^= 1;
+        Files.write(file, bytes);
+    }
+}
