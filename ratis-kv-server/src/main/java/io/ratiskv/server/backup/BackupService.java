@@ -182,8 +182,8 @@ public final class BackupService {
         Path directory = home.resolve(id);
         try {
             Files.createDirectories(home);
-            OpenBackup backup =
-                    OpenBackup.of(directory, source.copy(directory).setId(id), time, bytes -> throttle(id, bytes));
+            OpenBackup backup = OpenBackup.of(
+                    directory, source.copy(directory).setId(id), source, time, bytes -> throttle(id, bytes));
             LOG.info(
                     "Backup {} holds revision {}, log entry {}, {} files.",
                     id,

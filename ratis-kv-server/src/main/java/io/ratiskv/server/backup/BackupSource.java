@@ -4,6 +4,8 @@ import io.ratiskv.protocol.BackupManifest;
 import io.ratiskv.server.consensus.Refusal;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -26,4 +28,7 @@ public interface BackupSource {
      * @throws io.ratiskv.server.consensus.NotAppendedException if there is no state now
      */
     BackupManifest.Builder copy(Path target) throws IOException;
+
+    /** The CRC-32C of those files of a copy that need not be read to compute it. Blocks. */
+    Map<Path, Integer> knownChecksums(List<Path> files) throws IOException;
 }

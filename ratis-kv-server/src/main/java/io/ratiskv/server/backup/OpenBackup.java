@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -41,16 +42,19 @@ final class OpenBackup {
         this.usedNanos = nowNanos;
     }
 
-    /** Describes the files of a copy that was just made; reads each once. */
-    static OpenBackup of(Path directory, BackupManifest.Builder manifest, BackupTime time, Pace pace)
+    /** Describes the files of a copy that was just made; reads those whose checksums the source does not know. */
+    static OpenBackup of(
+            Path directory, BackupManifest.Builder manifest, BackupSource source, BackupTime time, Pace pace)
             throws IOException {
         try (Stream<Path> list = Files.list(directory)) {
             List<Path> files = list.sorted().toList();
+            Map<Path, Integer> known = source.knownChecksums(files);
             for (Path file : files) {
+                Integer crc = known.get(file);
                 manifest.addFiles(BackupFile.newBuilder()
                         .setName(file.getFileName().toString())
                         .setSize(Files.size(file))
-                        .setCrc32C(checksum(file, pace)));
+                        .setCrc32C(crc != null ? crc : checksum(file, pace)));
             }
         }
         return new OpenBackup(directory, manifest.build(), time.nanos());

@@ -15,8 +15,9 @@ public record BackupConfig(long bytesPerSecond, long unarchivedBytesMax) {
             4L << 20,
             1L << 40,
             "Maximum number of bytes per second that all backups together read from this member's"
-                    + " disk, so that they do not delay reads and writes. A backup reads the store twice: once"
-                    + " to compute checksums and once to send it.");
+                    + " disk, so that they do not delay reads and writes. A backup reads the files that it"
+                    + " sends. Before that, it reads the tables that are newer than the member's last snapshot, to"
+                    + " compute their checksums.");
 
     static final Setting<Long> ARCHIVE_KEEP_BYTES = Setting.bytes(
             "archive.keep-bytes",

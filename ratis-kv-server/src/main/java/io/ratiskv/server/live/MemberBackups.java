@@ -10,13 +10,18 @@ import io.ratiskv.server.backup.BackupTime;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.raft.LiveState;
 import io.ratiskv.server.raft.RatisMember;
+import io.ratiskv.server.raft.SnapshotTaker;
 import io.ratiskv.server.raft.disk.DataDirectory;
+import io.ratiskv.server.raft.disk.SnapshotChecksums;
 import io.ratiskv.server.read.ReadService;
 import io.ratiskv.server.runtime.Version;
 import io.ratiskv.server.storage.StoreClosedException;
 import io.ratiskv.server.storage.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -33,18 +38,20 @@ public final class MemberBackups implements BackupSource {
     private final DataDirectory directory;
     private final String clusterId;
     private final LiveState live;
+    private final SnapshotTaker snapshots;
     private final ReadService reads;
     private final Supplier<Optional<Refusal>> diskFull;
 
     private MemberBackups(
             DataDirectory directory,
             String clusterId,
-            LiveState live,
+            RatisMember member,
             ReadService reads,
             Supplier<Optional<Refusal>> diskFull) {
         this.directory = directory;
         this.clusterId = clusterId;
-        this.live = live;
+        this.live = member.state();
+        this.snapshots = member.snapshots();
         this.reads = reads;
         this.diskFull = diskFull;
     }
@@ -61,7 +68,7 @@ public final class MemberBackups implements BackupSource {
             ScheduledExecutorService timer) {
         return new BackupService(
                 directory.backups(),
-                new MemberBackups(directory, clusterId, member.state(), reads, diskFull),
+                new MemberBackups(directory, clusterId, member, reads, diskFull),
                 new MemberLog(clusterId, directory, member.state(), member.committedLog()),
                 copier,
                 pieces,
@@ -102,6 +109,16 @@ public final class MemberBackups implements BackupSource {
     @Override
     public Optional<Refusal> noSpace() {
         return diskFull.get();
+    }
+
+    @Override
+    public Map<Path, Integer> knownChecksums(List<Path> files) throws IOException {
+        SnapshotChecksums checksums = snapshots.checksums();
+        Map<Path, Integer> known = new HashMap<>();
+        for (Path file : files) {
+            checksums.checksumOf(file).ifPresent(crc -> known.put(file, crc));
+        }
+        return known;
     }
 
     @Override

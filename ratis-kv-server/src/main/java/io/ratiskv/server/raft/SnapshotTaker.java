@@ -4,6 +4,7 @@ import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.command.LogPosition;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
+import io.ratiskv.server.raft.disk.SnapshotChecksums;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -118,6 +119,11 @@ public final class SnapshotTaker implements AutoCloseable {
 
     CommittedLog log() {
         return log;
+    }
+
+    /** The checksums of the newest snapshot's tables. */
+    public SnapshotChecksums checksums() {
+        return archive.checksums();
     }
 
     public Figures last() {

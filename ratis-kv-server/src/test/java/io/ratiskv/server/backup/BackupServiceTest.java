@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -56,6 +57,7 @@ class BackupServiceTest {
     private final ManualClock clock = new ManualClock();
     private Optional<Refusal> noSpace = Optional.empty();
     private Optional<Refusal> notFresh = Optional.empty();
+    private Map<Path, Integer> known = Map.of();
     private int copies;
     private @Nullable Error fault;
     private BackupLimits limits = LIMITS;
@@ -118,6 +120,19 @@ class BackupServiceTest {
             Files.writeString(target.resolve("CURRENT"), "here");
             return BackupManifest.newBuilder().setRevision(copies);
         }
+
+        @Override
+        public Map<Path, Integer> knownChecksums(List<Path> files) {
+            return known;
+        }
+    }
+
+    @Test
+    void a_table_whose_checksum_is_known_is_not_read() {
+        known = Map.of(directory.resolve("one/b.sst"), 42);
+
+        assertThat(opened(service(), "one").getManifest().getFiles(1).getCrc32C())
+                .isEqualTo(42);
     }
 
     @Test

@@ -147,6 +147,25 @@ class EmptyRangesTest {
     }
 
     @Test
+    void after_a_restart_large_values_are_read_a_few_at_a_time() {
+        WriteTxn txn = mvcc.begin(HistoryLayout.WITH_CHANGES);
+        txn.beginCommand();
+        for (int i = 0; i < 4; i++) {
+            txn.put(key(i), ByteBuffer.allocate(EmptyRangeFinder.BYTES_MAX / 2), 0);
+        }
+        write(txn);
+        put(4, MANY);
+        delete(4, MANY - 1);
+        mvcc = MvccStore.load(store, 1 << 20, 1 << 20);
+
+        mvcc.scrub(1, new ReentrantLock());
+        mvcc.scrub(1, new ReentrantLock());
+        assertThat(mvcc.empty().size()).isZero();
+        mvcc.scrub(1, new ReentrantLock());
+        assertThat(mvcc.empty().size()).isEqualTo(1);
+    }
+
+    @Test
     void a_transaction_that_takes_the_first_key_scans_only_a_few_keys() {
         put(0, MANY);
         delete(0, MANY - 10);

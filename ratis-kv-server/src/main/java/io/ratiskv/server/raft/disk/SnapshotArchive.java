@@ -217,7 +217,8 @@ public final class SnapshotArchive implements StateMachineStorage {
         DurableFiles.deleteTree(replaced);
     }
 
-    private SnapshotChecksums checksums() {
+    /** The checksums of the latest snapshot's tables. */
+    public SnapshotChecksums checksums() {
         Stored newest = latest.get();
         return newest == null ? SnapshotChecksums.NONE : new SnapshotChecksums(newest.directory(), newest.manifest());
     }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: any; immutable.
  */
-final class SnapshotChecksums {
+public final class SnapshotChecksums {
     static final SnapshotChecksums NONE = new SnapshotChecksums(Path.of(""), SnapshotManifest.getDefaultInstance());
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotChecksums.class);
@@ -66,6 +67,12 @@ final class SnapshotChecksums {
         } catch (NoSuchFileException snapshotWasDeleted) {
             return null;
         }
+    }
+
+    /** The CRC-32C of a file, if that is a hard link to one of the snapshot's tables. */
+    public OptionalInt checksumOf(Path file) throws IOException {
+        SnapshotFile table = find(file);
+        return table == null ? OptionalInt.empty() : OptionalInt.of(table.getCrc32C());
     }
 
     /** Reads a whole file and returns its CRC-32C. */
