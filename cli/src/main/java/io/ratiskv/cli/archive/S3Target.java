@@ -142,11 +142,20 @@ public final class S3Target implements ArchiveTarget {
     @Override
     public boolean create(String name, byte[] content) throws IOException {
         try {
-            Reply reply = call(client -> object(client, name)
-                    .method(HttpMethod.PUT)
-                    .header("If-None-Match", "*")
-                    .header("Content-Type", "application/octet-stream")
-                    .requestBody(content));
+            Reply reply;
+            try {
+                reply = call(client -> object(client, name)
+                        .method(HttpMethod.PUT)
+                        .header("If-None-Match", "*")
+                        .header("Content-Type", "application/octet-stream")
+                        .requestBody(content));
+            } catch (IOException unanswered) {
+                // A store may answer 412 and close the connection during the upload, which loses the response.
+                if (isKnownToExist(name, unanswered)) {
+                    return false;
+                }
+                throw unanswered;
+            }
             if (reply.status() == 412) {
                 return false;
             }
@@ -154,6 +163,18 @@ public final class S3Target implements ArchiveTarget {
             return true;
         } catch (IOException e) {
             throw failure("write", name, e);
+        }
+    }
+
+    private boolean isKnownToExist(String name, IOException earlier) {
+        try {
+            return !Thread.currentThread().isInterrupted()
+                    && send(client -> object(client, name).method(HttpMethod.HEAD))
+                                    .status()
+                            == 200;
+        } catch (IOException e) {
+            earlier.addSuppressed(e);
+            return false;
         }
     }
 

@@ -100,7 +100,10 @@ final class S3Transport {
             }
         });
         CompletableFuture<HttpResponse<byte[]>> pending = http.sendAsync(request.build(), head -> {
-            exchange.expect(head.headers().firstValueAsLong("Content-Length").orElse(0));
+            exchange.expect(
+                    method.equals("HEAD")
+                            ? 0
+                            : head.headers().firstValueAsLong("Content-Length").orElse(0));
             return BodySubscribers.fromSubscriber(exchange, Exchange::received);
         });
         try {

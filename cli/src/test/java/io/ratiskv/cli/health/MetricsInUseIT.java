@@ -426,6 +426,8 @@ final class MetricsInUseIT {
         unseen.removeAll(NOT_HERE);
         // Members do not report these: SyncMetersTest, SyncMetricNamesTest.
         unseen.removeIf(name -> name.startsWith("ratis_kv_sync_"));
+        // Archivers and standbys report these.
+        unseen.removeIf(name -> name.matches("ratiskv_(archive|standby)_.*"));
         unseen.removeAll(MOVED);
         assertThat(unseen).isEmpty();
     }
