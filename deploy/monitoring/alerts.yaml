@@ -330,6 +330,64 @@ spec:
           annotations:
             summary: "The last backup of {{ $labels.job }} was downloaded {{ $value | humanizeDuration }} ago."
             runbook_url: docs/alerts.md#ratiskvbackuptooold
+    # Archivers and standbys report these metrics, so the rules are silent where none has run.
+    - name: ratis-kv-archive
+      rules:
+        # The range covers an archiver that has died. One that has never archived anything reports 0.
+        - alert: RatisKvArchiveStale
+          expr: time() - max by (job, cluster) (max_over_time(ratiskv_archive_complete_timestamp_seconds[7d])) > 300
+          for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: "The archive of {{ $labels.cluster }} has not been up to date for more than ten minutes."
+            runbook_url: docs/alerts.md#ratiskvarchivestale
+        - alert: RatisKvArchiveGap
+          expr: time() - (max by (job, cluster) (max_over_time(ratiskv_archive_gap_timestamp_seconds[1d])) > 0) < 86400
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: "The archive of {{ $labels.cluster }} has a gap from {{ $value | humanizeDuration }} ago."
+            runbook_url: docs/alerts.md#ratiskvarchivegap
+        # The range keeps a restart of the archiver from resetting the alert.
+        - alert: RatisKvArchiveNotRestorable
+          expr: max by (job, cluster) (max_over_time(ratiskv_archive_restorable[15m])) == 0
+          for: 1h
+          labels:
+            severity: critical
+          annotations:
+            summary: "The newest writes in the archive of {{ $labels.cluster }} cannot be restored, because they have no base."
+            runbook_url: docs/alerts.md#ratiskvarchivenotrestorable
+        - alert: RatisKvArchiveBaseTooOld
+          expr: time() - (max by (job, cluster) (ratiskv_archive_base_timestamp_seconds) > 0) > 36 * 3600
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: "The newest base in the archive of {{ $labels.cluster }} is {{ $value | humanizeDuration }} old."
+            runbook_url: docs/alerts.md#ratiskvarchivebasetooold
+        # The lag beyond the configured delay. Unlike ratiskv_standby_lag_seconds, it grows after a standby has died.
+        - record: instance:ratiskv_standby_overdue:seconds
+          expr: |
+            time()
+            - max by (job, instance, cluster) (max_over_time(ratiskv_standby_complete_timestamp_seconds[7d]))
+            - max by (job, instance, cluster) (last_over_time(ratiskv_standby_delay_seconds[7d]))
+        # Ignores a standby that is no longer a target while another one reports, as after a change of address.
+        - alert: RatisKvStandbyLag
+          expr: |
+            instance:ratiskv_standby_overdue:seconds > 600
+            unless (
+              instance:ratiskv_standby_overdue:seconds
+              unless on (job, instance) up
+              and on (job, cluster) ratiskv_standby_delay_seconds
+            )
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: "The standby {{ $labels.instance }} of {{ $labels.cluster }} is more than ten minutes behind its schedule."
+            runbook_url: docs/alerts.md#ratiskvstandbylag
     - name: ratis-kv-cluster
       rules:
         - alert: RatisKvCertificateEnds

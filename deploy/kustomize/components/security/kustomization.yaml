@@ -1,7 +1,7 @@
 # Enables TLS on all connections, and requires a certificate or a password (docs/security.md). Needs the following
 # Secrets, from components/cert-manager or from `kvctl cert issue ... --kubernetes`:
 #   kv-tls           the members' certificate
-#   backup-tls       the certificate of the user backup, with components/backup
+#   backup-tls       the certificate of the user backup, with components/backup or components/archive
 #   monitoring-tls   the certificate of the user monitoring, with components/service-monitor
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
@@ -15,6 +15,10 @@ patches:
     target:
       kind: CronJob
       name: kv-backup
+  - path: archiver.yaml
+    target:
+      kind: Deployment
+      name: kv-archiver
   - path: service-monitor.yaml
     target:
       kind: ServiceMonitor

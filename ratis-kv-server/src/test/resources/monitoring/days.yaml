@@ -143,3 +143,23 @@ tests:
       - expr: *firing
         eval_time: 337h
         exp_samples: []
+  - name: a gap becomes old, and bases stop until one is made again
+    interval: 4m
+    input_series:
+      - {series: 'ratiskv_archive_gap_timestamp_seconds{job="archiver", instance="a1", cluster="shop"}', values: '60x599'}
+      - {series: 'ratiskv_archive_base_timestamp_seconds{job="archiver", instance="a1", cluster="shop"}', values: '120x569 136800x29'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 23h
+        exp_samples:
+          - {labels: '{alertname="RatisKvArchiveGap"}', value: 1}
+      - expr: *firing
+        eval_time: 35h
+        exp_samples: []
+      - expr: *firing
+        eval_time: 37h
+        exp_samples:
+          - {labels: '{alertname="RatisKvArchiveBaseTooOld"}', value: 1}
+      - expr: *firing
+        eval_time: 39h
+        exp_samples: []

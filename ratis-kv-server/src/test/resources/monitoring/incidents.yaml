@@ -651,3 +651,99 @@ tests:
       - expr: *firing
         eval_time: 115m
         exp_samples: []
+  - name: the archiver dies, and another one takes over
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_archive_complete_timestamp_seconds{job="archiver", instance="a1", cluster="shop"}', values: '0+60x9 stale'}
+      - {series: 'ratiskv_archive_complete_timestamp_seconds{job="archiver", instance="a2", cluster="shop"}', values: '_x29 0 1800+60x9'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 15m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="RatisKvArchiveStale"}', value: 1}
+      - expr: *firing
+        eval_time: 35m
+        exp_samples: []
+  - name: a new archiver never reaches its target
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_archive_complete_timestamp_seconds{job="archiver", instance="a1", cluster="shop"}', values: '0x19'}
+      - {series: 'ratiskv_archive_base_timestamp_seconds{job="archiver", instance="a1", cluster="shop"}', values: '0x19'}
+      - {series: 'ratiskv_archive_gap_timestamp_seconds{job="archiver", instance="a1", cluster="shop"}', values: '0x19'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RatisKvArchiveStale"}', value: 1}
+  - name: the archive has a gap, and the next base takes long
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_archive_gap_timestamp_seconds{job="archiver", instance="a1", cluster="shop"}', values: '0x4 300x94'}
+      - {series: 'ratiskv_archive_restorable{job="archiver", instance="a1", cluster="shop"}', values: '1x4 0x30 stale _x2 0x49 1x9'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RatisKvArchiveGap"}', value: 1}
+      - expr: *firing
+        eval_time: 85m
+        exp_samples:
+          - {labels: '{alertname="RatisKvArchiveGap"}', value: 1}
+          - {labels: '{alertname="RatisKvArchiveNotRestorable"}', value: 1}
+      - expr: *firing
+        eval_time: 95m
+        exp_samples:
+          - {labels: '{alertname="RatisKvArchiveGap"}', value: 1}
+  - name: a standby with a delay of 20 minutes keeps up, dies, and comes back at another address
+    interval: 1m
+    input_series:
+      - {series: 'up{job="standby", instance="s1"}', values: '1x44 0x29 stale'}
+      - {series: 'ratiskv_standby_complete_timestamp_seconds{job="standby", instance="s1", cluster="shop"}', values: '0x19 0+60x24 stale'}
+      - {series: 'ratiskv_standby_delay_seconds{job="standby", instance="s1", cluster="shop"}', values: '1200x44 stale'}
+      - {series: 'up{job="standby", instance="s2"}', values: '_x80 1x9'}
+      - {series: 'ratiskv_standby_complete_timestamp_seconds{job="standby", instance="s2", cluster="shop"}', values: '_x80 3600+60x9'}
+      - {series: 'ratiskv_standby_delay_seconds{job="standby", instance="s2", cluster="shop"}', values: '_x80 1200x9'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 44m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 70m
+        exp_samples:
+          - {labels: '{alertname="RatisKvStandbyLag"}', value: 1}
+      - expr: *firing
+        eval_time: 78m
+        exp_samples:
+          - {labels: '{alertname="RatisKvStandbyLag"}', value: 1}
+      - expr: *firing
+        eval_time: 85m
+        exp_samples: []
+  - name: one of two standbys is stuck
+    interval: 1m
+    input_series:
+      - {series: 'up{job="standby", instance="s1"}', values: '1x39'}
+      - {series: 'ratiskv_standby_complete_timestamp_seconds{job="standby", instance="s1", cluster="shop"}', values: '0+60x39'}
+      - {series: 'ratiskv_standby_delay_seconds{job="standby", instance="s1", cluster="shop"}', values: '0x39'}
+      - {series: 'up{job="standby", instance="s2"}', values: '1x39'}
+      - {series: 'ratiskv_standby_complete_timestamp_seconds{job="standby", instance="s2", cluster="shop"}', values: '60x29 1800+60x9'}
+      - {series: 'ratiskv_standby_delay_seconds{job="standby", instance="s2", cluster="shop"}', values: '0x39'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 15m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="RatisKvStandbyLag"}', value: 1}
+      - expr: *firing
+        eval_time: 35m
+        exp_samples: []

@@ -17,7 +17,14 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ManifestSchemaTest {
     @ParameterizedTest
-    @ValueSource(strings = {"overlays/three", "overlays/five", "components/service-monitor", "components/backup"})
+    @ValueSource(
+            strings = {
+                "overlays/three",
+                "overlays/five",
+                "components/service-monitor",
+                "components/backup",
+                "components/archive"
+            })
     void kubernetes_takes_every_object(String overlay) {
         assertThat(Overlay.render(overlay))
                 .isNotEmpty()

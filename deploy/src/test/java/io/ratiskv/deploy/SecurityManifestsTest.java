@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 class SecurityManifestsTest {
     private static final String[] ALL = {
         "overlays/three",
+        "components/archive",
         "components/backup",
         "components/service-monitor",
         "components/security",
@@ -95,7 +96,9 @@ class SecurityManifestsTest {
         for (ObjectNode object : objects) {
             made.addAll(object.findValuesAsText("secretName"));
         }
-        for (JsonNode pod : List.of(member(), backup())) {
+        JsonNode archiver = find("Deployment", "kv-archiver").at("/spec/template/spec");
+        assertThat(volume(archiver, "certificates")).isEqualTo(volume(backup(), "certificates"));
+        for (JsonNode pod : List.of(member(), backup(), archiver)) {
             JsonNode volume = volume(pod, "certificates");
             assertThat(volume.at("/projected/sources")).isNotEmpty().allSatisfy(source -> {
                 String secret = source.at("/secret/name").asText();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +24,9 @@ class MonitoringTest {
 
     /** Reported by the processes that run sync jobs, not by members; SyncMetricNamesTest of cli checks these names. */
     private static final String SYNC_PREFIX = "ratis_kv_sync_";
+
+    /** Reported by archivers and standbys; the manual lists these names. */
+    private static final Pattern OF_ARCHIVE = Pattern.compile("ratiskv_(archive|standby)_[a-z_]+");
 
     private static final Set<String> TARGET_LABELS = Set.of("job", "instance", "le", "quantile", "area");
 
@@ -56,7 +60,12 @@ class MonitoringTest {
     @Test
     void every_expression_names_metrics_that_a_member_reports() throws IOException {
         Set<String> metrics = reported(Monitoring.recorded());
+        OF_ARCHIVE
+                .matcher(Files.readString(ALERTS.resolveSibling("monitoring.md")))
+                .results()
+                .forEach(found -> metrics.add(found.group()));
         Set<String> labels = labels();
+        labels.add("cluster");
         Set<String> wrong = new TreeSet<>();
         for (String expression : Monitoring.expressions()) {
             PromQl query = new PromQl(expression);
