@@ -47,8 +47,8 @@ record ProblemReport(int exitCode, String message, String next) {
         if (failure instanceof KvException refused) {
             return ofClient(refused);
         }
-        if (failure instanceof PartlyDoneException) {
-            return new ProblemReport(ExitCode.UNKNOWN, text(failure), "run the same command again to finish");
+        if (failure instanceof PartlyDoneException partly) {
+            return new ProblemReport(ExitCode.UNKNOWN, text(failure), partly.next());
         }
         if (failure instanceof UsageException
                 || failure instanceof ArchiveException

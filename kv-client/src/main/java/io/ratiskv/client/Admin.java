@@ -19,6 +19,16 @@ public interface Admin {
     CompactResult compact(long revision);
 
     /**
+     * Returns when the revisions of the retained history were written. Any authenticated user may call it.
+     *
+     * @throws ProtocolMismatchException if the member runs a version that does not record these times
+     * @throws UnsupportedOperationException if the implementation does not keep history
+     */
+    default RevisionTimes revisionTimes() {
+        throw new UnsupportedOperationException("revisionTimes");
+    }
+
+    /**
      * Returns the status of the member at {@code endpoint} ({@code host:port}). The call does not fail over to another
      * member.
      */

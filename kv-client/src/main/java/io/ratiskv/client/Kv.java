@@ -4,6 +4,7 @@ import io.ratiskv.client.internal.kv.CompareAndSet;
 import io.ratiskv.client.internal.kv.PageIterator;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -210,4 +211,19 @@ public interface Kv {
 
     /** Like {@link #transact}, but also returns the revision of the commit and the number of attempts. */
     <T> Committed<T> transactReporting(TransactionBody<T> body);
+
+    /**
+     * Applies {@code writes} atomically, provided that no key of {@code reads} has changed after {@code readRevision}.
+     * Unlike a comparison in a {@link Txn}, this also detects a key that was created and deleted again. It is the last
+     * step of {@link #transact}, for callers that got their data elsewhere, such as from a watch.
+     *
+     * @param writes puts, deletes, messages and settlements
+     * @return the revision of the commit
+     * @throws ConflictException if a key has changed; the exception names it
+     * @throws CompactedException if {@code readRevision} has been compacted
+     * @throws UnsupportedOperationException if the implementation does not keep history
+     */
+    default long commitIfUnchanged(long readRevision, List<KeyRange> reads, List<Op> writes) {
+        throw new UnsupportedOperationException("commitIfUnchanged");
+    }
 }

@@ -28,6 +28,7 @@ import io.ratiskv.cli.command.kv.LoadCommand;
 import io.ratiskv.cli.command.kv.PutCommand;
 import io.ratiskv.cli.command.kv.RangeCommand;
 import io.ratiskv.cli.command.kv.TxnCommand;
+import io.ratiskv.cli.command.kv.UndoCommand;
 import io.ratiskv.cli.command.kv.WatchCommand;
 import io.ratiskv.cli.command.lease.ElectCommand;
 import io.ratiskv.cli.command.lease.LeaseCommand;
@@ -87,6 +88,7 @@ public final class Commands {
         commands.put("get", () -> new GetCommand(session));
         commands.put("range", () -> new RangeCommand(session));
         commands.put("del", () -> new DelCommand(session));
+        commands.put("undo", () -> new UndoCommand(session));
         commands.put("cas", () -> new CasCommand(session));
         commands.put("txn", () -> new TxnCommand(session));
         commands.put("watch", () -> WatchCommand.withList(session));

@@ -40,7 +40,7 @@ public final class Output {
      *
      * @param jsonName the field of the JSON document that holds the rows
      */
-    private RowSink rows(String jsonName) {
+    public RowSink rows(String jsonName) {
         return switch (format) {
             case TABLE -> new TableSink(out);
             case JSON -> new JsonSink(out, jsonName);

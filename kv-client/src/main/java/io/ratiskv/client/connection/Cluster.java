@@ -26,6 +26,7 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.RequestId;
 import io.ratiskv.client.Resolution;
+import io.ratiskv.client.RevisionTimes;
 import io.ratiskv.client.RevokeResult;
 import io.ratiskv.client.StateHash;
 import io.ratiskv.client.Txn;
@@ -113,6 +114,8 @@ public interface Cluster {
     Call<ProtectResult> protect(KeyRange keys, boolean remove, CallOptions options);
 
     Call<List<ProtectedRange>> protectedRanges(CallOptions options);
+
+    Call<RevisionTimes> revisionTimes(CallOptions options);
 
     Call<QueueChangeResult> changeQueue(QueueChange change, CallOptions options);
 

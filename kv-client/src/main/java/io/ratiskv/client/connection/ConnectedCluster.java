@@ -35,6 +35,7 @@ import io.ratiskv.client.Range;
 import io.ratiskv.client.RangeResult;
 import io.ratiskv.client.RequestId;
 import io.ratiskv.client.Resolution;
+import io.ratiskv.client.RevisionTimes;
 import io.ratiskv.client.RevokeResult;
 import io.ratiskv.client.ServerFaultException;
 import io.ratiskv.client.StateHash;
@@ -66,6 +67,7 @@ import io.ratiskv.protocol.QueueStatusRequest;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
+import io.ratiskv.protocol.RevisionTimesRequest;
 import io.ratiskv.protocol.SnapshotRequest;
 import io.ratiskv.protocol.StatusRequest;
 import io.ratiskv.protocol.TakeRequest;
@@ -372,6 +374,16 @@ final class ConnectedCluster implements Cluster {
                                 new KeyRange(Responses.bytes(range.getKey()), Responses.bytes(range.getRangeEnd())),
                                 range.getNewestToken()))
                         .toList(),
+                options);
+    }
+
+    @Override
+    public Call<RevisionTimes> revisionTimes(CallOptions options) {
+        return calls.ask(
+                request -> request.setRevisionTimes(RevisionTimesRequest.getDefaultInstance()),
+                Route.LEADER,
+                frames -> Responses.revisionTimes(
+                        Calls.only(frames, Response::hasRevisionTimes).getRevisionTimes()),
                 options);
     }
 

@@ -19,6 +19,7 @@ import io.ratiskv.client.ProtectResult;
 import io.ratiskv.client.PutResult;
 import io.ratiskv.client.QueueChangeResult;
 import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.RevisionTimes;
 import io.ratiskv.client.RevokeResult;
 import io.ratiskv.client.SendResult;
 import io.ratiskv.client.ServerFaultException;
@@ -31,10 +32,12 @@ import io.ratiskv.protocol.OperationResult;
 import io.ratiskv.protocol.PutResponse;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.Response;
+import io.ratiskv.protocol.RevisionTimesResponse;
 import io.ratiskv.protocol.Space;
 import io.ratiskv.protocol.StatusResponse;
 import io.ratiskv.protocol.TxnResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -218,6 +221,20 @@ final class Responses {
                 kv.getModRevision(),
                 kv.getVersion(),
                 kv.getLease());
+    }
+
+    static RevisionTimes revisionTimes(RevisionTimesResponse times) {
+        return new RevisionTimes(
+                times.getRevision(),
+                times.getCompactRevision(),
+                Instant.ofEpochMilli(times.getNowMs()),
+                times.getSpansList().stream()
+                        .map(span -> new RevisionTimes.Span(
+                                span.getFirstRevision(),
+                                span.getLastRevision(),
+                                Instant.ofEpochMilli(span.getEarliestMs()),
+                                Instant.ofEpochMilli(span.getLatestMs())))
+                        .toList());
     }
 
     static Bytes bytes(ByteString bytes) {

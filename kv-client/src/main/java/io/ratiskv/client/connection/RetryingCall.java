@@ -347,6 +347,7 @@ final class RetryingCall {
                             QUEUE_LIST,
                             QUEUE_STATUS,
                             PEEK,
+                            REVISION_TIMES,
                             TOPIC_LIST,
                             TAKE -> false;
                     default -> true;

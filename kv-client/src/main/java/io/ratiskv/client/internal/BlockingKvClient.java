@@ -10,6 +10,7 @@ import io.ratiskv.client.Backup;
 import io.ratiskv.client.BackupProgress;
 import io.ratiskv.client.ClientSettings;
 import io.ratiskv.client.CompactResult;
+import io.ratiskv.client.InvalidArgumentException;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.Leases;
@@ -19,9 +20,11 @@ import io.ratiskv.client.MemberStatus;
 import io.ratiskv.client.MembershipChange;
 import io.ratiskv.client.MembershipProgress;
 import io.ratiskv.client.ProtectedRange;
+import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.Queues;
 import io.ratiskv.client.RequestId;
 import io.ratiskv.client.Resolution;
+import io.ratiskv.client.RevisionTimes;
 import io.ratiskv.client.StateHash;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchHandle;
@@ -228,6 +231,19 @@ public final class BlockingKvClient extends BlockingKv implements KvClient {
         @Override
         public boolean unprotect(KeyRange keys) {
             return await(cluster.protect(keys, true, options)).changed();
+        }
+
+        @Override
+        public RevisionTimes revisionTimes() {
+            try {
+                return await(cluster.revisionTimes(options));
+            } catch (InvalidArgumentException unknownRequest) {
+                // The request has no arguments, so the member does not know it.
+                ProtocolMismatchException tooOld = new ProtocolMismatchException(
+                        "the member runs a version that does not record when revisions were written; upgrade it");
+                tooOld.addSuppressed(unknownRequest);
+                throw tooOld;
+            }
         }
 
         @Override

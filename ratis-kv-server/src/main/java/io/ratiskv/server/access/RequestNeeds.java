@@ -35,6 +35,8 @@ public final class RequestNeeds {
             case QUEUE_STATUS -> queueStatus(request.getQueueStatus().getQueue());
             // Visibility selects the entries.
             case WATCH_LIST, LEASE_LIST, PROTECTED_RANGES, QUEUE_LIST, TOPIC_LIST -> LOGIN;
+            // It names no key, and every response already reveals the revision.
+            case REVISION_TIMES -> LOGIN;
             case HASH -> cluster(Verb.OBSERVE);
             case SNAPSHOT -> cluster(Verb.OPERATE);
             case MEMBERSHIP -> membership(request.getMembership());

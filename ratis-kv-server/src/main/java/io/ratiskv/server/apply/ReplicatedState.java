@@ -124,6 +124,7 @@ public final class ReplicatedState implements AutoCloseable {
             requireNext(index);
             RollingHash hash = new RollingHash(applied.hash());
             long now = Math.max(applied.logTimeMillis(), batch.getLogTimeMs());
+            long revisionBefore = mvcc.revision();
             int done = applied.commandsBeyond();
             EntryEvents events = new EntryEvents(hash, tables.byteCounters());
             List<byte[]> answers = LostResponses.of(done);
@@ -165,6 +166,7 @@ public final class ReplicatedState implements AutoCloseable {
                 }
             }
             mvcc.times().sample(txn.batch(), now, txn.revision(), txn.compactRevision());
+            mvcc.times().stamp(txn.batch(), revisionBefore + 1, txn.revision(), batch.getWallTimeMs());
             write(
                     txn,
                     events,

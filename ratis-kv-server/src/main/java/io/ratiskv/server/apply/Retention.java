@@ -1,11 +1,15 @@
 package io.ratiskv.server.apply;
 
+import io.ratiskv.protocol.RevisionTimesResponse;
+import io.ratiskv.server.mvcc.HistoryTimes;
 import io.ratiskv.server.mvcc.MvccStore;
+import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 
 /**
- * Computes the revision to compact to, given how much history must stay readable.
+ * Computes the revision to compact to, given how much history must stay readable, and reports how far back
+ * history reaches.
  *
  * <p>Thread: any.
  */
@@ -37,6 +41,28 @@ public final class Retention {
         } finally {
             writer.unlock();
         }
+    }
+
+    /** When the revisions of the retained history were written. Waits while an entry is being applied. */
+    public RevisionTimesResponse revisionTimes() {
+        RevisionTimesResponse.Builder response = RevisionTimesResponse.newBuilder();
+        List<HistoryTimes.Span> spans;
+        writer.lock();
+        try {
+            response.setRevision(summary.get().revision())
+                    .setCompactRevision(summary.get().compactRevision());
+            spans = mvcc.times().spans();
+        } finally {
+            writer.unlock();
+        }
+        for (HistoryTimes.Span span : spans) {
+            response.addSpansBuilder()
+                    .setFirstRevision(span.first())
+                    .setLastRevision(span.last())
+                    .setEarliestMs(span.earliestMillis())
+                    .setLatestMs(span.latestMillis());
+        }
+        return response.build();
     }
 
     private long worthwhile(long revision) {

@@ -68,6 +68,7 @@ public final class RequestAudit {
                     TAKE,
                     QUEUE_STATUS,
                     PEEK,
+                    REVISION_TIMES,
                     TOPIC_LIST,
                     ACCESS_QUERY,
                     BODY_NOT_SET -> false;

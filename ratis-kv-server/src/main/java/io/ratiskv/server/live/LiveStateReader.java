@@ -16,6 +16,7 @@ import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.ResolveRequest;
 import io.ratiskv.protocol.ResolveResponse;
+import io.ratiskv.protocol.RevisionTimesResponse;
 import io.ratiskv.protocol.TakeRequest;
 import io.ratiskv.protocol.TakeResponse;
 import io.ratiskv.protocol.TopicListRequest;
@@ -133,6 +134,13 @@ public final class LiveStateReader implements StateReader {
     @Override
     public LeaseListResponse leases(LeaseListRequest request, Caller caller) {
         return answer(() -> state().leases().list(request, caller, logTime.atMostMs()));
+    }
+
+    @Override
+    public RevisionTimesResponse revisionTimes() {
+        return answer(() -> state().retention().revisionTimes().toBuilder()
+                .setNowMs(System.currentTimeMillis())
+                .build());
     }
 
     @Override

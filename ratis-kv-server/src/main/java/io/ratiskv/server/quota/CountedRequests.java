@@ -28,6 +28,7 @@ final class CountedRequests {
                     QUEUE_LIST,
                     QUEUE_STATUS,
                     PEEK,
+                    REVISION_TIMES,
                     TOPIC_LIST,
                     WATCH_LIST,
                     HASH,

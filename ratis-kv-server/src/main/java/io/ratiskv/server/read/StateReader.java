@@ -8,6 +8,7 @@ import io.ratiskv.protocol.ProtectedRangesResponse;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.ResolveResponse;
+import io.ratiskv.protocol.RevisionTimesResponse;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,9 @@ public interface StateReader {
 
     /** The protected ranges that the caller may see, in the newest state. */
     ProtectedRangesResponse protectedRanges(Caller caller);
+
+    /** When the revisions of the retained history were written. */
+    RevisionTimesResponse revisionTimes();
 
     /** The queries about queues. */
     QueueReader queues();

@@ -160,6 +160,13 @@ final class RequestDispatcher implements Dispatcher {
                             request,
                             reply,
                             Response.Builder::setTopicList);
+                case REVISION_TIMES ->
+                    ask(
+                            Optional.empty(),
+                            StateReader::revisionTimes,
+                            request,
+                            reply,
+                            Response.Builder::setRevisionTimes);
                 case TAKE -> take(request, reply);
                 case WATCH -> watch(request, reply);
                 case WATCH_CONTROL -> watchControl(request, reply);

@@ -30,6 +30,7 @@ public enum RequestKind {
                     QUEUE_LIST,
                     QUEUE_STATUS,
                     PEEK,
+                    REVISION_TIMES,
                     TOPIC_LIST -> READ;
             case LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE -> LEASE;
             case OPEN_SESSION, CLOSE_SESSION -> SESSION;

@@ -13,6 +13,7 @@ import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.ResolveResponse;
 import io.ratiskv.protocol.Response;
+import io.ratiskv.protocol.RevisionTimesResponse;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.consensus.Refusal;
@@ -100,6 +101,11 @@ public final class FakeState implements StateReader {
         return LeaseListResponse.newBuilder()
                 .addLeases(LeaseStatus.newBuilder().setId(request.getAfter() + 1))
                 .build();
+    }
+
+    @Override
+    public RevisionTimesResponse revisionTimes() {
+        return RevisionTimesResponse.getDefaultInstance();
     }
 
     @Override

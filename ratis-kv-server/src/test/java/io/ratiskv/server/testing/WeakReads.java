@@ -9,6 +9,7 @@ import io.ratiskv.protocol.ProtectedRangesResponse;
 import io.ratiskv.protocol.RangeRequest;
 import io.ratiskv.protocol.RangeResponse;
 import io.ratiskv.protocol.ResolveResponse;
+import io.ratiskv.protocol.RevisionTimesResponse;
 import io.ratiskv.protocol.SortOrder;
 import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.raft.AppliedListener;
@@ -92,6 +93,11 @@ final class WeakReads {
         @Override
         public LeaseListResponse leases(LeaseListRequest request, Caller caller) {
             return live.leases(request, caller);
+        }
+
+        @Override
+        public RevisionTimesResponse revisionTimes() {
+            return live.revisionTimes();
         }
 
         @Override

@@ -22,11 +22,16 @@ public final class KeySelection {
         return flags.range(start, end, encoding, startAloneIsOneKey);
     }
 
+    /** Returns whether an empty START selects all keys, as an unset variable in a script would. */
+    public boolean isEmptyPrefix() {
+        return flags.isOpen() && "".equals(start);
+    }
+
     /**
      * Like {@link #range}, but rejects an empty START, so that an unset variable in a script does not delete all keys.
      */
     public KeyRange rangeToDelete(EncodingOptions encoding) {
-        if (flags.isOpen() && "".equals(start)) {
+        if (isEmptyPrefix()) {
             throw new UsageException("START is empty, which would delete every key; use --all if that is intended");
         }
         return range(encoding, true);

@@ -16,6 +16,10 @@ final class FenceOptions {
                     + " only to the range that starts at that key. May be repeated.")
     private List<String> typed = List.of();
 
+    boolean isGiven() {
+        return !typed.isEmpty();
+    }
+
     /** Returns a view of the store that attaches the tokens to every write. */
     Kv on(Kv db) {
         return typed.isEmpty()

@@ -7,7 +7,9 @@ import io.ratiskv.client.Consistency;
 import io.ratiskv.client.Delete;
 import io.ratiskv.client.DeleteResult;
 import io.ratiskv.client.Fence;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Kv;
+import io.ratiskv.client.Op;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.PutResult;
 import io.ratiskv.client.Range;
@@ -17,6 +19,7 @@ import io.ratiskv.client.Txn;
 import io.ratiskv.client.TxnResult;
 import io.ratiskv.client.connection.CallOptions;
 import io.ratiskv.client.connection.Cluster;
+import io.ratiskv.client.connection.Commit;
 import io.ratiskv.client.internal.support.Durations;
 import java.time.Duration;
 import java.util.Iterator;
@@ -75,6 +78,12 @@ public class BlockingKv implements Kv {
     @Override
     public TxnResult txn(Txn txn) {
         return await(cluster.txn(txn, options));
+    }
+
+    @Override
+    public long commitIfUnchanged(long readRevision, List<KeyRange> reads, List<Op> writes) {
+        Commit commit = new Commit(readRevision, List.copyOf(reads), List.copyOf(writes));
+        return await(cluster.commit(commit, options)).revision();
     }
 
     @Override

@@ -1,0 +1,189 @@
+package io.ratiskv.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ratiskv.cli.RealKvctl.Run;
+import io.ratiskv.cli.text.Words;
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.MemberSpace;
+import io.ratiskv.client.OutOfSpaceException;
+import io.ratiskv.client.Put;
+import io.ratiskv.client.Range;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code kvctl undo} against one real member. */
+@Tag("slow")
+@TestMethodOrder(OrderAnnotation.class)
+final class UndoIT {
+    private static final int QUOTA_BYTES = 64 << 20;
+    private static final int VALUE_BYTES = 64 << 10;
+
+    @TempDir
+    static Path directory;
+
+    private static RealKvctl kvctl;
+    private static KvClient db;
+    private static String endpoint;
+
+    @BeforeAll
+    static void start_a_member() throws IOException {
+        kvctl = new RealKvctl(directory);
+        run("up --nodes 1 --wait 120s --base-port " + kvctl.basePort() + " --set storage.quota-bytes=" + QUOTA_BYTES)
+                .expect(0);
+        endpoint = "127.0.0.1:" + kvctl.basePort();
+        db = KvClient.builder()
+                .endpoints(endpoint)
+                .deadline(Duration.ofSeconds(30))
+                .build();
+    }
+
+    @AfterAll
+    static void stop_it() throws IOException {
+        db.close();
+        run("down --wipe").expect(0);
+    }
+
+    @Test
+    @Order(1)
+    void a_period_with_good_writes_is_not_applied_blindly_and_the_printed_command_applies_the_preview()
+            throws Exception {
+        db.put("a b/1", "one");
+        db.put("a b/2", "two");
+        db.put(Put.of("a b/leased", "x")
+                .withLease(db.leases().grant(Duration.ofMinutes(5)).id()));
+        long wrong = db.deleteRange(KeyRange.prefix("a b/")).revision();
+        db.put("a b/2", "good");
+
+        assertThat(run("undo 'a b/' --prefix --since 10m --apply").expect(2).err())
+                .contains("nothing was changed", "--only-deletes");
+        String preview =
+                run("undo 'a b/' --prefix --since 10m --only-deletes").expect(1).out();
+        assertThat(preview)
+                .contains("would restore 1 key", "changed later", "attached to a lease")
+                .doesNotContain("unknown");
+        assertThat(db.get("a b/1")).isEmpty();
+
+        String command = preview.substring(preview.indexOf("kvctl undo") + "kvctl ".length())
+                .strip();
+        assertThat(command)
+                .isEqualTo("undo 'a b/' --prefix --only-deletes --revisions " + wrong + ".." + wrong + " --apply");
+        assertThat(run(command).expect(1).out()).contains("restored 1 key");
+        assertThat(run(command + " -o json").expect(1).out())
+                .contains("\"restored\":0", "\"unchanged\":1", "\"skipped\":2");
+        assertThat(db.range(Range.prefix("a b/")).entries())
+                .extracting(entry -> entry.valueText())
+                .containsExactly("one", "good");
+    }
+
+    @Test
+    @Order(2)
+    void a_time_within_a_span_of_revisions_is_reported_and_not_guessed() throws Exception {
+        Instant within;
+        do {
+            long revision = db.put("busy", "v" + System.nanoTime()).revision();
+            var span = db.admin().revisionTimes().spanOf(revision).orElseThrow();
+            within = span.latest().isAfter(span.earliest()) ? span.latest() : null;
+        } while (within == null);
+
+        assertThat(run("undo busy --since " + within).expect(0).err()).contains("may be older than --since");
+        run("undo busy --apply --since " + within).expect(2);
+    }
+
+    @Test
+    @Order(3)
+    void a_protected_key_needs_a_fence_and_compacted_history_is_explained() throws Exception {
+        db.put("jobs/1", "v");
+        long wrong = db.delete("jobs/1").revision();
+        db.admin().protect(KeyRange.prefix("jobs/"));
+        db.admin().compact(wrong - 1);
+
+        assertThat(run("undo jobs/1 --apply --revisions " + wrong).expect(1).out())
+                .contains("needs --fence");
+        run("undo jobs/1 --apply --fence 1 --revisions " + wrong).expect(0);
+        assertThat(db.get("jobs/1")).isPresent();
+        for (String window : List.of("--since 1h", "--revisions " + (wrong - 1))) {
+            assertThat(run("undo jobs/1 " + window).expect(5).err())
+                    .contains("only revisions from " + wrong + " on", "Changes after 20", "--source");
+        }
+        run("undo jobs/1 --revisions 999999").expect(5);
+        assertThat(run("undo jobs/ --prefix --apply --source " + endpoint)
+                        .expect(0)
+                        .out())
+                .contains("1 already as before");
+    }
+
+    @Test
+    @Order(4)
+    void a_delete_at_80_percent_of_the_quota_is_undone_and_no_concurrent_write_is_lost() throws Exception {
+        int keys = QUOTA_BYTES / VALUE_BYTES * 8 / 10;
+        Map<String, Bytes> expected = new HashMap<>();
+        Random random = new Random(1);
+        for (int i = 0; i < keys; i++) {
+            byte[] value = new byte[VALUE_BYTES];
+            random.nextBytes(value);
+            String key = (i % 5 == 0 ? "orders/" : "keep/") + i;
+            db.put(key, value);
+            if (i % 5 == 0) {
+                expected.put(key, Bytes.of(value));
+            }
+        }
+        run("snapshot take").expect(0);
+        MemberSpace space = db.admin().status(endpoint).space();
+        assertThat(space.usedBytes()).isGreaterThan(QUOTA_BYTES * 78L / 100);
+        long wrong = db.deleteRange(KeyRange.prefix("orders/")).revision();
+
+        AtomicBoolean undone = new AtomicBoolean();
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+            while (!undone.get()) {
+                String key = "orders/" + 5 * random.nextInt(keys / 20) * 4;
+                try {
+                    db.put(key, "later");
+                    expected.put(key, Bytes.of("later"));
+                    if (random.nextBoolean()) {
+                        db.delete(key);
+                        expected.remove(key);
+                    }
+                } catch (OutOfSpaceException notApplied) {
+                    assertThat(notApplied.retryable()).isTrue();
+                }
+            }
+        });
+        Run undo;
+        try {
+            undo = run("undo orders/ --prefix --apply --revisions " + wrong);
+        } finally {
+            undone.set(true);
+        }
+        writer.get(1, TimeUnit.MINUTES);
+
+        assertThat(undo.expect(1).out()).contains("changed later");
+        Map<String, Bytes> found = new HashMap<>();
+        db.scan(Range.prefix("orders/")).forEach(entry -> found.put(entry.keyText(), entry.value()));
+        assertThat(found.keySet()).isEqualTo(expected.keySet());
+        assertThat(found.keySet()).allMatch(key -> found.get(key).equals(expected.get(key)));
+    }
+
+    private static Run run(String line) throws IOException {
+        return kvctl.here(Words.of(line).toArray(String[]::new));
+    }
+}
