@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
 
 /** What only MySQL and MariaDB do to a branch, with both drivers. */
@@ -223,6 +225,37 @@ final class MysqlBranchesIT extends DatabaseFixture {
             transfer();
         });
         assertThat(databases.amounts()).isEqualTo("90 110");
+    }
+
+    @Test
+    void a_branch_that_has_written_its_inbox_row_blocks_no_other_row_when_the_page_is_split() throws SQLException {
+        DataSource source = databases.create("busy");
+        // In the order of later branches, and enough for several pages.
+        String laterRows = IntStream.range(1_000, 1_200)
+                .mapToObj(number -> "('kv:~" + number + "x".repeat(200) + "', 'DONE', " + Long.MAX_VALUE + ")")
+                .collect(Collectors.joining(", ", "INSERT INTO inbox (id, state, changed_ms) VALUES ", ""));
+        String ownRows = "SELECT count(*) FROM inbox WHERE id LIKE 'kv:shop/%'";
+        try (Transactions other = Transactions.of(db, "shop");
+                Connection observer = source.getConnection()) {
+            observer.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
+            DataSource uncommitted = new SingleConnectionDataSource(observer, true);
+            AtomicBoolean isArmed = new AtomicBoolean();
+            DataSource busy = other.database("busy", intercepted(DataSource.class, source, method -> {
+                if (method.equals("executeUpdate")
+                        && isArmed.get()
+                        && one(uncommitted, ownRows).equals("1")
+                        && isArmed.getAndSet(false)) {
+                    execute(source, "SET innodb_lock_wait_timeout = 1", laterRows);
+                }
+            }));
+
+            other.run(t -> {
+                add(busy, 5);
+                isArmed.set(true);
+            });
+        }
+        assertThat(one(source, "SELECT count(*) FROM inbox WHERE id LIKE 'kv:%'"))
+                .isEqualTo("201");
     }
 
     @Test

@@ -19,6 +19,15 @@ final class MysqlInbox {
     private static final String IDENTIFIER = "(`(?:[^`]|``)++`|\\w+)";
     private static final Pattern NAME = Pattern.compile("(?:" + IDENTIFIER + "\\.)?" + IDENTIFIER);
 
+    /**
+     * A row that is never locked, and that sorts between the identity row and all rows that transactions insert.
+     *
+     * <p>Every branch holds a shared lock on the identity row. When InnoDB splits a page just before a locked row, it
+     * extends the lock to the gap before that row. Without this row, new branches would insert into that gap, so they
+     * would deadlock with each other, and wait for prepared branches.
+     */
+    private static final String SEPARATOR_ROW = "tx/";
+
     private final Database database;
     /** Null for the session's default database. */
     private final @Nullable String schema;
@@ -87,18 +96,22 @@ final class MysqlInbox {
             throw database.cannotTakePart(
                     "the table " + name + " is not an InnoDB table: run ALTER TABLE " + name + " ENGINE=InnoDB", null);
         }
-        String insert = " INTO " + name + " (id, state, answer, changed_ms) SELECT '" + Dialect.IDENTITY_ROW + "', '"
-                + Dialect.DONE + "', '" + UUID.randomUUID() + "', " + Long.MAX_VALUE;
+        String insert = " INTO " + name + " (id, state, answer, changed_ms) VALUES " + permanentRow(SEPARATOR_ROW, "")
+                + ", " + permanentRow(Dialect.IDENTITY_ROW, UUID.randomUUID().toString());
         // Checks the privilege, and writes nothing.
         row(session, "EXPLAIN INSERT" + insert);
         String select = "SELECT answer FROM " + name + " WHERE id = '" + Dialect.IDENTITY_ROW + "'";
         List<String> id = row(session, select);
         if (id.isEmpty() && creates) {
-            // The maximum timestamp exempts this row from cleanup.
             update(session, "INSERT IGNORE" + insert);
             id = row(session, select);
         }
         return id.isEmpty() ? Optional.empty() : Optional.of(new Identity(id.get(0), server, found.get(0), name, ""));
+    }
+
+    /** The maximum timestamp exempts the row from cleanup. */
+    private static String permanentRow(String id, String answer) {
+        return "('" + id + "', '" + Dialect.DONE + "', '" + answer + "', " + Long.MAX_VALUE + ")";
     }
 
     /** The server checks privileges before it looks for the table. Migrations may still create it. */
