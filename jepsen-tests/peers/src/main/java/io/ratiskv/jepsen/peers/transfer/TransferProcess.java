@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The coordinating process of the transfer benchmark. It runs a closed loop at each concurrency and prints a
@@ -57,10 +57,11 @@ public final class TransferProcess {
         List<List<Long>> times = new ArrayList<>();
         List<Thread> all = new ArrayList<>();
         AtomicInteger failed = new AtomicInteger();
+        AtomicReference<String> firstError = new AtomicReference<>("");
         for (int i = 0; i < threads; i++) {
             List<Long> own = new ArrayList<>();
             times.add(own);
-            all.add(new Thread(() -> transfer(manager, started, nanos, own, failed)));
+            all.add(new Thread(() -> transfer(manager, started, nanos, own, failed, firstError)));
         }
         all.forEach(Thread::start);
         for (Thread thread : all) {
@@ -71,11 +72,17 @@ public final class TransferProcess {
                 .mapToLong(Long::longValue)
                 .sorted()
                 .toArray();
-        return TransferResult.of(threads, sorted, System.nanoTime() - started, failed.get());
+        return TransferResult.of(
+                threads, sorted, System.nanoTime() - started, failed.get(), String.valueOf(firstError.get()));
     }
 
     private static void transfer(
-            TransferManager manager, long started, long nanos, List<Long> times, AtomicInteger failed) {
+            TransferManager manager,
+            long started,
+            long nanos,
+            List<Long> times,
+            AtomicInteger failed,
+            AtomicReference<String> firstError) {
         while (System.nanoTime() - started < nanos) {
             long start = System.nanoTime();
             try {
@@ -83,7 +90,8 @@ public final class TransferProcess {
                 times.add(System.nanoTime() - start);
             } catch (Exception e) {
                 if (failed.incrementAndGet() == 1) {
-                    System.out.printf(Locale.ROOT, "failed: %s%n", e);
+                    firstError.set(e.toString());
+                    e.printStackTrace(System.out);
                 }
             }
         }

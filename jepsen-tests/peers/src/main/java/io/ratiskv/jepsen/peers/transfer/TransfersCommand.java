@@ -184,7 +184,8 @@ public final class TransfersCommand extends Benchmark {
                     .with(Metric.P50, result.p50Millis())
                     .with(Metric.P99, result.p99Millis())
                     .with(Metric.OTHER_CPU, 100 * others)
-                    .with(Metric.FAILED, (double) result.failed())));
+                    .with(Metric.FAILED, (double) result.failed())
+                    .withError(result.error())));
         }
     }
 

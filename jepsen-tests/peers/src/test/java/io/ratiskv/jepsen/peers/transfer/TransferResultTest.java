@@ -12,10 +12,19 @@ final class TransferResultTest {
     void a_result_has_rate_and_quantiles_and_can_be_parsed_from_its_line() {
         long[] times = LongStream.rangeClosed(1, 100).map(i -> i * MILLI).toArray();
 
-        TransferResult row = TransferResult.of(16, times, 2_000 * MILLI, 3);
+        TransferResult row = TransferResult.of(16, times, 2_000 * MILLI, 0, "");
 
-        assertThat(row).isEqualTo(new TransferResult(16, 50, 51, 100, 3));
+        assertThat(row).isEqualTo(new TransferResult(16, 50, 51, 100, 0, ""));
         assertThat(TransferResult.parse(row.toString())).contains(row);
+        assertThat(row.error()).isEmpty();
+    }
+
+    @Test
+    void the_first_error_reaches_the_report_on_one_line() {
+        TransferResult row = TransferResult.of(16, new long[] {MILLI}, MILLI, 3, "rolled back:\ndeadlock found");
+
+        assertThat(TransferResult.parse(row.toString()).flatMap(TransferResult::error))
+                .contains("3 transfers failed; first error: rolled back: deadlock found");
     }
 
     @Test
