@@ -230,10 +230,11 @@ final class MysqlBranchesIT extends DatabaseFixture {
     @Test
     void a_branch_that_has_written_its_inbox_row_blocks_no_other_row_when_the_page_is_split() throws SQLException {
         DataSource source = databases.create("busy");
-        // In the order of later branches, and enough for several pages.
-        String laterRows = IntStream.range(1_000, 1_200)
-                .mapToObj(number -> "('kv:~" + number + "x".repeat(200) + "', 'DONE', " + Long.MAX_VALUE + ")")
+        // Ascending rows before the branch's own row make InnoDB split the page just after that row.
+        String earlierRows = IntStream.range(1_000, 1_200)
+                .mapToObj(number -> "('kv:a" + number + "x".repeat(200) + "', 'DONE', " + Long.MAX_VALUE + ")")
                 .collect(Collectors.joining(", ", "INSERT INTO inbox (id, state, changed_ms) VALUES ", ""));
+        String laterRow = "INSERT INTO inbox (id, state, changed_ms) VALUES ('kv:z', 'DONE', " + Long.MAX_VALUE + ")";
         String ownRows = "SELECT count(*) FROM inbox WHERE id LIKE 'kv:shop/%'";
         try (Transactions other = Transactions.of(db, "shop");
                 Connection observer = source.getConnection()) {
@@ -245,7 +246,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
                         && isArmed.get()
                         && one(uncommitted, ownRows).equals("1")
                         && isArmed.getAndSet(false)) {
-                    execute(source, "SET innodb_lock_wait_timeout = 1", laterRows);
+                    execute(source, "SET innodb_lock_wait_timeout = 1", earlierRows, laterRow);
                 }
             }));
 
@@ -255,7 +256,7 @@ final class MysqlBranchesIT extends DatabaseFixture {
             });
         }
         assertThat(one(source, "SELECT count(*) FROM inbox WHERE id LIKE 'kv:%'"))
-                .isEqualTo("201");
+                .isEqualTo("202");
     }
 
     @Test
