@@ -1,7 +1,9 @@
 package io.ratiskv.cli;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +38,22 @@ class SnapshotIT {
                 kvctl.here("down", "--wipe", "--dir", cluster.toString()).expect(0);
             }
         }
+    }
+
+    @Test
+    @Order(1)
+    void a_backup_is_written_to_standard_output_and_a_full_target_is_an_error() throws Exception {
+        List<String> save = List.of(RealKvctl.ROOT.resolve("bin/kvctl").toString(), "snapshot", "save", "-");
+        Path piped = directory.resolve("piped.backup");
+        Path err = directory.resolve("piped.err");
+
+        assertThat(kvctl.start(save, piped, err).onExit().get(2, TimeUnit.MINUTES).exitValue()).isZero();
+        assertThat(kvctl.here("snapshot", "verify", piped.toString(), "--checksums-only").expect(0).out()).startsWith("good: ");
+
+        Path full = Path.of("/dev/full");
+        assumeTrue(Files.exists(full));
+        assertThat(kvctl.start(save, full, err).onExit().get(2, TimeUnit.MINUTES).exitValue()).isEqualTo(6);
+        assertThat(err).content().contains("the backup is incomplete");
     }
 
     /** Stops the member. */

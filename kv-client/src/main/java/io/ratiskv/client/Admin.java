@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import java.io.OutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,6 +92,17 @@ public interface Admin {
 
     /** Like {@link #backup(Path, Consumer)}, but downloads only from the member at {@code endpoint}. */
     Backup backup(Path file, String endpoint, Consumer<BackupProgress> progress) throws IOException;
+
+    /**
+     * Like {@link #backup(Path, String, Consumer)}, but writes to a stream, which it does not close. After a failure, the
+     * stream holds an incomplete backup, which cannot be resumed and which a restore rejects.
+     *
+     * @param endpoint empty for a follower, if one responds
+     * @throws UnsupportedOperationException if the implementation has no backups
+     */
+    default Backup streamBackup(OutputStream out, String endpoint, Consumer<BackupProgress> progress) throws IOException {
+        throw new UnsupportedOperationException("streamBackup");
+    }
 
     /**
      * Returns the requests that a continuous archive is made from.

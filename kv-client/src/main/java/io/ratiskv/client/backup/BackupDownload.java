@@ -2,6 +2,8 @@ package io.ratiskv.client.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import java.io.OutputStream;
+import io.ratiskv.protocol.backup.BackupStreamWriter;
 import io.ratiskv.client.Backup;
 import io.ratiskv.client.BackupException;
 import io.ratiskv.client.BackupProgress;
@@ -25,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Downloads a backup from one member into a file. The partial download is kept in {@code FILE.part}. It resumes after a
+ * Downloads a backup from one member into a file or a stream. A partial file is kept as {@code FILE.part}. It resumes after a
  * lost connection, or in another process with the same file, as long as the member still has its copy.
  *
  * <p>Thread: the caller's, which blocks.
@@ -37,8 +39,6 @@ public final class BackupDownload {
     private final CallOptions options;
     private final Function<Call<?>, Object> await;
     private final CopyRequests copies;
-    private final Path target;
-    private final Path draft;
     private final String endpoint;
     private final Consumer<BackupProgress> progress;
 
@@ -52,28 +52,26 @@ public final class BackupDownload {
             Cluster cluster,
             CallOptions options,
             Function<Call<?>, Object> await,
-            Path target,
             String endpoint,
             Consumer<BackupProgress> progress) {
         this.cluster = cluster;
         this.options = options;
         this.await = await;
         this.copies = new CopyRequests(cluster, options, await, progress);
-        this.target = target;
-        this.draft = target.resolveSibling(requireNonNull(target.getFileName()) + ".part");
         this.endpoint = endpoint;
         this.progress = progress;
     }
 
     /**
-     * Downloads the whole backup.
+     * Downloads the whole backup into a file.
      *
      * @throws FileAlreadyExistsException if the file exists; it is never overwritten
      * @throws IOException if the local disk fails; the partial download is kept
      * @throws KvException if the cluster rejects the request or does not respond for a minute; the partial download is
      *     kept
      */
-    public Backup run() throws IOException {
+    public Backup toFile(Path target) throws IOException {
+        Path draft = target.resolveSibling(requireNonNull(target.getFileName()) + ".part");
         if (Files.exists(target)) {
             throw new FileAlreadyExistsException(
                     target.toString(), null, "the file exists, and a backup never overwrites one: choose another name");
@@ -83,7 +81,7 @@ public final class BackupDownload {
             try (BackupFileWriter writer = begun.get()) {
                 progress.accept(new BackupProgress(
                         "resuming " + draft, writer.bytes(), BackupReading.bytes(writer.manifest())));
-                return fetch(writer, holderOf(writer.manifest()));
+                return complete(writer, holderOf(writer.manifest()), draft, target);
             } catch (BackupException lost) {
                 if (lost.reason() != BackupException.Reason.GONE) {
                     throw lost;
@@ -93,11 +91,41 @@ public final class BackupDownload {
         }
         String from = endpoint.isEmpty() ? copies.anyMember() : endpoint;
         try (BackupFileWriter writer = BackupFileWriter.begin(draft, copies.open(from))) {
-            return fetch(writer, from);
+            return complete(writer, from, draft, target);
         }
     }
 
-    private Backup fetch(BackupFileWriter writer, String from) throws IOException {
+    /** Downloads the whole backup into a stream. After a failure, the stream holds an incomplete backup. */
+    public Backup toStream(OutputStream out) throws IOException {
+        String from = endpoint.isEmpty() ? copies.anyMember() : endpoint;
+        BackupManifest manifest = copies.open(from);
+        try {
+            BackupStreamWriter writer = BackupStreamWriter.begin(out, manifest);
+            fetch(writer, from);
+            writer.finish();
+            return BackupReading.described(manifest);
+        } catch (BackupFileException wrong) {
+            throw unreadable(wrong);
+        } finally {
+            // Nothing can resume this download.
+            copies.release(from, manifest.getId(), false);
+        }
+    }
+
+    private Backup complete(BackupFileWriter writer, String from, Path draft, Path target) throws IOException {
+        try {
+            fetch(writer.content(), from);
+        } catch (BackupFileException wrong) {
+            // The download cannot be resumed, because the member's copy has changed.
+            Files.deleteIfExists(draft);
+            throw unreadable(wrong);
+        }
+        writer.finish(target);
+        copies.release(from, writer.manifest().getId(), false);
+        return BackupReading.described(writer.manifest());
+    }
+
+    private void fetch(BackupStreamWriter writer, String from) throws IOException {
         BackupManifest manifest = writer.manifest();
         PieceWindow window = new PieceWindow(cluster, from, manifest, options);
         window.restart(writer.file(), writer.offset());
@@ -107,7 +135,7 @@ public final class BackupDownload {
             PieceWindow.Asked asked = requireNonNull(window.next());
             try {
                 BackupResponse answer = (BackupResponse) await.apply(asked.call());
-                add(writer, answer);
+                writer.add(answer.getPiece());
                 lastNanos = System.nanoTime();
                 if (answer.getPiece().getData().size() != asked.bytes()) {
                     window.restart(writer.file(), writer.offset());
@@ -121,22 +149,13 @@ public final class BackupDownload {
                 progress.accept(new BackupProgress("fetching", writer.bytes(), BackupReading.bytes(manifest)));
             }
         }
-        writer.finish(target);
-        copies.release(from, manifest.getId(), false);
-        return BackupReading.described(manifest);
     }
 
-    private void add(BackupFileWriter writer, BackupResponse answer) throws IOException {
-        try {
-            writer.add(answer.getPiece());
-        } catch (BackupFileException wrong) {
-            // The download cannot be resumed, because the member's copy has changed.
-            Files.deleteIfExists(draft);
-            throw new BackupException(
-                    "the member sent data that does not match its own checksum: " + wrong.getMessage()
-                            + "; check its disk, and download from another member",
-                    BackupException.Reason.UNREADABLE);
-        }
+    private static BackupException unreadable(BackupFileException wrong) {
+        return new BackupException(
+                "the member sent data that does not match its own checksum: " + wrong.getMessage()
+                        + "; check its disk, and download from another member",
+                BackupException.Reason.UNREADABLE);
     }
 
     private String holderOf(BackupManifest manifest) {

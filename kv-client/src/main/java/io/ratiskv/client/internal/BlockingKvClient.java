@@ -2,6 +2,7 @@ package io.ratiskv.client.internal;
 
 import static io.ratiskv.client.internal.support.BlockingCalls.await;
 
+import java.io.OutputStream;
 import io.ratiskv.client.AccessControl;
 import io.ratiskv.client.Admin;
 import io.ratiskv.client.ArchiveSource;
@@ -210,7 +211,12 @@ public final class BlockingKvClient extends BlockingKv implements KvClient {
 
         @Override
         public Backup backup(Path file, String endpoint, Consumer<BackupProgress> progress) throws IOException {
-            return new BackupDownload(cluster, options, BlockingCalls::await, file, endpoint, progress).run();
+            return new BackupDownload(cluster, options, BlockingCalls::await, endpoint, progress).toFile(file);
+        }
+
+        @Override
+        public Backup streamBackup(OutputStream out, String endpoint, Consumer<BackupProgress> progress) throws IOException {
+            return new BackupDownload(cluster, options, BlockingCalls::await, endpoint, progress).toStream(out);
         }
 
         @Override

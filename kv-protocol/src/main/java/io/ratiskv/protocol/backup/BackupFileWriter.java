@@ -33,17 +33,12 @@ import java.util.Set;
 public final class BackupFileWriter implements AutoCloseable {
     private final Path draft;
     private final FileChannel channel;
-    private final BackupManifest manifest;
-    private final PieceOrder order;
-    private final MessageDigest digest;
+    private final BackupStreamWriter content;
 
-    private BackupFileWriter(
-            Path draft, FileChannel channel, BackupManifest manifest, PieceOrder order, MessageDigest digest) {
+    private BackupFileWriter(Path draft, FileChannel channel, BackupStreamWriter content) {
         this.draft = draft;
         this.channel = channel;
-        this.manifest = manifest;
-        this.order = order;
-        this.digest = digest;
+        this.content = content;
     }
 
     /** Starts a draft, replacing any existing one. */
@@ -52,11 +47,7 @@ public final class BackupFileWriter implements AutoCloseable {
         try {
             requireDraft(draft, channel);
             channel.truncate(0);
-            BackupFileWriter writer =
-                    new BackupFileWriter(draft, channel, manifest, new PieceOrder(manifest), BackupFormat.digest());
-            writer.write(BackupFormat.header());
-            writer.write(BackupRecord.newBuilder().setManifest(manifest).build());
-            return writer;
+            return new BackupFileWriter(draft, channel, BackupStreamWriter.begin(Channels.newOutputStream(channel), manifest));
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
@@ -82,7 +73,7 @@ public final class BackupFileWriter implements AutoCloseable {
             channel.truncate(reader.position());
             channel.position(reader.position());
             return Optional.of(
-                    new BackupFileWriter(draft, channel, reader.manifest(), reader.order(), reader.digest()));
+                    new BackupFileWriter(draft, channel, new BackupStreamWriter(Channels.newOutputStream(channel), reader.manifest(), reader.order(), reader.digest())));
         } catch (BackupFileException unusable) {
             channel.close();
             return Optional.empty();
@@ -151,28 +142,33 @@ public final class BackupFileWriter implements AutoCloseable {
         return FileChannel.open(draft, options);
     }
 
+    /** The writer of the draft's content. To complete the draft, call {@link #finish} instead of its method. */
+    public BackupStreamWriter content() {
+        return content;
+    }
+
     public BackupManifest manifest() {
-        return manifest;
+        return content.manifest();
     }
 
     /** Position, in the manifest, of the file that the next piece belongs to. */
     public int file() {
-        return order.file();
+        return content.file();
     }
 
     /** The offset in that file at which the next piece starts. */
     public long offset() {
-        return order.offset();
+        return content.offset();
     }
 
     /** Bytes of the backup's files that are written. */
     public long bytes() {
-        return order.bytes();
+        return content.bytes();
     }
 
     /** Whether every piece is there. */
     public boolean isComplete() {
-        return order.isComplete();
+        return content.isComplete();
     }
 
     /**
@@ -182,8 +178,7 @@ public final class BackupFileWriter implements AutoCloseable {
      *     nothing is written
      */
     public void add(BackupPiece piece) throws IOException {
-        order.accept(piece);
-        write(BackupRecord.newBuilder().setPiece(piece).build());
+        content.add(piece);
     }
 
     /**
@@ -192,16 +187,10 @@ public final class BackupFileWriter implements AutoCloseable {
      * @throws FileAlreadyExistsException if the name is taken; the draft is kept
      */
     public void finish(Path target) throws IOException {
-        if (!isComplete()) {
-            throw new IllegalStateException("pieces are missing");
-        }
         if (Files.exists(target)) {
             throw new FileAlreadyExistsException(target.toString());
         }
-        ByteString sha256 = ByteString.copyFrom(digest.digest());
-        write(BackupRecord.newBuilder()
-                .setTrailer(BackupTrailer.newBuilder().setSha256(sha256))
-                .build());
+        content.finish();
         channel.force(true);
         channel.close();
         Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
@@ -215,17 +204,5 @@ public final class BackupFileWriter implements AutoCloseable {
     @Override
     public void close() throws IOException {
         channel.close();
-    }
-
-    private void write(BackupRecord record) throws IOException {
-        write(BackupFormat.record(record.toByteArray()));
-    }
-
-    private void write(byte[] bytes) throws IOException {
-        digest.update(bytes);
-        ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        while (buffer.hasRemaining()) {
-            channel.write(buffer);
-        }
     }
 }

@@ -1,5 +1,7 @@
 package io.ratiskv.cli.command.backup;
 
+import java.io.OutputStream;
+import java.io.PrintStream;
 import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.output.Row;
 import io.ratiskv.cli.output.Units;
@@ -27,12 +29,13 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {
             "  kvctl snapshot save monday.backup",
+            "  kvctl snapshot save - | gzip > monday.backup.gz",
             "  kvctl snapshot save monday.backup --from h2:7100     from this member; default: a follower"
         })
 final class SnapshotSaveCommand implements Callable<Integer> {
     private final Session session;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The backup file to create. It must not exist.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The backup file to create. It must not exist. With -, the backup is written to standard output.")
     private Path file = Path.of("");
 
     @Option(
@@ -48,17 +51,42 @@ final class SnapshotSaveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Path target = session.resolve(file);
+        boolean isPiped = file.toString().equals("-");
+        if (isPiped && session.console().outIsTerminal()) {
+            throw new UsageException("a backup is binary, and standard output is a terminal: redirect it, or name a file");
+        }
         long started = System.nanoTime();
         try (KvClient db = session.connect();
                 TransferProgress progress = new TransferProgress(session.console())) {
-            Backup backup = db.admin().backup(target, from, progress::show);
+            Backup backup = isPiped ? db.admin().streamBackup(failingOnError(session.console().out()), from, progress::show) : db.admin().backup(session.resolve(file), from, progress::show);
             progress.close();
             Duration took = Duration.ofNanos(System.nanoTime() - started);
-            Row row = BackupRows.row(file, backup).number("tookMillis", took.toMillis(), Units.time(took));
-            session.output(Format.SIMPLE)
-                    .one(row, "saved " + BackupRows.sentence(file, backup) + ", in " + Units.time(took));
+            String summary = "saved " + BackupRows.sentence(file, backup) + ", in " + Units.time(took);
+            if (isPiped) {
+                session.console().note(summary);
+            } else {
+                Row row = BackupRows.row(file, backup).number("tookMillis", took.toMillis(), Units.time(took));
+                session.output(Format.SIMPLE).one(row, summary);
+            }
             return ExitCode.OK;
         }
+    }
+
+    /** A {@link PrintStream} hides a full disk and a closed pipe. */
+    private static OutputStream failingOnError(PrintStream stream) {
+        return new OutputStream() {
+            @Override
+            public void write(int value) throws IOException {
+                write(new byte[] {(byte) value}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                stream.write(bytes, offset, length);
+                if (stream.checkError()) {
+                    throw new IOException("standard output is closed or full, so the backup is incomplete");
+                }
+            }
+        };
     }
 }
