@@ -94,6 +94,14 @@ spec:
           annotations:
             summary: "{{ $labels.instance }} cannot take snapshots, so its log keeps growing."
             runbook_url: docs/alerts.md#ratiskvsnapshotsfail
+        - alert: RatisKvDamagedFile
+          expr: increase(ratiskv_raft_damaged_snapshots_total[1d]) > 0
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: "{{ $labels.instance }} has found a damaged file on its disk."
+            runbook_url: docs/alerts.md#ratiskvdamagedfile
         - alert: RatisKvLeasesLate
           expr: ratiskv_lease_lateness_seconds > 10 and increase(ratiskv_lease_expired_leases_total[5m]) > 0
           for: 2m

@@ -245,6 +245,18 @@ tests:
       - expr: *firing
         eval_time: 45m
         exp_samples: []
+  - name: a file is damaged
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_raft_damaged_snapshots_total{job="kv", instance="n1"}', values: '0x9 1x20'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="RatisKvDamagedFile"}', value: 1}
   - name: leases end late
     interval: 1m
     input_series:

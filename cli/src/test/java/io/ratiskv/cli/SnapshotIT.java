@@ -1,13 +1,13 @@
 package io.ratiskv.cli;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,12 +47,23 @@ class SnapshotIT {
         Path piped = directory.resolve("piped.backup");
         Path err = directory.resolve("piped.err");
 
-        assertThat(kvctl.start(save, piped, err).onExit().get(2, TimeUnit.MINUTES).exitValue()).isZero();
-        assertThat(kvctl.here("snapshot", "verify", piped.toString(), "--checksums-only").expect(0).out()).startsWith("good: ");
+        assertThat(kvctl.start(save, piped, err)
+                        .onExit()
+                        .get(2, TimeUnit.MINUTES)
+                        .exitValue())
+                .isZero();
+        assertThat(kvctl.here("snapshot", "verify", piped.toString(), "--checksums-only")
+                        .expect(0)
+                        .out())
+                .startsWith("good: ");
 
         Path full = Path.of("/dev/full");
         assumeTrue(Files.exists(full));
-        assertThat(kvctl.start(save, full, err).onExit().get(2, TimeUnit.MINUTES).exitValue()).isEqualTo(6);
+        assertThat(kvctl.start(save, full, err)
+                        .onExit()
+                        .get(2, TimeUnit.MINUTES)
+                        .exitValue())
+                .isEqualTo(6);
         assertThat(err).content().contains("the backup is incomplete");
     }
 

@@ -119,6 +119,8 @@ final class UndoIT {
 
         assertThat(run("undo jobs/1 --apply --revisions " + wrong).expect(1).out())
                 .contains("needs --fence");
+        assertThat(run("undo jobs/1 --fence other/=1 --revisions " + wrong).out())
+                .contains("needs --fence");
         run("undo jobs/1 --apply --fence 1 --revisions " + wrong).expect(0);
         assertThat(db.get("jobs/1")).isPresent();
         for (String window : List.of("--since 1h", "--revisions " + (wrong - 1))) {

@@ -1,7 +1,7 @@
 package io.ratiskv.client;
 
-import java.io.OutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -100,7 +100,8 @@ public interface Admin {
      * @param endpoint empty for a follower, if one responds
      * @throws UnsupportedOperationException if the implementation has no backups
      */
-    default Backup streamBackup(OutputStream out, String endpoint, Consumer<BackupProgress> progress) throws IOException {
+    default Backup streamBackup(OutputStream out, String endpoint, Consumer<BackupProgress> progress)
+            throws IOException {
         throw new UnsupportedOperationException("streamBackup");
     }
 

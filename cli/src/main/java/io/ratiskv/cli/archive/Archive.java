@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ public final class Archive {
     private static final String BASES = "bases/";
     private static final String FILES = "files/";
     private static final Pattern PIECE = Pattern.compile("log/[0-9]{9}/([0-9]{12})");
-    private static final Pattern BASE = Pattern.compile("bases/[0-9]{19}-[0-9]{12}");
+    private static final Pattern BASE = Pattern.compile("bases/(0[0-9]{18})-([0-9]{12})");
     private static final Pattern PART = Pattern.compile("files/([0-9]{13})-[0-9a-f]{16}-[0-9]+-[0-9]+");
     private static final int PIECES_PER_FOLDER = 1_000;
 
@@ -58,11 +59,10 @@ public final class Archive {
     }
 
     /** The readable bases, oldest first, and what is wrong with the others. */
-    public record Bases(List<Base> good, List<String> problems) {
-        Optional<Base> newest() {
-            return good.isEmpty() ? Optional.empty() : Optional.of(good.get(good.size() - 1));
-        }
-    }
+    public record Bases(List<Base> good, List<String> problems) {}
+
+    /** What the name of a base tells without reading it. */
+    record BaseName(String name, long index, long piece) {}
 
     private Archive(ArchiveTarget target, Envelope envelope, byte[] header) throws IOException {
         Envelope.Opened opened = envelope.open(null, HEADER, header);
@@ -133,7 +133,11 @@ public final class Archive {
 
     /** The numbers of the existing pieces from {@code from} on. */
     List<Long> pieces(long from) throws IOException {
-        return target.list(LOG, from <= 1 ? "" : pieceName(from - 1)).stream()
+        return numbers(target.list(LOG, from <= 1 ? "" : pieceName(from - 1)));
+    }
+
+    private static List<Long> numbers(List<String> names) {
+        return names.stream()
                 .map(PIECE::matcher)
                 .filter(Matcher::matches)
                 .map(name -> Long.parseLong(name.group(1)))
@@ -150,13 +154,32 @@ public final class Archive {
         return create(pieceName(piece.number()), Envelope.bytes(piece::write));
     }
 
-    void deletePiece(long number) throws IOException {
-        target.delete(pieceName(number));
+    /** Deletes in ascending order, so what an interruption leaves is found again. Lists only the folders concerned. */
+    void deletePiecesBefore(long end) throws IOException {
+        long folder = end / PIECES_PER_FOLDER;
+        while (folder > 0 && !piecesIn(folder - 1).isEmpty()) {
+            folder--;
+        }
+        for (; folder <= end / PIECES_PER_FOLDER; folder++) {
+            for (long number : piecesIn(folder)) {
+                if (number < end) {
+                    target.delete(pieceName(number));
+                }
+            }
+        }
+    }
+
+    private List<Long> piecesIn(long folder) throws IOException {
+        return numbers(target.list(String.format(Locale.ROOT, "%s%09d/", LOG, folder), ""));
     }
 
     /** Finds the end of the log. */
     public Tail tail() throws IOException {
-        List<Long> numbers = pieces(bases().newest().map(Base::piece).orElse(0L));
+        List<Long> numbers =
+                pieces(baseNames().stream().mapToLong(BaseName::piece).max().orElse(0));
+        if (numbers.isEmpty() && target.read(HEADER).isEmpty()) {
+            throw new IOException("the archive at " + location() + " has disappeared; is its file system mounted?");
+        }
         return tailOf(numbers.isEmpty() ? pieces(0) : numbers);
     }
 
@@ -164,9 +187,6 @@ public final class Archive {
     Tail tail(Tail known) throws IOException {
         List<Long> numbers = pieces(known.number());
         if (numbers.isEmpty()) {
-            if (target.read(HEADER).isEmpty()) {
-                throw new IOException("the archive at " + location() + " has disappeared; is its file system mounted?");
-            }
             return tail();
         }
         return numbers.equals(List.of(known.number())) ? known : tailOf(numbers, known.piece());
@@ -209,16 +229,47 @@ public final class Archive {
         return String.format(Locale.ROOT, "%s%019d-%012d", BASES, base.state().index(), base.piece());
     }
 
+    /** Oldest first. */
+    List<BaseName> baseNames() throws IOException {
+        return target.list(BASES, "").stream()
+                .map(BASE::matcher)
+                .filter(Matcher::matches)
+                .map(name -> new BaseName(name.group(), Long.parseLong(name.group(1)), Long.parseLong(name.group(2))))
+                .toList();
+    }
+
+    /** Returns empty if the base has been pruned since it was listed. */
+    Optional<Base> base(BaseName name) throws IOException {
+        Optional<byte[]> content = read(name.name());
+        return content.isEmpty() ? Optional.empty() : Optional.of(Base.read(fields(content.get())));
+    }
+
+    /** @param problems receives what is wrong with newer bases */
+    Optional<Base> newestBase(Consumer<String> problems) throws IOException {
+        List<BaseName> names = baseNames();
+        Optional<Base> newest = Optional.empty();
+        for (int i = names.size() - 1; i >= 0 && newest.isEmpty(); i--) {
+            try {
+                newest = base(names.get(i));
+            } catch (ArchiveException e) {
+                problems.accept(e.ofBadObject());
+            }
+        }
+        return newest;
+    }
+
+    /** Reads every base. */
     public Bases bases() throws IOException {
         List<Base> good = new ArrayList<>();
         List<String> problems = new ArrayList<>();
-        for (String name : target.list(BASES, "")) {
+        // Most files belong to many bases.
+        Map<Base.File, Base.File> shared = new HashMap<>();
+        for (BaseName name : baseNames()) {
             try {
-                // One that has been pruned since the listing is no problem.
-                Optional<byte[]> content = BASE.matcher(name).matches() ? read(name) : Optional.empty();
-                if (content.isPresent()) {
-                    good.add(Base.read(fields(content.get())));
-                }
+                base(name)
+                        .ifPresent(base -> good.add(base.withFiles(base.files().stream()
+                                .map(file -> shared.computeIfAbsent(file, first -> first))
+                                .toList())));
             } catch (ArchiveException e) {
                 problems.add(e.ofBadObject());
             }

@@ -27,7 +27,10 @@ public final class Archiver {
     /** A failed base leaves files behind for a day, so the pause doubles up to this. */
     private static final Duration BASE_RETRY_MAX = Duration.ofMinutes(30);
 
-    private static final Duration PRUNE_INTERVAL = Duration.ofMinutes(10);
+    /** Pruning reads every base, so it runs only this often in the retention period, but at least hourly. */
+    private static final int PRUNES_PER_PERIOD = 10;
+
+    private static final Duration PRUNE_INTERVAL_MAX = Duration.ofHours(1);
 
     /** Shorter than a member keeps an idle copy. */
     private static final Duration LOG_WAIT_MAX = Duration.ofMinutes(5);
@@ -43,6 +46,7 @@ public final class Archiver {
     private final AtomicLong failures = new AtomicLong();
     private volatile @Nullable Running running;
     private volatile @Nullable Base newestBase;
+    private volatile @Nullable Throwable helperFailure;
 
     /**
      * How to archive.
@@ -93,15 +97,15 @@ public final class Archiver {
         Running on = open();
         catchUp(on);
         report(on, true);
-        addBaseIfDue(on, index -> {
+        addBaseIfDue(on, new BaseCopier(on.archive(), cluster, clock, index -> {
             while (on.log().tail().piece().last() < index) {
                 on.log().step(false);
             }
             return on.log().tail().piece();
-        });
+        }));
         catchUp(on);
         report(on, true);
-        prune(on, true);
+        prune(on);
     }
 
     private static void catchUp(Running on) throws IOException {
@@ -123,6 +127,9 @@ public final class Archiver {
         try {
             RetryLog problems = new RetryLog("archiving the log", failures, clock, notes);
             while (true) {
+                if (helperFailure != null) {
+                    throw new IOException("the archiver cannot continue: " + helperFailure, helperFailure);
+                }
                 long began = System.nanoTime();
                 try {
                     long before = on.log().tail().number();
@@ -162,10 +169,15 @@ public final class Archiver {
 
     private Running open() throws IOException {
         Archive archive = Archive.openOrCreate(target, key, cluster.id());
-        newestBase = archive.bases().newest().orElse(null);
+        newestBase = newestBaseIn(archive);
         Running on = new Running(archive, new LogCopier(archive, cluster, clock, notes));
         running = on;
         return on;
+    }
+
+    private @Nullable Base newestBaseIn(Archive archive) throws IOException {
+        return archive.newestBase(problem -> notes.accept("warning: " + problem))
+                .orElse(null);
     }
 
     private void report(Running on, boolean noteFailures) {
@@ -191,12 +203,13 @@ public final class Archiver {
         RetryLog pruneProblems = new RetryLog("pruning", failures, clock, notes);
         Duration retry = RETRY_INTERVAL;
         long pruneDue = System.nanoTime();
-        boolean sweep = true;
+        Duration pruneInterval =
+                Collections.min(List.of(options.keep().dividedBy(PRUNES_PER_PERIOD), PRUNE_INTERVAL_MAX));
+        BaseCopier bases = new BaseCopier(on.archive(), cluster, clock, index -> awaitLog(on, index));
         while (true) {
             Duration pause = BASE_CHECK_INTERVAL;
-            boolean isAdded = false;
             try {
-                isAdded = addBaseIfDue(on, index -> awaitLog(on, index));
+                addBaseIfDue(on, bases);
                 baseProblems.succeeded();
                 retry = RETRY_INTERVAL;
             } catch (IOException | RuntimeException e) {
@@ -204,15 +217,12 @@ public final class Archiver {
                 pause = retry;
                 retry = Collections.min(List.of(retry.multipliedBy(2), BASE_RETRY_MAX));
             }
-            sweep |= isAdded;
-            if (isAdded || System.nanoTime() - pruneDue >= 0) {
-                pruneDue = System.nanoTime() + PRUNE_INTERVAL.toNanos();
+            if (System.nanoTime() - pruneDue >= 0) {
+                pruneDue = System.nanoTime() + pruneInterval.toNanos();
                 try {
-                    prune(on, sweep);
-                    sweep = false;
+                    prune(on);
                     pruneProblems.succeeded();
                 } catch (IOException | RuntimeException e) {
-                    sweep = true;
                     pruneProblems.failed(e);
                 }
             }
@@ -231,29 +241,28 @@ public final class Archiver {
         return on.log().tail().piece();
     }
 
-    private boolean addBaseIfDue(Running on, BaseCopier.LogEnd log) throws IOException, InterruptedException {
+    private void addBaseIfDue(Running on, BaseCopier bases) throws IOException, InterruptedException {
         if (!isBaseDue(on)) {
-            return false;
+            return;
         }
         // Another archiver may have added one.
-        newestBase = on.archive().bases().newest().orElse(null);
+        newestBase = newestBaseIn(on.archive());
         if (!isBaseDue(on)) {
-            return false;
+            return;
         }
-        BaseCopier.Added added = new BaseCopier(on.archive(), cluster, clock, log).copy(newestBase);
+        BaseCopier.Added added = bases.copy(newestBase);
         newestBase = added.base();
         notes.accept("added a base at revision " + added.base().state().revision() + " from member "
                 + added.base().member() + ": copied " + Units.bytes(added.copiedBytes()) + " of "
                 + Units.bytes(added.base().bytes()));
-        return true;
     }
 
     private boolean isBaseDue(Running on) {
         return BaseCopier.isDue(newestBase, on.log().tail().piece(), options.baseEvery(), clock.millis());
     }
 
-    private void prune(Running on, boolean sweep) throws IOException {
-        int deleted = Pruner.prune(on.archive(), options.keep(), clock.millis(), sweep);
+    private void prune(Running on) throws IOException {
+        int deleted = Pruner.prune(on.archive(), options.keep(), clock.millis());
         if (deleted > 0) {
             notes.accept("pruned " + deleted + (deleted == 1 ? " base" : " bases") + " older than --keep");
         }
@@ -263,7 +272,7 @@ public final class Archiver {
         void run() throws InterruptedException;
     }
 
-    private static Thread helper(String name, Loop loop) {
+    private Thread helper(String name, Loop loop) {
         Thread thread = new Thread(
                 () -> {
                     try {
@@ -273,6 +282,7 @@ public final class Archiver {
                     }
                 },
                 name);
+        thread.setUncaughtExceptionHandler((ended, failure) -> helperFailure = failure);
         thread.setDaemon(true);
         thread.start();
         return thread;

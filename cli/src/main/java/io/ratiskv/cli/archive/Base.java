@@ -25,6 +25,10 @@ public record Base(Mark state, long piece, long time, long logBytes, String memb
         return files.stream().mapToLong(one -> one.file().size()).sum();
     }
 
+    Base withFiles(List<File> others) {
+        return new Base(state, piece, time, logBytes, member, format, others);
+    }
+
     List<String> parts() {
         return files.stream().flatMap(one -> one.parts().stream()).toList();
     }

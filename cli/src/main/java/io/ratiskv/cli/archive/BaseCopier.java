@@ -10,17 +10,20 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Adds a base to the archive. It copies from the same member as the last base if it can, and only the files that the last
- * base lacks. Members compact independently, so another member means a full copy.
+ * base lacks. Members compact independently, so another member means a full copy. After a failure, the next attempt
+ * reuses the files that are complete.
  *
  * <p>Thread: one.
  */
@@ -32,10 +35,19 @@ final class BaseCopier {
 
     private static final int STORE_TO_LOG = 4;
 
+    /** Well before the {@link Pruner} takes the files for leftovers. */
+    private static final Duration DURATION_MAX = Pruner.UNLISTED_AGE_MAX.dividedBy(2);
+
     private final Archive archive;
     private final ArchivedCluster cluster;
     private final InstantSource clock;
     private final LogEnd log;
+    /** The files of failed attempts, the first of which began at {@link #startedAt}. */
+    private final Map<StoreFile, Base.File> uploaded = new HashMap<>();
+
+    private long startedAt;
+    private String lastMember = "";
+    private String damagedMember = "";
 
     /** Tells how far the log is archived. */
     interface LogEnd {
@@ -66,11 +78,15 @@ final class BaseCopier {
     }
 
     Added copy(@Nullable Base parent) throws IOException, InterruptedException {
-        long startedAt = clock.millis();
+        if (uploaded.isEmpty() || isTooLate()) {
+            uploaded.clear();
+            startedAt = clock.millis();
+        }
         LogPiece before = log.reaching(-1);
         try (Copy copy = open(parent)) {
             Backup state = copy.description();
             archive.requireCluster(state.clusterId());
+            lastMember = state.memberId();
             // This also shows that the copy is from the cluster whose log is archived.
             LogPiece after = log.reaching(state.index());
             Map<StoreFile, Base.File> known = reusable(parent);
@@ -90,16 +106,21 @@ final class BaseCopier {
                     state.memberId(),
                     copy.format(),
                     files);
-            publish(base, parent, startedAt);
+            uploaded.clear();
+            publish(base, parent);
+            damagedMember = "";
             copy.saved();
             return new Added(base, copied);
         }
     }
 
     private Copy open(@Nullable Base parent) {
+        String preferred = !uploaded.isEmpty() ? lastMember : parent == null ? "" : parent.member();
         Optional<Member> same = cluster.members().stream()
-                .filter(member -> parent != null && member.id().equals(parent.member()))
-                .findFirst();
+                .filter(member -> damagedMember.isEmpty()
+                        ? member.id().equals(preferred)
+                        : !member.id().equals(damagedMember))
+                .max(Comparator.comparing(member -> member.id().equals(preferred)));
         try {
             return cluster.source().openCopy(same.map(Member::clientAddress).orElse(""));
         } catch (KvException failure) {
@@ -113,16 +134,18 @@ final class BaseCopier {
     /** A file with a missing part is copied again, which is also how an operator repairs a damaged one. */
     private Map<StoreFile, Base.File> reusable(@Nullable Base parent) throws IOException {
         Map<StoreFile, Base.File> files = new HashMap<>();
-        if (parent != null) {
-            Set<String> existing = archive.parts().keySet();
-            parent.files().stream()
-                    .filter(one -> existing.containsAll(one.parts()))
-                    .forEach(one -> files.put(one.file(), one));
-        }
+        Set<String> existing = archive.parts().keySet();
+        Stream.concat(uploaded.values().stream(), parent == null ? Stream.empty() : parent.files().stream())
+                .filter(one -> existing.containsAll(one.parts()))
+                .forEach(one -> files.put(one.file(), one));
         return files;
     }
 
     private Base.File upload(Copy copy, int number, String prefix) throws IOException {
+        if (isTooLate()) {
+            throw new IOException("the base was not complete within " + DURATION_MAX.toHours()
+                    + " hours; the target, the network or backup.bytes-per-second is too slow for this store");
+        }
         StoreFile file = copy.files().get(number);
         List<String> parts = new ArrayList<>();
         CRC32C crc = new CRC32C();
@@ -134,20 +157,25 @@ final class BaseCopier {
             parts.add(name);
         }
         if ((int) crc.getValue() != file.checksum()) {
+            damagedMember = copy.description().memberId();
             throw new IOException("member " + copy.description().memberId() + " sent a file " + file.name()
                     + " that does not match its checksum; check that member's disk");
         }
-        return new Base.File(file, parts);
+        Base.File complete = new Base.File(file, parts);
+        uploaded.put(file, complete);
+        return complete;
+    }
+
+    private boolean isTooLate() {
+        return clock.millis() - startedAt > DURATION_MAX.toMillis();
     }
 
     /**
      * Another archiver may prune meanwhile. It deletes a base before it reads which files the others need, so the shared
      * files are safe if the parent still exists once the new base is listed.
      */
-    private void publish(Base base, @Nullable Base parent, long startedAt) throws IOException {
-        if (archive.add(base)
-                && ((parent != null && !archive.has(parent))
-                        || clock.millis() - startedAt > Pruner.UNLISTED_AGE_MAX.toMillis() / 2)) {
+    private void publish(Base base, @Nullable Base parent) throws IOException {
+        if (archive.add(base) && ((parent != null && !archive.has(parent)) || isTooLate())) {
             archive.delete(base);
             throw new IOException("the base took so long that its files may have been pruned");
         }

@@ -218,7 +218,10 @@ final class LogCopier {
             membersReadAt = 0;
             throw new UnavailableException("the member at " + member + " has been replaced", List.of(), null);
         }
-        return chunk;
+        // A large entry fills a chunk by itself.
+        boolean hasOnlyOverlap =
+                overlaps && chunk.entries().size() < 2 && chunk.mark().index() >= from;
+        return hasOnlyOverlap ? readFrom(member, from, null) : chunk;
     }
 
     /** @param same the member's copy of the archive's last entry, if it has one */

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -17,47 +18,49 @@ final class Pruner {
 
     private Pruner() {}
 
-    /**
-     * Prunes the archive.
-     *
-     * @param sweep whether to look for leftovers also if no base has expired
-     * @return the number of deleted bases
-     */
-    static int prune(Archive archive, Duration keep, long now, boolean sweep) throws IOException {
-        List<Base> bases = readable(archive);
+    /** Returns the number of deleted bases. Holds only the names of files in memory, not all bases. */
+    static int prune(Archive archive, Duration keep, long now) throws IOException {
         Set<String> released = new HashSet<>();
         int deleted = 0;
+        Base previous = null;
         // The newest base before the period stays, because the period's first points are restored from it.
-        while (deleted + 1 < bases.size() && bases.get(deleted + 1).time() <= now - keep.toMillis()) {
-            archive.delete(bases.get(deleted));
-            released.addAll(bases.get(deleted++).parts());
+        for (Archive.BaseName name : archive.baseNames()) {
+            Base base = readable(archive, name).orElse(null);
+            if (base == null || base.time() > now - keep.toMillis()) {
+                break;
+            }
+            if (previous != null) {
+                archive.delete(previous);
+                released.addAll(previous.parts());
+                deleted++;
+            }
+            previous = base;
         }
-        if (deleted == 0 && !sweep) {
-            return 0;
-        }
-        List<Base> kept = readable(archive);
+        List<Archive.BaseName> kept = archive.baseNames();
         Set<String> needed = new HashSet<>();
-        kept.forEach(base -> needed.addAll(base.parts()));
+        for (Archive.BaseName name : kept) {
+            Optional<Base> base = readable(archive, name);
+            if (base.isEmpty()) {
+                return deleted; // Another archiver is pruning, and a base that is not listed here may share the files.
+            }
+            needed.addAll(base.get().parts());
+        }
         for (Map.Entry<String, Long> part : archive.parts().entrySet()) {
             if (!needed.contains(part.getKey())
                     && (released.contains(part.getKey()) || part.getValue() < now - UNLISTED_AGE_MAX.toMillis())) {
                 archive.deletePart(part.getKey());
             }
         }
-        long firstNeeded = kept.stream().mapToLong(Base::piece).min().orElse(0);
-        for (long number : archive.pieces(0)) {
-            if (number < firstNeeded) {
-                archive.deletePiece(number);
-            }
-        }
+        archive.deletePiecesBefore(
+                kept.stream().mapToLong(Archive.BaseName::piece).min().orElse(0));
         return deleted;
     }
 
-    private static List<Base> readable(Archive archive) throws IOException {
-        Archive.Bases bases = archive.bases();
-        if (!bases.problems().isEmpty()) {
-            throw new IOException(bases.problems().get(0) + "; nothing is pruned until it is deleted or repaired");
+    private static Optional<Base> readable(Archive archive, Archive.BaseName name) throws IOException {
+        try {
+            return archive.base(name);
+        } catch (ArchiveException e) {
+            throw new IOException(e.ofBadObject() + "; nothing is pruned until it is deleted or repaired", e);
         }
-        return bases.good();
     }
 }

@@ -5,7 +5,9 @@ import io.ratiskv.client.ArchiveSource.Mark;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -26,6 +28,8 @@ public final class Replay {
     private final Listener listener;
     private volatile Progress progress;
     private volatile Replica.Position position;
+    /** The bases that have been read, without their files, so that a waiting standby reads each only once. */
+    private final Map<String, Base> seenBases = new HashMap<>();
     /** False while the replica's last entries, and so their times, are from an earlier process. */
     private boolean isFromBase;
 
@@ -80,15 +84,16 @@ public final class Replay {
     /**
      * Brings the replica to the point, from a base if it is empty or the log does not lead there.
      *
+     * @return false if the archive ended at the point, so that later pieces could still belong to it
      * @throws ArchiveException if the point cannot be reached; the message names the nearest that can
      */
-    public void restore(RestorePoint point) throws IOException {
+    public boolean restore(RestorePoint point) throws IOException {
         if (progress.stamp() > point.time() || position.revision() > point.revisionMax()) {
             throw alreadyBeyond(point);
         }
         Archive.Tail tail = archive.tail();
         requireNotBeyond(tail.piece(), point);
-        if (position.index() < 0 && !loadBase(point::isAfter)) {
+        if (position.index() < 0 && !loadBase(point::isAfter, () -> false)) {
             throw noBase(point);
         }
         long first = progress.piece();
@@ -98,22 +103,27 @@ public final class Replay {
                 // A busy archive would never end.
                 return point.equals(RestorePoint.LATEST) && progress.piece() > tail.number();
             });
+            if (outcome.stop() == Stop.PAUSED && progress.piece() <= tail.number()) {
+                outcome = new Outcome(
+                        Stop.BROKEN,
+                        Archive.missing(Archive.pieceName(progress.piece())).ofBadObject());
+            }
             boolean isBroken = outcome.stop() == Stop.BROKEN;
             if (outcome.stop() == Stop.REACHED || (!isBroken && point.equals(RestorePoint.LATEST))) {
-                return;
+                return outcome.stop() == Stop.REACHED;
             }
-            if (isBroken && loadBase(point::isAfter)) {
+            if (isBroken && loadBase(point::isAfter, () -> false)) {
                 continue;
             }
             if (progress.completeAt() >= point.time() && !point.equals(RestorePoint.LATEST)) {
-                return;
+                return false;
             }
             if (position.revision() == point.revisionMax()) {
                 listener.note("warning: revision " + (point.revisionMax() + 1) + " is not in the archive"
                         + (isBroken ? ", because " + outcome.problem() : "")
                         + ". Messages and other changes without a revision may be missing after "
                         + words(Math.max(progress.completeAt(), progress.stamp())));
-                return;
+                return false;
             }
             throw unreachable(
                     point,
@@ -157,32 +167,42 @@ public final class Replay {
                 + position.revision() + "; 'kvctl snapshot restore' restores earlier points from the archive");
     }
 
-    /** Loads the newest intact base that is eligible and ahead of the replica. Returns false if there is none. */
-    boolean loadBase(Predicate<Base> isEligible) throws IOException {
-        Archive.Bases bases = archive.bases();
-        bases.problems().forEach(problem -> listener.note("warning: " + problem));
-        for (int i = bases.good().size() - 1; i >= 0; i--) {
-            Base base = bases.good().get(i);
-            if (base.state().index() > position.index() && isEligible.test(base)) {
-                try {
-                    load(base);
-                    return true;
-                } catch (ArchiveException e) {
-                    listener.note(
-                            "warning: the base " + Archive.baseName(base) + " cannot be used: " + e.ofBadObject());
+    /**
+     * Loads the newest intact base that is eligible and ahead of the replica.
+     *
+     * @param isEligible receives a base without its files
+     * @return false if there is none, or if the load was abandoned; the replica then keeps its state
+     */
+    boolean loadBase(Predicate<Base> isEligible, BooleanSupplier shouldAbandon) throws IOException {
+        List<Archive.BaseName> names = archive.baseNames();
+        for (int i = names.size() - 1; i >= 0 && names.get(i).index() > position.index(); i--) {
+            Archive.BaseName name = names.get(i);
+            try {
+                if (!seenBases.containsKey(name.name())) {
+                    archive.base(name).ifPresent(base -> seenBases.put(name.name(), base.withFiles(List.of())));
                 }
+                Base seen = seenBases.get(name.name());
+                Optional<Base> base = seen != null && isEligible.test(seen) ? archive.base(name) : Optional.empty();
+                if (base.isPresent()) {
+                    return load(base.get(), shouldAbandon);
+                }
+            } catch (ArchiveException e) {
+                listener.note("warning: the base " + name.name() + " cannot be used: " + e.ofBadObject());
             }
         }
         return false;
     }
 
-    private void load(Base base) throws IOException {
+    private boolean load(Base base, BooleanSupplier shouldAbandon) throws IOException {
         replica.beginBase(base.format(), base.bytes());
         long done = 0;
         for (Base.File one : base.files()) {
             CRC32C crc = new CRC32C();
             replica.addToFile(one.file().name(), new byte[0]);
             for (String name : one.parts()) {
+                if (shouldAbandon.getAsBoolean()) {
+                    return false;
+                }
                 byte[] part = archive.part(name);
                 crc.update(part);
                 replica.addToFile(one.file().name(), part);
@@ -198,6 +218,7 @@ public final class Replay {
         position = replica.endBase(base.state());
         isFromBase = true;
         progress = new Progress(base.piece(), base.time(), 0);
+        return true;
     }
 
     /**

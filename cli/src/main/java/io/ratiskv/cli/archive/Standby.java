@@ -1,6 +1,7 @@
 package io.ratiskv.cli.archive;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -119,14 +120,24 @@ public final class Standby {
 
     private boolean loadBase(long writtenBy) throws IOException {
         Set<String> tried = new HashSet<>();
-        boolean isLoaded = replay.loadBase(base -> base.time() <= writtenBy
-                && !triedBases.contains(Archive.baseName(base))
-                && tried.add(Archive.baseName(base)));
+        boolean isLoaded = replay.loadBase(
+                base -> base.time() <= writtenBy
+                        && !triedBases.contains(Archive.baseName(base))
+                        && tried.add(Archive.baseName(base)),
+                this::mustStop);
         triedBases.addAll(tried);
         if (isLoaded) {
             listener.note("loaded the base at revision " + replay.position().revision());
         }
         return isLoaded;
+    }
+
+    private boolean mustStop() {
+        try {
+            return Thread.currentThread().isInterrupted() || directory.isBeingPromoted();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void save() throws IOException {

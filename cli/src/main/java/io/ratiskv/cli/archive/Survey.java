@@ -107,7 +107,7 @@ public record Survey(List<Span> spans, List<String> problems, int bases, LogPiec
         long gap = tail.piece().newestGap().piece();
         Set<Long> gaps = new HashSet<>();
         while (gap >= first && existing.contains(gap) && gaps.add(gap)) {
-            gap = readable(archive, gap).gap().piece();
+            gap = readable(archive, gap, problems).gap().piece();
         }
         for (long number = first; number <= tail.number(); number++) {
             if (!existing.contains(number)) {
@@ -127,7 +127,7 @@ public record Survey(List<Span> spans, List<String> problems, int bases, LogPiec
                         breaks.put(
                                 number,
                                 new Break(
-                                        readable(archive, lastGood),
+                                        readable(archive, lastGood, problems),
                                         isGap ? piece.last() + 1 : piece.first(),
                                         problem.isEmpty() ? "a gap" : problem));
                     }
@@ -141,7 +141,7 @@ public record Survey(List<Span> spans, List<String> problems, int bases, LogPiec
             }
         }
         if (!problem.isEmpty()) {
-            breaks.put(tail.number(), new Break(readable(archive, lastGood), Long.MAX_VALUE, problem));
+            breaks.put(tail.number(), new Break(readable(archive, lastGood, problems), Long.MAX_VALUE, problem));
         }
         return breaks;
     }
@@ -152,17 +152,22 @@ public record Survey(List<Span> spans, List<String> problems, int bases, LogPiec
         if (!earlier.isEmpty()) {
             return earlier;
         }
-        problems.add(problem);
+        if (!problems.contains(problem)) {
+            problems.add(problem);
+        }
         return problem;
     }
 
     /** The piece, or the nearest before it that is not damaged. */
-    private static LogPiece readable(Archive archive, long number) throws IOException {
+    private static LogPiece readable(Archive archive, long number, List<String> problems) throws IOException {
         for (long at = number; ; at--) {
             try {
                 return archive.piece(at).map(LogPiece::withoutEntries).orElse(LogPiece.NONE);
             } catch (ArchiveException e) {
-                String unused = e.ofBadObject(); // Reported where the piece is verified.
+                String problem = e.ofBadObject();
+                if (!problems.contains(problem)) {
+                    problems.add(problem);
+                }
             }
         }
     }

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * budget, the greatest keys are left to a further round. Memory is that budget plus the events of one revision.
  */
 public final class HistoryPlanner {
-    /** About 400,000 short keys in a round. */
-    private static final long NOTES_BYTES_MAX = 64L << 20;
+    /** At most about 400,000 short keys in a round. */
+    private static final long NOTES_BYTES_MAX =
+            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 4);
 
     private static final int NOTE_BYTES = 140;
 

@@ -10,12 +10,15 @@ import io.ratiskv.client.Kv;
 import io.ratiskv.client.KvClient;
 import io.ratiskv.client.KvException;
 import io.ratiskv.client.Op;
+import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.Put;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.Resolution;
 import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.UnavailableException;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
+import io.ratiskv.client.WriteResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +39,8 @@ import java.util.function.Consumer;
 public final class PlanWriter {
     private static final int BATCH_KEYS_MAX = 1_000;
     private static final int BATCH_BYTES_MAX = 1 << 20;
-    private static final long CHANGED_BYTES_MAX = 64L << 20;
+    private static final long CHANGED_BYTES_MAX =
+            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 4);
     private static final int CHANGED_KEY_BYTES = 100;
 
     /** The plan may be the only copy of the values, so it is worth waiting for a leader or for space. */
@@ -104,7 +108,7 @@ public final class PlanWriter {
                 follow(changes);
                 skip(batch, changedByOthers);
                 if (!batch.isEmpty()) {
-                    send(batch, changes.position());
+                    send(batch, changes.position(), endNanos);
                 }
                 return;
             } catch (ConflictException conflict) {
@@ -135,18 +139,45 @@ public final class PlanWriter {
         }
     }
 
-    private void send(List<Step> batch, long readRevision) {
+    private void send(List<Step> batch, long readRevision, long endNanos) throws InterruptedException {
         List<KeyRange> reads =
                 batch.stream().map(step -> KeyRange.key(step.key())).toList();
         List<Op> writes = batch.stream()
                 .<Op>map(step ->
                         step.verdict() == Verdict.RESTORE ? Put.of(step.key(), step.value()) : Delete.key(step.key()))
                 .toList();
-        long revision = fenced.commitIfUnchanged(readRevision, reads, writes);
+        long revision;
+        try {
+            revision = fenced.commitIfUnchanged(readRevision, reads, writes);
+        } catch (OutcomeUnknownException unknown) {
+            revision = revisionOf(unknown, endNanos);
+        }
         if (isFollowing()) {
             own.add(revision);
         }
         batch.forEach(done);
+    }
+
+    /** Waits for the outcome of a commit. If it was not applied, throws a failure after which it is sent again. */
+    private long revisionOf(OutcomeUnknownException unknown, long endNanos) throws InterruptedException {
+        waiting.accept(unknown);
+        while (System.nanoTime() - endNanos < 0) {
+            Resolution resolution;
+            try {
+                resolution = db.resolve(unknown.id());
+            } catch (OutcomeUnknownException | UnavailableException stillUnknown) {
+                waiting.accept(stillUnknown);
+                Thread.sleep(RETRY_PAUSE.toMillis());
+                continue;
+            }
+            // Sending it again is safe in any case: a batch that was applied conflicts with itself.
+            return resolution
+                    .answer()
+                    .map(WriteResult::revision)
+                    .orElseThrow(
+                            () -> new UnavailableException("a commit was interrupted", unknown.tried(), unknown.id()));
+        }
+        throw unknown;
     }
 
     private boolean skip(List<Step> batch, Map<Bytes, Long> changed) {

@@ -401,6 +401,103 @@ final class ArchiveTest {
                 .hasMessageContaining("already beyond");
     }
 
+    @Test
+    void entries_that_each_fill_a_chunk_are_archived() throws Exception {
+        cluster.chunkEntries = 1;
+        archive(1);
+        cluster.write(2);
+        LogCopier copier = copier();
+        copier.step(false);
+        cluster.write(2);
+
+        assertThat(copier.step(false)).isTrue();
+        assertThat(restore(RestorePoint.LATEST).state).isEqualTo(cluster.state());
+    }
+
+    @Test
+    void a_failed_base_is_continued_with_its_complete_files_and_avoids_a_member_with_a_damaged_one() throws Exception {
+        LogCopier log = new LogCopier(Archive.openOrCreate(target, key, "shop"), cluster, cluster, notes::add);
+        log.step(false);
+        BaseCopier bases =
+                new BaseCopier(open(), cluster, cluster, index -> log.tail().piece());
+        cluster.damaged = "n2";
+        assertThatThrownBy(() -> bases.copy(null)).hasMessageContaining("member n2 sent a file");
+        target.hook = name -> {
+            if (name.startsWith("files/") && name.endsWith("-1-0")) {
+                throw new IOException("outage");
+            }
+        };
+        assertThatThrownBy(() -> bases.copy(null)).hasMessage("outage");
+        target.hook = name -> {};
+
+        BaseCopier.Added added = bases.copy(null);
+
+        assertThat(added.copiedBytes())
+                .isEqualTo(added.base().files().get(1).file().size());
+        assertThat(restore(RestorePoint.LATEST).state).isEqualTo(cluster.state());
+    }
+
+    @Test
+    void an_archive_that_disappears_during_a_restore_does_not_end_it_early() throws Exception {
+        archive(1);
+        archive(2);
+        ModelReplica replica = new ModelReplica();
+        Replay replay = new Replay(open(), replica, Replay.Progress.NONE, new Replay.Listener() {
+            @Override
+            public void note(String sentence) {}
+
+            @Override
+            public void at(String what, long done, long total) {
+                if (what.equals("applying the log") && done == 1) {
+                    target.objects.clear();
+                }
+            }
+        });
+
+        assertThatThrownBy(() -> replay.restore(RestorePoint.LATEST)).hasMessageContaining("is missing");
+        assertThatThrownBy(() -> replay.restore(RestorePoint.LATEST)).hasMessageContaining("has disappeared");
+    }
+
+    @Test
+    void a_point_at_the_end_of_the_archive_is_not_final_and_a_load_can_be_abandoned() throws Exception {
+        archive(1);
+        archive(2);
+        ModelReplica replica = new ModelReplica();
+        Replay replay = new Replay(open(), replica, Replay.Progress.NONE, replica);
+        assertThat(replay.loadBase(base -> true, () -> true)).isFalse();
+        assertThat(replay.position().index()).isNegative();
+
+        RestorePoint end = RestorePoint.before(cluster.state().revision() + 1);
+        assertThat(replay.restore(end)).isFalse();
+        archive(1);
+        assertThat(replay.restore(end)).isTrue();
+    }
+
+    @Test
+    void an_error_in_the_thread_of_the_bases_ends_the_archiver() {
+        target.hook = name -> {
+            if (name.startsWith("files/")) {
+                throw new OutOfMemoryError("test");
+            }
+        };
+
+        assertThatThrownBy(new Archiver(target, key, cluster, options, cluster, note -> {})::run)
+                .hasMessageContaining("OutOfMemoryError");
+    }
+
+    @Test
+    void pieces_are_deleted_across_folders() throws Exception {
+        archive(1);
+        target.objects.keySet().removeIf(name -> name.startsWith("log/"));
+        for (long number = 998; number <= 3_002; number++) {
+            target.objects.put(Archive.pieceName(number), new byte[0]);
+        }
+
+        open().deletePiecesBefore(3_001);
+
+        assertThat(open().pieces(0)).containsExactly(3_001L, 3_002L);
+    }
+
     private ArchiveKey key(byte[] content) throws IOException {
         return ArchiveKey.read(Files.write(directory.resolve("key"), content));
     }

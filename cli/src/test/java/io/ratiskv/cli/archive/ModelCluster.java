@@ -20,7 +20,6 @@ import java.util.TreeMap;
 
 /** Three members with one log. Each entry with data creates a revision, and the state is a hash of the data. */
 final class ModelCluster implements ArchivedCluster, ArchiveSource, InstantSource {
-    private static final int CHUNK_ENTRIES = 3;
     private static final byte[] TABLE = new byte[1000];
 
     final Map<String, Long> firstKept = new TreeMap<>(Map.of("n1", 0L, "n2", 0L, "n3", 0L));
@@ -31,6 +30,8 @@ final class ModelCluster implements ArchivedCluster, ArchiveSource, InstantSourc
     String incarnation = "first";
     long now = Instant.parse("2026-03-02T14:00:00Z").toEpochMilli();
     long leaderSkew;
+    int chunkEntries = 3;
+    String damaged = "";
     boolean stamps = true;
 
     private final List<Entry> log = new ArrayList<>(List.of(new Entry(0, 1, 0, Bytes.EMPTY)));
@@ -93,7 +94,7 @@ final class ModelCluster implements ArchivedCluster, ArchiveSource, InstantSourc
         boolean isPurged = fromIndex < firstKept.get(endpoint);
         List<Entry> entries = isPurged
                 ? List.of()
-                : log.stream().skip(fromIndex).limit(CHUNK_ENTRIES).toList();
+                : log.stream().skip(fromIndex).limit(chunkEntries).toList();
         return new Chunk(id, endpoint + incarnation, state(), isPurged, entries);
     }
 
@@ -112,10 +113,11 @@ final class ModelCluster implements ArchivedCluster, ArchiveSource, InstantSourc
     @Override
     public Copy openCopy(String endpoint) {
         Mark state = state();
+        String member = endpoint.isEmpty() ? "n2" : endpoint;
         Backup description = new Backup(
                 "copy",
                 id,
-                "n2",
+                member,
                 "",
                 1,
                 state.index(),
@@ -146,7 +148,9 @@ final class ModelCluster implements ArchivedCluster, ArchiveSource, InstantSourc
 
             @Override
             public byte[] read(int file, long offset, int length) {
-                return Arrays.copyOfRange(content.get(file), (int) offset, (int) offset + length);
+                byte[] part = Arrays.copyOfRange(content.get(file), (int) offset, (int) offset + length);
+                part[0] ^= (byte) (member.equals(damaged) ? 1 : 0);
+                return part;
             }
 
             @Override

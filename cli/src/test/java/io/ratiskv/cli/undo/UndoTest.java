@@ -7,12 +7,17 @@ import io.ratiskv.client.ConflictException;
 import io.ratiskv.client.Event;
 import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Op;
+import io.ratiskv.client.Outcome;
+import io.ratiskv.client.OutcomeUnknownException;
 import io.ratiskv.client.Range;
+import io.ratiskv.client.RequestId;
+import io.ratiskv.client.Resolution;
 import io.ratiskv.client.TooLargeException;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.Watch;
 import io.ratiskv.client.WatchItem;
 import io.ratiskv.client.WatchStream;
+import io.ratiskv.client.WriteResult;
 import io.ratiskv.client.memory.MemoryKv;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -139,6 +144,21 @@ final class UndoTest {
         }
     }
 
+    @Test
+    void a_commit_with_an_unknown_outcome_is_resolved_and_repeated_only_if_it_was_not_applied() throws Exception {
+        Store db = new Store();
+        db.put("k/1", "v");
+        long wrong = db.delete("k/1").revision();
+        db.beforeCommit = db.afterCommit = () -> {
+            throw new OutcomeUnknownException("no leader", new RequestId("undo", 1, 1, 1), List.of(), null);
+        };
+
+        assertThat(undo(db, new HistoryPlanner.Selection(KEYS, wrong, wrong, false), NONE))
+                .extracting(Step::verdict)
+                .containsExactly(Verdict.RESTORE);
+        assertThat(db.store().revision()).isEqualTo(wrong + 1);
+    }
+
     private List<Step> undo(Store db, HistoryPlanner.Selection selection, Exclusions exclusions)
             throws IOException, InterruptedException {
         long revision = db.store().revision();
@@ -156,20 +176,36 @@ final class UndoTest {
     private static final class Store extends MemoryKv {
         /** Runs once. */
         Runnable beforeCommit = () -> {};
+        /** Runs once. */
+        Runnable afterCommit = () -> {};
+
+        private Optional<WriteResult> lastCommit = Optional.empty();
+
+        @Override
+        public Resolution resolve(RequestId id) {
+            return new Resolution(
+                    id, lastCommit.isPresent() ? Outcome.APPLIED : Outcome.NOT_APPLIED, lastCommit, Optional.empty());
+        }
 
         @Override
         public long commitIfUnchanged(long readRevision, List<KeyRange> reads, List<Op> writes) {
             if (writes.size() > 4) {
                 throw new TooLargeException("commit.writes", 4, writes.size(), "too many");
             }
-            beforeCommit.run();
+            lastCommit = Optional.empty();
+            Runnable before = beforeCommit;
             beforeCommit = () -> {};
+            before.run();
             for (Event event : eventsAfter(readRevision)) {
                 if (reads.contains(KeyRange.key(event.key()))) {
                     throw new ConflictException("conflict", event.key(), event.revision(), null);
                 }
             }
-            return txn(new Txn(List.of(), writes, List.of())).revision();
+            lastCommit = Optional.of(txn(new Txn(List.of(), writes, List.of())));
+            Runnable after = afterCommit;
+            afterCommit = () -> {};
+            after.run();
+            return lastCommit.orElseThrow().revision();
         }
 
         /** Reports progress instead of waiting, because nothing writes concurrently. */

@@ -44,8 +44,7 @@ public final class ArchiveRequests implements ArchiveSource {
         for (ArchivedEntry entry : chunk.getEntriesList()) {
             long index = fromIndex + entries.size();
             ByteString data = entry.getData();
-            // The second entry too, because a caller may read its last entry again to compare it.
-            while (data.size() < entry.getSize() && entries.size() < 2) {
+            while (data.size() < entry.getSize() && entries.isEmpty()) {
                 ArchiveChunk rest = chunk(endpoint, index, data.size());
                 if (rest.getEntriesCount() == 0 || rest.getEntries(0).getData().isEmpty()) {
                     throw new BackupException(

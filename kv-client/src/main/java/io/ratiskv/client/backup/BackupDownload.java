@@ -2,8 +2,6 @@ package io.ratiskv.client.backup;
 
 import static java.util.Objects.requireNonNull;
 
-import java.io.OutputStream;
-import io.ratiskv.protocol.backup.BackupStreamWriter;
 import io.ratiskv.client.Backup;
 import io.ratiskv.client.BackupException;
 import io.ratiskv.client.BackupProgress;
@@ -17,7 +15,9 @@ import io.ratiskv.protocol.BackupManifest;
 import io.ratiskv.protocol.BackupResponse;
 import io.ratiskv.protocol.backup.BackupFileException;
 import io.ratiskv.protocol.backup.BackupFileWriter;
+import io.ratiskv.protocol.backup.BackupStreamWriter;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.ratiskv.client.internal;
 
 import static io.ratiskv.client.internal.support.BlockingCalls.await;
 
-import java.io.OutputStream;
 import io.ratiskv.client.AccessControl;
 import io.ratiskv.client.Admin;
 import io.ratiskv.client.ArchiveSource;
@@ -46,6 +45,7 @@ import io.ratiskv.client.internal.watch.BlockingWatchStream;
 import io.ratiskv.client.internal.watch.ListeningWatch;
 import io.ratiskv.client.internal.watch.WatchSubscription;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -215,7 +215,8 @@ public final class BlockingKvClient extends BlockingKv implements KvClient {
         }
 
         @Override
-        public Backup streamBackup(OutputStream out, String endpoint, Consumer<BackupProgress> progress) throws IOException {
+        public Backup streamBackup(OutputStream out, String endpoint, Consumer<BackupProgress> progress)
+                throws IOException {
             return new BackupDownload(cluster, options, BlockingCalls::await, endpoint, progress).toStream(out);
         }
 

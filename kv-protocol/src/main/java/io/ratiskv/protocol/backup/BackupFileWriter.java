@@ -2,11 +2,8 @@ package io.ratiskv.protocol.backup;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.BackupManifest;
 import io.ratiskv.protocol.BackupPiece;
-import io.ratiskv.protocol.BackupRecord;
-import io.ratiskv.protocol.BackupTrailer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -19,7 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
@@ -47,7 +43,8 @@ public final class BackupFileWriter implements AutoCloseable {
         try {
             requireDraft(draft, channel);
             channel.truncate(0);
-            return new BackupFileWriter(draft, channel, BackupStreamWriter.begin(Channels.newOutputStream(channel), manifest));
+            return new BackupFileWriter(
+                    draft, channel, BackupStreamWriter.begin(Channels.newOutputStream(channel), manifest));
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
@@ -72,8 +69,11 @@ public final class BackupFileWriter implements AutoCloseable {
             readWhatIsWhole(reader);
             channel.truncate(reader.position());
             channel.position(reader.position());
-            return Optional.of(
-                    new BackupFileWriter(draft, channel, new BackupStreamWriter(Channels.newOutputStream(channel), reader.manifest(), reader.order(), reader.digest())));
+            return Optional.of(new BackupFileWriter(
+                    draft,
+                    channel,
+                    new BackupStreamWriter(
+                            Channels.newOutputStream(channel), reader.manifest(), reader.order(), reader.digest())));
         } catch (BackupFileException unusable) {
             channel.close();
             return Optional.empty();

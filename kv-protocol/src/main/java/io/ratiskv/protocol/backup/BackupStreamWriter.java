@@ -30,7 +30,8 @@ public final class BackupStreamWriter {
 
     /** Writes the header and the manifest. */
     public static BackupStreamWriter begin(OutputStream out, BackupManifest manifest) throws IOException {
-        BackupStreamWriter writer = new BackupStreamWriter(out, manifest, new PieceOrder(manifest), BackupFormat.digest());
+        BackupStreamWriter writer =
+                new BackupStreamWriter(out, manifest, new PieceOrder(manifest), BackupFormat.digest());
         writer.write(BackupFormat.header());
         writer.write(BackupRecord.newBuilder().setManifest(manifest).build());
         return writer;

@@ -164,7 +164,12 @@ class KvLogAppender extends GrpcLogAppender {
         long waitMillis = Math.max(VERIFY_WAIT_MILLIS_MIN, Math.min(VERIFY_WAIT_MILLIS_MAX, getHeartbeatWaitTimeMs()));
         TransferGate.Verdict verdict = gate.await(snapshot, waitMillis);
         if (verdict == TransferGate.Verdict.UNUSABLE) {
-            claim.end(); // Otherwise followers that catch up together would keep choosing each other's snapshot.
+            claim.end();
+            try {
+                ((KvStateMachine) getServer().getStateMachine()).snapshotCannotBeSent();
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+            }
         }
         return verdict == TransferGate.Verdict.INTACT;
     }

@@ -23,6 +23,7 @@ import io.ratiskv.server.storage.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,11 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     private static final Logger LOG = LoggerFactory.getLogger(KvStateMachine.class);
     private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
 
+    /** Writes wait during an attempt to transfer leadership. */
+    private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(30);
+
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
+
     private final SnapshotArchive archive;
     private final SnapshotVerifier verifier;
     private final StateLoader loader;
@@ -75,12 +81,16 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     private final LogTail logTail;
     private final Map<Long, PendingBatch> pendingByCallId = new ConcurrentHashMap<>();
     private final AtomicLong logBytesSinceSnapshot = new AtomicLong();
+    private final AtomicLong transferDueNanos = new AtomicLong(System.nanoTime());
     private final SnapshotInstall install = new SnapshotInstall();
     private final ReplayStart replayStart = new ReplayStart();
     private volatile @Nullable DurableNames names;
     private volatile @Nullable ConfigurationFile configurationFile;
     private volatile @Nullable ElectionFence electionFence;
     private volatile boolean removed;
+    private volatile boolean storeIsDamaged;
+    private volatile SnapshotArchive.@Nullable Stored replaceable;
+    private volatile @Nullable LeadershipTransfer transfer;
     private volatile long installedIndex = -1;
 
     KvStateMachine(
@@ -399,23 +409,49 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         return verifier;
     }
 
-    /** Damage to a table of the live store is fatal. Otherwise {@link SnapshotTaker} replaces the snapshot. */
+    /**
+     * Damage to a table of the live store does not stop the member, because the majority may depend on its vote and it
+     * could not start again. RocksDB detects the damage before it is read.
+     */
     private void snapshotDamaged(Path file, String sentence) {
         observer.snapshotDamaged();
-        IOException failure = null;
         try {
-            if (!loader.storeShares(file)) {
-                LOG.error("{} The store does not use that file, so a new snapshot is taken. Check the disk.", sentence);
-                return;
-            }
-            loader.flagCorrupt(sentence);
+            storeIsDamaged = loader.storeShares(file);
         } catch (IOException e) {
-            failure = e;
+            LOG.warn("{} cannot be compared with the store's tables.", file, e);
+            storeIsDamaged = true;
         }
-        faults.halt(
-                sentence + " The store uses the same file. Check the disk and start this member again; if it cannot"
-                        + " rebuild its store, then " + StoreException.REFILL + ".",
-                failure);
+        if (storeIsDamaged) {
+            LOG.error(
+                    "{} The store uses the same file. This member sends no snapshot, and stops if it reads the damaged"
+                            + " part. Check the disk; {}.",
+                    sentence,
+                    StoreException.REFILL);
+        } else {
+            replaceable = archive.latest();
+            LOG.error("{} The store does not use that file, so a new snapshot is taken. Check the disk.", sentence);
+        }
+    }
+
+    /** Whether the snapshot is damaged, and a new one would not be. */
+    boolean mustReplace(SnapshotArchive.@Nullable Stored snapshot) {
+        return snapshot != null && snapshot.equals(replaceable);
+    }
+
+    void transfersLeadershipWith(LeadershipTransfer with) {
+        transfer = with;
+    }
+
+    /** Called when a follower needs a snapshot that is unusable. If a new one would be too, another member must lead. */
+    void snapshotCannotBeSent() throws InterruptedException {
+        LeadershipTransfer with = transfer;
+        long due = transferDueNanos.get();
+        if (storeIsDamaged
+                && with != null
+                && System.nanoTime() - due >= 0
+                && transferDueNanos.compareAndSet(due, System.nanoTime() + TRANSFER_INTERVAL.toNanos())) {
+            with.toAnother(TRANSFER_TIMEOUT);
+        }
     }
 
     ConfigurationFile configurationFile() {

@@ -156,6 +156,7 @@ public final class RatisMember implements AutoCloseable {
                     new DivisionWatchdog(server, division, departure(machine, directory), faults),
                     new LeadershipTransfer(
                             server, division, log::lastEntry, config.timeouts().electionMin()));
+            machine.transfersLeadershipWith(member.handOver);
             snapshots.start();
             member.watchdog.start();
             return member;

@@ -158,7 +158,7 @@ public final class SnapshotTaker implements AutoCloseable {
             long bytesMax = spaceIsShort
                     ? Math.min(config.log().segmentBytes(), config.snapshots().logBytes())
                     : config.snapshots().logBytes();
-            if (archive.isDamaged(latest)
+            if (machine.mustReplace(latest)
                     || since >= config.snapshots().entries() / part
                     || machine.logBytesSinceSnapshot() >= bytesMax / part) {
                 long index = take(stopping);
@@ -186,7 +186,7 @@ public final class SnapshotTaker implements AutoCloseable {
                     NotAppendedException.Reason.UNAVAILABLE, "this member is still replaying its log");
         }
         SnapshotArchive.Stored latest = archive.latest();
-        if (latest != null && latest.position().getIndex() >= applied && !archive.isDamaged(latest)) {
+        if (latest != null && latest.position().getIndex() >= applied && !machine.mustReplace(latest)) {
             return latest.position().getIndex();
         }
         long bytes = machine.logBytesSinceSnapshot();

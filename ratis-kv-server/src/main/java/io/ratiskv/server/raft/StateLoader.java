@@ -9,7 +9,6 @@ import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.DurableFiles;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
 import io.ratiskv.server.raft.disk.SnapshotFile;
-import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -104,11 +103,6 @@ final class StateLoader {
         } catch (NoSuchFileException notInBoth) {
             return false;
         }
-    }
-
-    /** Prevents the live store from being opened again. */
-    void flagCorrupt(String reason) throws IOException {
-        RocksStore.flagCorrupt(store, reason);
     }
 
     /** Formats of entries that this build reads. */

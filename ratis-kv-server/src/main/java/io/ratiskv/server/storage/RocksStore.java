@@ -1,6 +1,5 @@
 package io.ratiskv.server.storage;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -87,11 +86,6 @@ public final class RocksStore implements StoreReader, AutoCloseable {
                 });
         writer.allowCoreThreadTimeOut(true);
         return writer;
-    }
-
-    /** Records damage that was found by other means than a read, so that the store is not opened again. */
-    public static void flagCorrupt(Path path, String reason) throws IOException {
-        new StoreDirectory(path).flagCorrupt(reason);
     }
 
     /**

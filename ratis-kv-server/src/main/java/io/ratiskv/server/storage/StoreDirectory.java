@@ -78,15 +78,11 @@ final class StoreDirectory {
         }
         StoreException fault = new StoreException(kind, sentence + WHAT_TO_DO, cause);
         try {
-            flagCorrupt(String.valueOf(cause.getMessage()));
+            Files.writeString(path.resolve(CORRUPT_FLAG), cause.getMessage() + "\n");
         } catch (IOException e) {
             fault.addSuppressed(e);
         }
         return fault;
-    }
-
-    void flagCorrupt(String reason) throws IOException {
-        Files.writeString(path.resolve(CORRUPT_FLAG), reason + "\n");
     }
 
     private static StoreException.Kind kindOf(RocksDBException cause) {

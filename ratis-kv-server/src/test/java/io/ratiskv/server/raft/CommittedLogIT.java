@@ -35,7 +35,8 @@ class CommittedLogIT {
 
             assertThat(keysFrom(log, 0)).isEqualTo(keys(2 * ENTRIES));
 
-            log.unarchived().archived("archive", group.member("n1").log().status().appliedIndex());
+            log.unarchived()
+                    .archived("archive", group.member("n1").log().status().appliedIndex());
             assertThat(log.read(0, Long.MAX_VALUE, 1)).isEmpty();
         }
     }
@@ -91,7 +92,8 @@ class CommittedLogIT {
     private static List<String> keysFrom(CommittedLog log, long first) throws IOException {
         List<String> keys = new ArrayList<>();
         for (long next = first; ; ) {
-            List<ArchivedEntry> entries = log.read(next, Long.MAX_VALUE, 100_000).orElseThrow();
+            List<ArchivedEntry> entries =
+                    log.read(next, Long.MAX_VALUE, 100_000).orElseThrow();
             if (entries.isEmpty()) {
                 return keys;
             }

@@ -1,10 +1,8 @@
 package io.ratiskv.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.raft.disk.DurableFiles;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
 import java.io.IOException;
@@ -37,7 +35,8 @@ class DamagedSnapshotIT {
     }
 
     @Test
-    void a_leader_with_a_damaged_table_stops_instead_of_sending_it() throws Exception {
+    void a_leader_with_a_damaged_table_transfers_leadership_instead_of_sending_it_and_keeps_its_vote()
+            throws Exception {
         try (LocalGroup group = new LocalGroup(root, 3)) {
             group.start("n1");
             group.start("n2");
@@ -47,17 +46,13 @@ class DamagedSnapshotIT {
 
             group.start("n3");
 
-            await().atMost(LocalGroup.TIMEOUT).until(() -> !group.faults.isEmpty());
-            // In production, the leader's process has ended here.
-            group.member(leader)
-                    .group()
-                    .transferLeadership(MemberId.parse(leader.equals("n1") ? "n2" : "n1"), LocalGroup.TIMEOUT)
-                    .get(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             group.awaitAllApplied();
+            assertThat(group.leader()).isNotEqualTo(leader);
             group.stop(leader);
-            assertThat(group.faults)
-                    .allMatch(fault -> fault.startsWith(leader) && fault.contains(table.getFileName() + " does not"));
-            assertThatThrownBy(() -> group.start(leader)).hasMessageContaining("no usable snapshot leads to the log");
+            group.start(leader);
+            group.stop("n3");
+            group.put("with the vote of the damaged member", 1);
+            assertThat(group.faults).isEmpty();
         }
     }
 

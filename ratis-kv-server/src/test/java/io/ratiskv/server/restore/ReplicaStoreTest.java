@@ -87,7 +87,8 @@ class ReplicaStoreTest {
     private static CommandBatch puts(String... keys) {
         CommandBatch.Builder batch = CommandBatch.newBuilder().setFormat(LogFormat.VERSION);
         for (String key : keys) {
-            batch.addCommands(Command.newBuilder().setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))));
+            batch.addCommands(
+                    Command.newBuilder().setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))));
         }
         return batch.build();
     }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -42,6 +43,11 @@ final class ArchiveRunCommand implements Callable<Integer> {
     private static final Duration INTERVAL_MAX = Duration.ofSeconds(30);
     private static final Duration PERIOD_MIN = Duration.ofSeconds(1);
 
+    private static final Duration KEEP = Duration.ofDays(14);
+
+    /** A single run before a restore must not shorten the retention of the service that keeps the archive. */
+    private static final Duration KEEP_WITH_ONCE = ChronoUnit.MILLENNIA.getDuration();
+
     private final Session session;
 
     @Parameters(index = "0", paramLabel = "TARGET", description = ArchiveOptions.TARGET)
@@ -53,8 +59,8 @@ final class ArchiveRunCommand implements Callable<Integer> {
     @Option(
             names = "--keep",
             paramLabel = "TIME",
-            description = "How far back every point stays restorable. Default: 14d.")
-    private Duration keep = Duration.ofDays(14);
+            description = "How far back every point stays restorable. Default: 14d; with --once, nothing is pruned.")
+    private @Nullable Duration givenKeep;
 
     @Option(
             names = "--interval",
@@ -80,6 +86,7 @@ final class ArchiveRunCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        Duration keep = givenKeep != null ? givenKeep : once ? KEEP_WITH_ONCE : KEEP;
         if (keep.compareTo(PERIOD_MIN) < 0 || baseEvery.compareTo(PERIOD_MIN) < 0) {
             throw new UsageException("--keep and --base-every must be at least 1s");
         }

@@ -1,15 +1,16 @@
 package io.ratiskv.cli.command.backup;
 
-import java.io.OutputStream;
-import java.io.PrintStream;
 import io.ratiskv.cli.output.Format;
 import io.ratiskv.cli.output.Row;
 import io.ratiskv.cli.output.Units;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.Session;
+import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.client.Backup;
 import io.ratiskv.client.KvClient;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -35,7 +36,11 @@ import picocli.CommandLine.Parameters;
 final class SnapshotSaveCommand implements Callable<Integer> {
     private final Session session;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The backup file to create. It must not exist. With -, the backup is written to standard output.")
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description =
+                    "The backup file to create. It must not exist. With -, the backup is written to standard output.")
     private Path file = Path.of("");
 
     @Option(
@@ -53,12 +58,15 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         boolean isPiped = file.toString().equals("-");
         if (isPiped && session.console().outIsTerminal()) {
-            throw new UsageException("a backup is binary, and standard output is a terminal: redirect it, or name a file");
+            throw new UsageException(
+                    "a backup is binary, and standard output is a terminal: redirect it, or name a file");
         }
         long started = System.nanoTime();
         try (KvClient db = session.connect();
                 TransferProgress progress = new TransferProgress(session.console())) {
-            Backup backup = isPiped ? db.admin().streamBackup(failingOnError(session.console().out()), from, progress::show) : db.admin().backup(session.resolve(file), from, progress::show);
+            Backup backup = isPiped
+                    ? db.admin().streamBackup(failingOnError(session.console().out()), from, progress::show)
+                    : db.admin().backup(session.resolve(file), from, progress::show);
             progress.close();
             Duration took = Duration.ofNanos(System.nanoTime() - started);
             String summary = "saved " + BackupRows.sentence(file, backup) + ", in " + Units.time(took);

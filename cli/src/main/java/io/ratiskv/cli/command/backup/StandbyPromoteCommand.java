@@ -161,9 +161,9 @@ final class StandbyPromoteCommand implements Callable<Integer> {
 
     /** Seals only once the replay is known to work, because a seal cannot be undone. */
     private static long applyRest(Archive archive, Replay replay, RestorePoint point) throws IOException {
-        replay.restore(point);
+        boolean isFinal = replay.restore(point);
         archive.seal(System.currentTimeMillis());
-        if (point.equals(RestorePoint.LATEST)) {
+        if (!isFinal) {
             replay.restore(point);
         }
         return replay.progress().completeAt();

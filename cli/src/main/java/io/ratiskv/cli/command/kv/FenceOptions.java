@@ -3,6 +3,7 @@ package io.ratiskv.cli.command.kv;
 import io.ratiskv.cli.session.UsageException;
 import io.ratiskv.client.Bytes;
 import io.ratiskv.client.Fence;
+import io.ratiskv.client.KeyRange;
 import io.ratiskv.client.Kv;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -16,8 +17,11 @@ final class FenceOptions {
                     + " only to the range that starts at that key. May be repeated.")
     private List<String> typed = List.of();
 
-    boolean isGiven() {
-        return !typed.isEmpty();
+    /** Whether a token is given for this protected range. */
+    boolean covers(KeyRange range) {
+        return typed.stream()
+                .map(text -> fence(text).range())
+                .anyMatch(start -> start.isEmpty() || start.equals(range.start()));
     }
 
     /** Returns a view of the store that attaches the tokens to every write. */

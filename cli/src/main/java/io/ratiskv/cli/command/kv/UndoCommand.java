@@ -272,11 +272,10 @@ public final class UndoCommand implements Callable<Integer> {
 
         private Survey plan(Consumer<Step> steps) throws InterruptedException {
             Exclusions exclusions = new Exclusions(
-                    fences.isGiven()
-                            ? List.of()
-                            : db.admin().protectedRanges().stream()
-                                    .map(ProtectedRange::keys)
-                                    .toList(),
+                    db.admin().protectedRanges().stream()
+                            .map(ProtectedRange::keys)
+                            .filter(range -> !fences.covers(range))
+                            .toList(),
                     !libraryKeys);
             if (window == null) {
                 try (KvClient other = connectToSource()) {

@@ -8,8 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -51,8 +54,8 @@ public final class SnapshotArchive implements StateMachineStorage {
     private final AtomicReference<@Nullable Stored> latest = new AtomicReference<>();
     // Once for each transfer. Guarded by itself.
     private final List<Stored> sent = new ArrayList<>();
+    private final Set<Stored> damaged = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private volatile boolean keepsOne;
-    private volatile @Nullable Stored damaged;
     private volatile boolean adopted;
     private @Nullable Path directory;
 
@@ -274,18 +277,14 @@ public final class SnapshotArchive implements StateMachineStorage {
         return null;
     }
 
-    /** Records that a snapshot must not be sent and must be replaced. Returns false if it is not the latest. */
+    /** Records that a snapshot must not be sent. Returns false if it is not the latest. */
     boolean markDamaged(Stored snapshot) {
-        boolean isLatest = snapshot.equals(latest.get());
-        if (isLatest) {
-            damaged = snapshot;
-        }
-        return isLatest;
+        damaged.add(snapshot);
+        return snapshot.equals(latest.get());
     }
 
-    /** Whether this snapshot was found damaged while it was the latest. */
     public boolean isDamaged(@Nullable Stored snapshot) {
-        return snapshot != null && snapshot.equals(damaged);
+        return damaged.contains(snapshot);
     }
 
     @Nullable

@@ -125,9 +125,7 @@ public final class SnapshotVerifier implements AutoCloseable {
                 return false;
             }
             trusted.add(table);
-        }
-        if (trustedSince == null) {
-            trustedSince = clock.instant();
+            trustedSince = trustedSince == null ? clock.instant() : trustedSince;
         }
         return true;
     }

@@ -146,7 +146,7 @@ public final class CatchUpRetention {
 
         private @Nullable Stored shared() {
             for (Claim other : claims) {
-                if (other.sending != null) {
+                if (other.sending != null && !archive.isDamaged(other.sending)) {
                     return other.sending;
                 }
             }
