@@ -36,6 +36,11 @@
         <!-- Started as processes, never imported. -->
         <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId><scope>runtime</scope></dependency>
         <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <!-- Builds cli/target first, from which bin/kvctl runs. It adds nothing to the class path. -->
+        <dependency>
+            <groupId>io.ratiskv</groupId><artifactId>cli</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
         <!-- Decides where runs are before the first test. -->
         <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
     </dependencies>

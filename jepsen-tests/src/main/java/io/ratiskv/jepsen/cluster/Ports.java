@@ -16,8 +16,10 @@ import java.util.concurrent.ThreadLocalRandom;
  * connection can take the port of a member that is temporarily down.
  */
 public final class Ports {
-    private static final int LOWEST = 10_240;
-    private static final int HIGHEST = 32_000;
+    /** The properties narrow the range on a machine that is shared with other programs. */
+    private static final int LOWEST = Integer.getInteger("jepsen.lowest-port", 10_240);
+
+    private static final int HIGHEST = Integer.getInteger("jepsen.highest-port", 32_000);
     private static final int TRIES_MAX = 10_000;
 
     /**
