@@ -1,5 +1,6 @@
 package io.ratiskv.server;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.ratiskv.server.apply.StateLimits;
 import io.ratiskv.server.audit.AuditLevel;
 import io.ratiskv.server.command.CommandLimits;
@@ -16,6 +17,7 @@ import io.ratiskv.server.storage.StoreConfig;
 import io.ratiskv.server.tls.MemberTls;
 import io.ratiskv.server.transport.FrontEndLimits;
 import io.ratiskv.server.watch.WatchLimits;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +72,7 @@ final class Conversions {
                 new StoreConfig(
                         config.storage().blockCacheBytes(),
                         config.storage().writeBufferBytes(),
-                        store.openFilesMax(),
+                        openTablesMax(store.openFilesMax()),
                         store.backgroundJobs(),
                         store.closeWait()),
                 config.limits().maxSortBytes(),
@@ -162,5 +164,13 @@ final class Conversions {
                 new FrontEndLimits.Deadline(limits.defaultDeadline(), limits.maxDeadline()),
                 defaults.timeouts(),
                 defaults.retryAfter());
+    }
+
+    /** @param otherwise applies where the process's file limit is unknown */
+    private static int openTablesMax(int otherwise) {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                        && unix.getMaxFileDescriptorCount() > 0
+                ? StoreConfig.openFilesWithin(unix.getMaxFileDescriptorCount())
+                : otherwise;
     }
 }

@@ -2,8 +2,10 @@ package io.ratiskv.server.apply;
 
 import io.ratiskv.server.mvcc.HistorySize;
 import io.ratiskv.server.mvcc.KeyInterval;
+import io.ratiskv.server.mvcc.KeyRewriter;
 import io.ratiskv.server.mvcc.MvccStore;
 import io.ratiskv.server.storage.Family;
+import io.ratiskv.server.storage.KeyLayout;
 import io.ratiskv.server.storage.StoreSize;
 import io.ratiskv.server.storage.StoreSpace;
 import java.util.Set;
@@ -56,18 +58,19 @@ public final class StateSpace {
     }
 
     /**
-     * Rewrites history without its deleted rows, as far as space allows. It may take minutes. All other operations
+     * Rewrites the compacted part of history, and its index, as far as space allows. It may take minutes. All other operations
      * continue, and closing the state cancels it.
      *
      * @return whether it completed
      */
     public boolean rewriteHistory() {
         boolean versions = store.compact(Family.VERSIONS);
-        return store.compact(Family.CHANGES) && versions;
+        byte[] firstKept = KeyLayout.change(mvcc.compactRevision() + 1, 0);
+        return store.compact(Family.CHANGES, new byte[0], firstKept) && versions;
     }
 
-    /** Rewrites the newest states without those of deleted keys; see {@link #rewriteHistory}. */
-    public boolean rewriteKeys() {
-        return store.compact(Family.LATEST);
+    /** Rewrites the newest states where rows were replaced, about this many bytes; see {@link KeyRewriter}. */
+    public KeyRewriter.Progress rewriteKeys(long bytesMax) {
+        return mvcc.rewriter().rewrite(bytesMax);
     }
 }

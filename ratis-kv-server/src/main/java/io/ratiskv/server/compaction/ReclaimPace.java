@@ -47,7 +47,7 @@ final class ReclaimPace {
      * @param usedBytes the size of the store
      * @param compactedBytes the estimated reclaimable part of that size
      * @param full whether writes are rejected
-     * @param worse whether space is lower than at the last round
+     * @param worse whether space is lower than at the last round, or that round left work for the next
      * @param freed whether anything may have been freed since the last round
      */
     record Sample(long usedBytes, long compactedBytes, boolean full, boolean worse, boolean freed) {}

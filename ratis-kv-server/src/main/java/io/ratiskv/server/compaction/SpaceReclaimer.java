@@ -2,6 +2,7 @@ package io.ratiskv.server.compaction;
 
 import io.ratiskv.server.apply.StateSpace;
 import io.ratiskv.server.consensus.NotAppendedException;
+import io.ratiskv.server.mvcc.KeyRewriter;
 import io.ratiskv.server.raft.LiveState;
 import io.ratiskv.server.raft.SnapshotTaker;
 import io.ratiskv.server.runtime.FatalFaultHandler;
@@ -26,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reclaims disk space while it is low. A round rewrites the tables from which {@link Housekeeping} has deleted rows,
+ * Reclaims disk space while it is low. A round rewrites the tables in which rows were replaced or deleted,
  * and then takes a snapshot, which releases the log and the tables that older snapshots retained. {@link ReclaimPace}
- * decides when a round runs. A round rewrites as much as the free space allows, and the next one continues. Between
+ * decides when a round runs. A round rewrites about a gibibyte of keys if the free space allows, and the next one continues. Between
  * rounds, {@link EarlyCompaction} decides whether history must be compacted too.
  *
  * <p>Runs on its own thread, {@code space}.
@@ -37,6 +38,9 @@ public final class SpaceReclaimer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
     private static final long CHECK_MILLIS = 500;
     private static final long SNAPSHOT_SECONDS_MAX = 60;
+
+    /** Snapshots retain the tables that a round replaces, so this also bounds the disk space that a round needs. */
+    private static final long ROUND_BYTES = 1L << 30;
 
     private final LiveState live;
     private final SnapshotTaker snapshots;
@@ -47,6 +51,7 @@ public final class SpaceReclaimer implements AutoCloseable {
     private final LongAdder givenBackBytes = new LongAdder();
     private SpaceLevel levelBefore = SpaceLevel.ROOMY;
     private long scrubbedBefore;
+    private boolean passContinues;
     private Set<String> tablesBefore = Set.of();
     private final ReclaimPace pace = new ReclaimPace(System.nanoTime());
     private long snapshotNanos = System.nanoTime();
@@ -108,7 +113,7 @@ public final class SpaceReclaimer implements AutoCloseable {
                     state.size().usedBytes(),
                     early.reclaimableBytes(state.history()),
                     full,
-                    worse,
+                    worse || passContinues,
                     held || scrubbed != scrubbedBefore);
             if (pace.due(found, System.nanoTime())) {
                 scrubbedBefore = scrubbed;
@@ -144,9 +149,12 @@ public final class SpaceReclaimer implements AutoCloseable {
         Set<String> begunWith = state.tables();
         long scrubbedRevision = state.history().scrubbedRevision();
         boolean history = state.rewriteHistory();
-        long revision = state.history().revision();
-        boolean all = state.rewriteKeys() && history;
-        early.keysRewritten(revision);
+        KeyRewriter.Progress keys = state.rewriteKeys(ROUND_BYTES);
+        boolean all = keys.fitted() && history;
+        passContinues = !keys.passEnded();
+        if (keys.passEnded()) {
+            early.keysRewritten(keys.passRevision());
+        }
         // Tables that were skipped for lack of space can be rewritten once the snapshot has released the replaced ones.
         tablesBefore = all ? state.tables() : begunWith;
         takeSnapshot();

@@ -16,8 +16,10 @@ public final class HeapBounds {
     /** The approximate memory that Ratis keeps for each entry until a snapshot allows it to purge the log. */
     static final long ENTRY_BYTES = 350;
 
-    /** The store's backlog may use the write buffer size divided by this. */
+    /** The store's backlog may use the write buffer size divided by this, up to a maximum. */
     static final int BACKLOG_PART = 16;
+
+    static final long BACKLOG_BYTES_MAX = 4L << 20;
 
     /** Copying collectors keep up to a ninth of the heap free, and do not count it. */
     private static final double FLAG_PER_BYTE = 1.15;
@@ -38,7 +40,7 @@ public final class HeapBounds {
                                 + config.raft().logPreservedEntries())
                 + config.storage().newestBytes()
                 // Rows that are queued for the store or being written, in buffers with room to grow, plus one copy.
-                + 5 * config.storage().writeBufferBytes() / BACKLOG_PART
+                + 5 * Math.min(config.storage().writeBufferBytes() / BACKLOG_PART, BACKLOG_BYTES_MAX)
                 + config.watch().recentBytes()
                 + config.watch().handOverBytes();
     }
@@ -64,7 +66,8 @@ public final class HeapBounds {
                 + mebibytes(needed) + ": " + mebibytes(PROCESS_BYTES) + " for the process, twice "
                 + ProposerConfig.MAX_PENDING_BYTES + ", twice " + RaftConfig.LOG_SEGMENT_BYTES + ", " + ENTRY_BYTES
                 + " bytes for each of " + SnapshotConfig.EVERY_ENTRIES + " and " + RaftConfig.LOG_PRESERVED_ENTRIES
-                + ", " + StorageConfig.NEWEST_BYTES + ", five sixteenths of " + StorageConfig.WRITE_BUFFER_BYTES + ", "
+                + ", " + StorageConfig.NEWEST_BYTES + ", five sixteenths of " + StorageConfig.WRITE_BUFFER_BYTES
+                + " (at most " + mebibytes(5 * BACKLOG_BYTES_MAX) + "), "
                 + WatchConfig.RECENT_BYTES + " and " + WatchConfig.HAND_OVER_BYTES
                 + ". Lower one of these, or give Java at least -Xmx" + flagBytes(needed) / (1 << 20) + "m");
     }

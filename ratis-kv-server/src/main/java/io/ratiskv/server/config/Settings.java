@@ -40,7 +40,7 @@ public final class Settings {
         for (Source source : inputs.sources()) {
             new UnknownNames(source.kind(), declared, retired).report(source, problems);
         }
-        return new Settings(List.copyOf(declared), Map.copyOf(values));
+        return StorageConfig.withDefaultsForQuota(new Settings(List.copyOf(declared), Map.copyOf(values)));
     }
 
     private static <T> Optional<Resolved> find(Setting<T> setting, Inputs inputs, Problems problems) {
@@ -102,6 +102,20 @@ public final class Settings {
     /** Returns whether all these settings have valid values, so that a rule between them can be checked. */
     boolean have(Setting<?>... settings) {
         return List.of(settings).stream().allMatch(values::containsKey);
+    }
+
+    boolean isDefault(Setting<?> setting) {
+        return originOf(setting).equals("default");
+    }
+
+    /** Returns these settings with another default for one of them, which follows from the setting {@code cause}. */
+    <T> Settings withDefault(Setting<T> setting, T value, Setting<?> cause) {
+        if (!isDefault(setting)) {
+            return this;
+        }
+        Map<Setting<?>, Resolved> changed = new HashMap<>(values);
+        changed.put(setting, new Resolved(value, setting.print(value), "default for " + cause.key()));
+        return new Settings(declared, Map.copyOf(changed));
     }
 
     /** Describes the source of a setting's value. */

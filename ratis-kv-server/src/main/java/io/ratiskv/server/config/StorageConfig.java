@@ -32,7 +32,8 @@ public record StorageConfig(
             1L << 20,
             1L << 36,
             "Memory for applied data that is not yet in a file, across all column families, outside"
-                    + " the Java heap.");
+                    + " the Java heap. A table is a quarter of this size. The default is multiplied by 2, 3 or 4 if"
+                    + " storage.quota-bytes exceeds 64, 128 or 192 GiB.");
 
     static final Setting<Long> NEWEST_BYTES = Setting.bytes(
             "storage.newest-bytes",
@@ -45,7 +46,7 @@ public record StorageConfig(
 
     static final Setting<Long> QUOTA_BYTES = Setting.bytes(
             "storage.quota-bytes",
-            // The size that a member is designed for: it can still be populated, checked and restarted within minutes.
+            // Fits the volumes of the Kubernetes manifests. docs/sizing.md says what larger stores need.
             8L << 30,
             0,
             1L << 50,
@@ -60,7 +61,8 @@ public record StorageConfig(
             1L << 50,
             "Free space on the data directory's disk below which writes that add data are rejected."
                     + " Reclaiming space uses the remainder, for which half of storage.critical-free-bytes plus"
-                    + " seven times storage.write-buffer-bytes is enough. 0 disables the check.");
+                    + " seven times storage.write-buffer-bytes is enough. The default grows with that"
+                    + " of storage.write-buffer-bytes. 0 disables the check.");
 
     static final Setting<Long> CRITICAL_FREE_BYTES = Setting.bytes(
             "storage.critical-free-bytes",
@@ -69,10 +71,41 @@ public record StorageConfig(
             1L << 50,
             "Free space on this member's disk below which the whole cluster rejects writes that add"
                     + " data. The effective value is at most half of storage.min-free-bytes. Keep it above"
-                    + " storage.write-buffer-bytes.");
+                    + " storage.write-buffer-bytes, with whose default this one grows.");
 
     static final List<Setting<?>> SETTINGS = List.of(
             BLOCK_CACHE_BYTES, WRITE_BUFFER_BYTES, NEWEST_BYTES, QUOTA_BYTES, MIN_FREE_BYTES, CRITICAL_FREE_BYTES);
+
+    /** The default write buffer makes tables of 16 MiB, so this much data is 4,096 tables. */
+    private static final long QUOTA_BYTES_PER_BUFFER = 64L << 30;
+
+    /** Enough for 300 GiB in 5,000 tables. A quota that only stands for "no limit" must not cost much memory. */
+    private static final int BUFFER_GROWTH_MAX = 4;
+
+    /**
+     * Grows the default write buffer with the quota, and with it the tables, because each table costs a file
+     * descriptor and a hard link in every snapshot. Compacting larger tables needs more free space, so the defaults for
+     * that grow too; a configured {@code storage.min-free-bytes} limits the growth instead.
+     */
+    static Settings withDefaultsForQuota(Settings settings) {
+        if (!settings.have(QUOTA_BYTES, WRITE_BUFFER_BYTES, MIN_FREE_BYTES, CRITICAL_FREE_BYTES)
+                || !settings.isDefault(WRITE_BUFFER_BYTES)) {
+            return settings;
+        }
+        long factor = Math.min(BUFFER_GROWTH_MAX, (settings.get(QUOTA_BYTES) - 1) / QUOTA_BYTES_PER_BUFFER + 1);
+        long minFree = settings.get(MIN_FREE_BYTES);
+        if (!settings.isDefault(MIN_FREE_BYTES) && minFree > 0) {
+            factor = Math.min(factor, minFree / MIN_FREE_BYTES.defaultValue().orElseThrow());
+        }
+        if (factor <= 1) {
+            return settings;
+        }
+        Settings grown = settings;
+        for (Setting<Long> setting : List.of(WRITE_BUFFER_BYTES, MIN_FREE_BYTES, CRITICAL_FREE_BYTES)) {
+            grown = grown.withDefault(setting, factor * setting.defaultValue().orElseThrow(), QUOTA_BYTES);
+        }
+        return grown;
+    }
 
     static StorageConfig from(Settings settings) {
         return new StorageConfig(

@@ -45,6 +45,11 @@ final class ChangeHead {
         return key.length + beforeBytes;
     }
 
+    /** Whether the key existed, so that its previous row is still in some table of the newest states. */
+    boolean replacesRow() {
+        return beforeBytes > 0 || movedRevision > 0;
+    }
+
     boolean deletes() {
         return ChangeRow.deletes(kind);
     }

@@ -31,6 +31,7 @@ final class Compactor {
     private static final int GONE_MAX = 256;
 
     private final RocksStore store;
+    private final KeyRewriter rewriter;
 
     /** The first change that this process has not scanned yet. Everything before it is deleted. */
     private byte[] position = KeyLayout.change(0, 0);
@@ -40,7 +41,8 @@ final class Compactor {
 
     private final LongAdder forgotten = new LongAdder();
 
-    Compactor(RocksStore store) {
+    Compactor(RocksStore store, KeyRewriter rewriter) {
+        this.rewriter = rewriter;
         this.store = store;
     }
 
@@ -74,6 +76,7 @@ final class Compactor {
                 }
                 change.read(changes);
                 forget(batch, revision, change);
+                rewriter.changed(revision, change);
                 if (change.deletes()) {
                     gone.put(change.key(), revision);
                 }
@@ -84,6 +87,7 @@ final class Compactor {
         if (scanned > 0) {
             batch.deleteRange(Family.CHANGES, from, next);
             write(batch, gone, writer);
+            gone.keySet().forEach(rewriter::tombstoneRemoved);
             position = next;
             forgotten.add(scanned);
         }

@@ -28,6 +28,7 @@ public final class MvccStore {
     private final RocksStore store;
     private final long sortBytesMax;
     private final Compactor compactor;
+    private final KeyRewriter rewriter;
     private final HistoryTimes times;
     private final NewestStates newest;
     private final RecentChanges recent;
@@ -39,7 +40,8 @@ public final class MvccStore {
         this.store = store;
         this.sortBytesMax = sortBytesMax;
         this.counters = counters;
-        this.compactor = new Compactor(store);
+        this.rewriter = new KeyRewriter(store, this::revision);
+        this.compactor = new Compactor(store, rewriter);
         this.times = HistoryTimes.load(store);
         this.newest = new NewestStates(newestBytesMax);
         this.recent = new RecentChanges(counters.revision());
@@ -180,6 +182,10 @@ public final class MvccStore {
     /** The number of changes whose rows {@link #scrub} has deleted so far. */
     public long scrubbedChanges() {
         return compactor.forgotten();
+    }
+
+    public KeyRewriter rewriter() {
+        return rewriter;
     }
 
     public HistorySize historySize() {

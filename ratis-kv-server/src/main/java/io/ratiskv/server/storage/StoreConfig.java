@@ -15,6 +15,9 @@ public record StoreConfig(
         long blockCacheBytes, long writeBufferBytes, int openFilesMax, int backgroundJobs, Duration closeWait) {
     private static final long MIB = 1024 * 1024;
     private static final int BACKLOG_PART = 16;
+    private static final long BACKLOG_BYTES_MAX = 4 * MIB;
+    private static final int OPEN_FILES_MIN = 64;
+    private static final int OPEN_FILES_MAX = 1 << 20;
 
     /**
      * Tables of the first level until they are merged, two; and the next one that they are merged into, four at most.
@@ -24,7 +27,7 @@ public record StoreConfig(
     public StoreConfig {
         require(blockCacheBytes >= MIB, "blockCacheBytes", blockCacheBytes);
         require(writeBufferBytes >= MIB, "writeBufferBytes", writeBufferBytes);
-        require(openFilesMax >= 64, "openFilesMax", openFilesMax);
+        require(openFilesMax >= OPEN_FILES_MIN, "openFilesMax", openFilesMax);
         require(backgroundJobs >= 1, "backgroundJobs", backgroundJobs);
         require(!closeWait.isNegative(), "closeWait", closeWait.toMillis());
     }
@@ -34,11 +37,19 @@ public record StoreConfig(
     }
 
     /**
+     * How many tables a process with this file limit keeps open: half of it, which leaves the rest to connections and
+     * the log. Tables are opened on first use. Reopening them makes a read several times as expensive.
+     */
+    public static int openFilesWithin(long processFilesMax) {
+        return (int) Math.max(OPEN_FILES_MIN, Math.min(OPEN_FILES_MAX, processFilesMax / 2));
+    }
+
+    /**
      * The maximum bytes of buffered rows. At a sixteenth of the write buffer, many batches share the fixed cost of a
      * write, and a thread that has to wait for it waits only milliseconds.
      */
     public long backlogBytes() {
-        return writeBufferBytes / BACKLOG_PART;
+        return Math.min(writeBufferBytes / BACKLOG_PART, BACKLOG_BYTES_MAX);
     }
 
     /** The approximate disk space that one compaction may need before it frees any. */

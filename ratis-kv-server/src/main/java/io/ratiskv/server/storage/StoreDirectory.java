@@ -24,6 +24,7 @@ final class StoreDirectory {
     private static final String WHAT_TO_DO = ": " + StoreException.REFILL;
 
     private final Path path;
+    private final TableSum size = new TableSum(System::nanoTime);
     private volatile @Nullable FileStore disk;
 
     StoreDirectory(Path path) {
@@ -51,11 +52,15 @@ final class StoreDirectory {
 
     /** 0 if it is not known: a question about the size must not stop a member. */
     long sizeBytes() {
+        return size.of(this::fileSizes);
+    }
+
+    private long[] fileSizes() {
         try (Stream<Path> files = Files.list(path)) {
-            return files.mapToLong(StoreDirectory::sizeOf).sum();
+            return files.mapToLong(StoreDirectory::sizeOf).toArray();
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("The size of the store in {} is not known: {}", path, e.toString());
-            return 0;
+            return new long[0];
         }
     }
 

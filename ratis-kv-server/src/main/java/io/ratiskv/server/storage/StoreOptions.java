@@ -11,6 +11,7 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -28,6 +29,7 @@ final class StoreOptions implements AutoCloseable {
     private static final int INFO_LOG_FILES = 4;
     private static final int INFO_LOG_BYTES = 4 * 1024 * 1024;
     private static final int BLOCK_BYTES = 8 * 1024;
+    private static final int PARTITION_BYTES = 4 * 1024;
     private static final long LEVEL_BUFFERS = 4;
 
     /**
@@ -128,6 +130,12 @@ final class StoreOptions implements AutoCloseable {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setBlockSize(BLOCK_BYTES)
+                // A read loads one partition of an index or filter, so they need not fit into the cache as a whole.
+                // Each table records its own layout, so tables of either layout open with either options.
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setMetadataBlockSize(PARTITION_BYTES)
+                .setPinTopLevelIndexAndFilter(true)
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(true);
         if (family == Family.LATEST) {

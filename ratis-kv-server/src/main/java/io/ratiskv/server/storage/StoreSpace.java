@@ -1,8 +1,12 @@
 package io.ratiskv.server.storage;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Range;
@@ -25,6 +29,7 @@ public final class StoreSpace {
     private final RocksStore store;
     private final RocksDB database;
     private final StoreOptions options;
+    private final TableSum compacting = new TableSum(System::nanoTime);
 
     StoreSpace(RocksStore store, RocksDB database, StoreOptions options) {
         this.store = store;
@@ -113,6 +118,23 @@ public final class StoreSpace {
         }
     }
 
+    /** Divides all keys into adjacent ranges, at the first key of each table. */
+    public List<TableRange> ranges(Family family) {
+        NavigableMap<byte[], Long> sizes = new TreeMap<>(Arrays::compareUnsigned);
+        sizes.put(new byte[0], 0L);
+        store.enter();
+        try {
+            database.getColumnFamilyMetaData(store.handle(family)).levels().stream()
+                    .flatMap(level -> level.files().stream())
+                    .forEach(table -> sizes.merge(table.smallestKey(), table.size(), Long::sum));
+        } finally {
+            store.exit();
+        }
+        return sizes.entrySet().stream()
+                .map(start -> new TableRange(start.getKey(), sizes.higherKey(start.getKey()), start.getValue()))
+                .toList();
+    }
+
     /**
      * Rewrites the column family without its deleted rows, in steps and as far as space allows. Reads and writes
      * continue.
@@ -120,10 +142,16 @@ public final class StoreSpace {
      * @return whether it completed; false if the store is closing or there was no space for the next step
      */
     public boolean compact(Family family) {
+        return compact(family, new byte[0], null);
+    }
+
+    /** As above, for the tables with keys in [first, last]; null means no upper bound. */
+    public boolean compact(Family family, byte[] first, byte @Nullable [] last) {
         store.settle();
         store.enter();
         try {
-            database.compactRange(store.handle(family), null, null, options.manualCompaction());
+            database.compactRange(
+                    store.handle(family), first.length == 0 ? null : first, last, options.manualCompaction());
             return true;
         } catch (RocksDBException e) {
             if (isGivenUp(e)) {
@@ -146,10 +174,9 @@ public final class StoreSpace {
     private long compactingBytes() throws RocksDBException {
         return database.getLongProperty("rocksdb.num-running-compactions") == 0
                 ? 0
-                : database.getLiveFilesMetaData().stream()
-                        .filter(LiveFileMetaData::beingCompacted)
-                        .mapToLong(LiveFileMetaData::size)
-                        .sum();
+                : compacting.of(() -> database.getLiveFilesMetaData().stream()
+                        .mapToLong(table -> table.beingCompacted() ? table.size() : 0)
+                        .toArray());
     }
 
     void cancelCompactions() {

@@ -45,6 +45,36 @@ class ServerConfigTest {
     }
 
     @Test
+    void a_large_quota_grows_the_default_write_buffer_and_the_free_space_for_compactions() {
+        assertThat(parse("--storage.quota-bytes=64GiB").storage().writeBufferBytes())
+                .isEqualTo(64L << 20);
+        assertThat(parse("--storage.quota-bytes=0").storage().writeBufferBytes())
+                .isEqualTo(64L << 20);
+        assertThat(parse("--storage.quota-bytes=65GiB").storage().writeBufferBytes())
+                .isEqualTo(128L << 20);
+
+        ServerConfig large = parse("--storage.quota-bytes=3000GiB");
+        assertThat(large.settings().changed())
+                .containsEntry("storage.write-buffer-bytes", "256MiB")
+                .containsEntry("storage.min-free-bytes", "2GiB")
+                .containsEntry("storage.critical-free-bytes", "512MiB");
+        assertThat(HeapBounds.spareBytes(large, 1L << 30)).isEqualTo(HeapBounds.spareBytes(parse(), 1L << 30));
+    }
+
+    @Test
+    void a_large_quota_changes_no_configured_value_and_respects_the_configured_free_space() {
+        StorageConfig buffer = parse("--storage.quota-bytes=300GiB", "--storage.write-buffer-bytes=32MiB")
+                .storage();
+        assertThat(buffer.writeBufferBytes()).isEqualTo(32L << 20);
+        assertThat(buffer.minFreeBytes()).isEqualTo(512L << 20);
+
+        StorageConfig free = parse("--storage.quota-bytes=300GiB", "--storage.min-free-bytes=1GiB")
+                .storage();
+        assertThat(free.writeBufferBytes()).isEqualTo(128L << 20);
+        assertThat(free.minFreeBytes()).isEqualTo(1L << 30);
+    }
+
+    @Test
     void four_settings_are_enough() {
         ServerConfig config = parse();
 

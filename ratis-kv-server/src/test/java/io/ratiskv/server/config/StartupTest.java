@@ -61,14 +61,16 @@ class StartupTest {
                         "the Java heap is 349 MiB, but these settings need up to 349 MiB: 64 MiB for the process, twice"
                                 + " proposer.max-pending-bytes, twice raft.log-segment-bytes, 350 bytes for each of"
                                 + " snapshot.every-entries and raft.log-preserved-entries, storage.newest-bytes,"
-                                + " five sixteenths of storage.write-buffer-bytes, watch.recent-bytes and watch.hand-over-bytes. Lower one of these, or give Java at"
+                                + " five sixteenths of storage.write-buffer-bytes (at most 20 MiB), watch.recent-bytes and watch.hand-over-bytes. Lower one of these, or give Java at"
                                 + " least -Xmx416m");
     }
 
     @Test
     void the_heap_has_space_for_what_waits_to_be_written_into_the_store() {
         StoreConfig store = StoreConfig.defaults();
-        assertThat(store.backlogBytes()).isEqualTo(store.writeBufferBytes() / HeapBounds.BACKLOG_PART);
+        assertThat(store.backlogBytes()).isEqualTo(HeapBounds.BACKLOG_BYTES_MAX);
+        StoreConfig small = new StoreConfig(1 << 20, 1 << 20, 64, 1, store.closeWait());
+        assertThat(small.backlogBytes()).isEqualTo(small.writeBufferBytes() / HeapBounds.BACKLOG_PART);
     }
 
     @Test

@@ -15,7 +15,7 @@ public final class WeakStore {
 
     /** Frees one change too many: what is superseded right after the compact revision can still be asked for at it. */
     public static void scrubOneTooFar(RocksStore store, long compactRevision) {
-        Compactor compactor = new Compactor(store);
+        Compactor compactor = new Compactor(store, new KeyRewriter(store, () -> 0));
         boolean more = true;
         while (more) {
             more = compactor.scrub(compactRevision + 1, SLICE, new ReentrantLock());
