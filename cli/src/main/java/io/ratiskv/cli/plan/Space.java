@@ -1,5 +1,7 @@
 package io.ratiskv.cli.plan;
 
+import java.util.Optional;
+
 /**
  * The memory and disk space that a member needs, according to docs/sizing.md.
  *
@@ -9,9 +11,16 @@ package io.ratiskv.cli.plan;
  * @param liveBytes size of the current keys
  * @param historyBytes size of the history that an hour of writes creates
  * @param diskBytes size of the data directory
+ * @param large present if the keys need more than the default quota
  */
 public record Space(
-        long heapBytes, long memoryBytes, long missingBytes, long liveBytes, long historyBytes, long diskBytes) {
+        long heapBytes,
+        long memoryBytes,
+        long missingBytes,
+        long liveBytes,
+        long historyBytes,
+        long diskBytes,
+        Optional<LargeStore> large) {
     private static final long GIB = 1L << 30;
 
     /** Heap and native memory of a watcher with its own connection. */
@@ -31,7 +40,7 @@ public record Space(
     private static final double HISTORY_SECONDS = 3_600;
 
     /** {@code storage.quota-bytes}: close to it, history is compacted early. */
-    public static final long QUOTA_BYTES = 8 * GIB;
+    private static final long QUOTA_BYTES = 8 * GIB;
 
     static Space of(Cluster cluster, Load load) {
         Load.Data data = load.data();
@@ -39,15 +48,23 @@ public record Space(
         long heap = GIB + watchers * WATCHER_HEAP_BYTES;
         long live = data.keys() * (data.bytes() + KEY_OVERHEAD_BYTES);
         long change = data.bytes() + data.keyBytes() + CHANGE_OVERHEAD_BYTES;
-        long history = (long) Math.min(QUOTA_BYTES, load.writesPerSecond() * HISTORY_SECONDS * change);
-        long store = Math.max(live, Math.min(live + history, QUOTA_BYTES));
+        boolean isLarge = live > QUOTA_BYTES / 4 * 3;
+        // A quota for a large store allows for as much history as keys. Beyond that, history is compacted early.
+        long historyMax = isLarge ? live : QUOTA_BYTES - live;
+        long history = Math.min(historyMax, (long) (load.writesPerSecond() * HISTORY_SECONDS * change));
+        long store = live + history;
+        Optional<LargeStore> large = isLarge ? Optional.of(LargeStore.of(data, (double) store)) : Optional.empty();
         // The disk holds the store, the files that snapshots retain, a snapshot from the leader, and the log.
         return new Space(
                 heap,
-                heap + GIB + watchers * WATCHER_BYTES,
+                heap
+                        + GIB
+                        + watchers * WATCHER_BYTES
+                        + large.map(LargeStore::additionalMemoryBytes).orElse(0L),
                 data.missingBytes(),
                 live,
-                store - live,
-                store / 2 * 5 + GIB);
+                history,
+                Math.min(store / 2, (Long.MAX_VALUE - GIB) / 5) * 5 + GIB,
+                large);
     }
 }

@@ -142,6 +142,20 @@ class FormulasTest {
     }
 
     @Test
+    void a_large_store_gets_a_quota_a_cache_for_its_indexes_and_the_memory_for_both() {
+        Load load = new Load(1_000, 0, 0, 0, new Load.Data(1_000_000_000, 16, 256));
+        Space space = new Plan(new Situation(Situation.USUAL.cluster(), load, Costs.REFERENCE)).space();
+        LargeStore large = space.large().orElseThrow();
+
+        assertThat(space.historyBytes()).isEqualTo(3_600_000L * 348);
+        assertThat(large.quotaBytes()).isEqualTo(363L << 30);
+        assertThat(large.blockCacheBytes()).isEqualTo(2_176L << 20);
+        assertThat(space.memoryBytes()).isEqualTo((2_048L + 2_048 + 192) << 20);
+        assertThat(large.fillSeconds()).isBetween(2_330.0, 2_340.0);
+        assertThat(new Plan(Situation.USUAL).space().large()).isEmpty();
+    }
+
+    @Test
     void disks_hold_keys_an_hour_of_history_and_what_is_made_of_them() {
         Load load = new Load(100, 0, 0, 0, new Load.Data(1_000_000, 16, 256));
         Space space = new Plan(new Situation(Situation.USUAL.cluster(), load, Costs.REFERENCE)).space();

@@ -5,6 +5,7 @@ import io.ratiskv.cli.output.Units;
 import io.ratiskv.cli.plan.Bound;
 import io.ratiskv.cli.plan.Cluster;
 import io.ratiskv.cli.plan.Expected;
+import io.ratiskv.cli.plan.LargeStore;
 import io.ratiskv.cli.plan.Load;
 import io.ratiskv.cli.plan.LogNormal;
 import io.ratiskv.cli.plan.Outages;
@@ -94,16 +95,34 @@ final class PlanReport {
                 "memory of a member",
                 Units.bytes(space.memoryBytes()),
                 Units.bytes(space.heapBytes()) + " of it heap"
-                        + (space.missingBytes() == 0
-                                ? "; all keys are in memory"
-                                : "; add " + Units.bytes(space.missingBytes())
-                                        + " to storage.newest-bytes to keep all keys in memory"));
+                        + (space.large().isPresent()
+                                ? "; most keys are read from tables"
+                                : space.missingBytes() == 0
+                                        ? "; all keys are in memory"
+                                        : "; add " + Units.bytes(space.missingBytes())
+                                                + " to storage.newest-bytes to keep all keys in memory"));
         row(
                 "disk of a member",
                 Units.bytes(space.diskBytes()),
-                Units.bytes(space.liveBytes()) + " of keys, "
-                        + Units.bytes(space.historyBytes()) + " of history"
-                        + (space.liveBytes() > Space.QUOTA_BYTES ? "; raise storage.quota-bytes" : ""));
+                Units.bytes(space.liveBytes()) + " of keys, " + Units.bytes(space.historyBytes()) + " of history");
+        space.large().ifPresent(large -> large(large, space.liveBytes() + space.historyBytes()));
+    }
+
+    private void large(LargeStore large, long storeBytes) {
+        row("storage.quota-bytes", (large.quotaBytes() >> 30) + "GiB", "the store should stay below 3/4 of it");
+        row("storage.block-cache-bytes", (large.blockCacheBytes() >> 20) + "MiB", "holds the indexes and filters");
+        row("new member", minutes(large.fillSeconds()), "calculated for 1 Gbit/s, without verification");
+        row("backup", minutes(large.backupSeconds()), "calculated for the default backup.bytes-per-second");
+        if (storeBytes > LargeStore.BYTES_MAX) {
+            row(
+                    "clusters",
+                    String.format(Locale.ROOT, "%,d or more", (storeBytes - 1) / LargeStore.BYTES_MAX + 1),
+                    "one is designed for " + Units.bytes(LargeStore.BYTES_MAX) + "; divide by service or tenant");
+        }
+    }
+
+    private static String minutes(double seconds) {
+        return count(Math.ceil(seconds / 60)) + " min";
     }
 
     private void outages(Outages outages) {
@@ -187,6 +206,11 @@ final class PlanReport {
         row.number("heapBytes", space.heapBytes())
                 .number("memoryBytes", space.memoryBytes())
                 .number("diskBytes", space.diskBytes());
+        space.large().ifPresent(large -> {
+            row.number("quotaBytes", large.quotaBytes()).number("blockCacheBytes", large.blockCacheBytes());
+            number(row, "newMemberSeconds", large.fillSeconds());
+            number(row, "backupSeconds", large.backupSeconds());
+        });
         number(row, "leaderEndsSeconds", plan.outages().processSeconds());
         number(row, "leaderSilentSeconds", plan.outages().silenceSeconds());
         number(row, "noQuorum", noQuorum);
