@@ -8,6 +8,8 @@ public final class ArchiveException extends RuntimeException {
     public enum Reason {
         /** One object is damaged, missing or from another archive. Other objects may make up for it. */
         BAD_OBJECT,
+        /** The key is missing, or is not that of the archive. */
+        WRONG_KEY,
         /** The archive cannot be used in this way. */
         REFUSED
     }
@@ -21,6 +23,14 @@ public final class ArchiveException extends RuntimeException {
 
     static ArchiveException refused(String message) {
         return new ArchiveException(Reason.REFUSED, message);
+    }
+
+    static ArchiveException wrongKey(String message) {
+        return new ArchiveException(Reason.WRONG_KEY, message);
+    }
+
+    public Reason reason() {
+        return reason;
     }
 
     static ArchiveException badObject(String name, String problem) {

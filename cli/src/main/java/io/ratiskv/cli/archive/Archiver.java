@@ -8,9 +8,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +37,8 @@ public final class Archiver {
 
     private static final Duration PRUNE_INTERVAL_MAX = Duration.ofHours(1);
 
+    private static final Duration CHAIN_CHECK_INTERVAL = Duration.ofMinutes(10);
+
     /** Shorter than a member keeps an idle copy. */
     private static final Duration LOG_WAIT_MAX = Duration.ofMinutes(5);
 
@@ -46,6 +53,9 @@ public final class Archiver {
     private final AtomicLong failures = new AtomicLong();
     private volatile @Nullable Running running;
     private volatile @Nullable Base newestBase;
+    /** The base that lacks a file, or a piece of its log. */
+    private volatile String brokenBase = "";
+
     private volatile @Nullable Throwable helperFailure;
 
     /**
@@ -57,14 +67,12 @@ public final class Archiver {
      */
     public record Options(Duration interval, Duration keep, Duration baseEvery) {}
 
-    /** @param base null if there is none */
+    /**
+     * @param base null if there is none
+     * @param isRestorable whether the end of the log can be restored
+     */
     public record Status(
-            String clusterId, LogPiece tail, @Nullable Base base, long failures) {
-        /** Whether the end of the log can be restored. */
-        public boolean isRestorable() {
-            return BaseCopier.leadsTo(base, tail);
-        }
-    }
+            String clusterId, LogPiece tail, @Nullable Base base, boolean isRestorable, long failures) {}
 
     private record Running(Archive archive, LogCopier log) {}
 
@@ -88,8 +96,39 @@ public final class Archiver {
     public Status status() {
         Running now = running;
         return now == null
-                ? new Status("", LogPiece.NONE, null, failures.get())
-                : new Status(now.archive().clusterId(), now.log().tail().piece(), newestBase, failures.get());
+                ? new Status("", LogPiece.NONE, null, false, failures.get())
+                : new Status(
+                        now.archive().clusterId(),
+                        now.log().tail().piece(),
+                        newestBase,
+                        !isBroken(newestBase)
+                                && BaseCopier.leadsTo(
+                                        newestBase, now.log().tail().piece()),
+                        failures.get());
+    }
+
+    private boolean isBroken(@Nullable Base base) {
+        return base != null && Archive.baseName(base).equals(brokenBase);
+    }
+
+    /** Lists the objects that restoring the end needs. If one is missing, a new base is due. */
+    private void checkChain(Running on) throws IOException {
+        long last = on.log().tail().number();
+        Base base = newestBaseIn(on.archive());
+        newestBase = base;
+        if (base != null) {
+            Set<Long> pieces = new HashSet<>(on.archive().pieces(base.piece()));
+            Set<String> parts = on.archive().parts().keySet();
+            Optional<String> missing = Stream.concat(
+                            LongStream.rangeClosed(base.piece(), last)
+                                    .filter(number -> !pieces.contains(number))
+                                    .mapToObj(Archive::pieceName),
+                            base.parts().stream().filter(part -> !parts.contains(part)))
+                    .findFirst();
+            brokenBase = missing.isPresent() ? Archive.baseName(base) : "";
+            missing.ifPresent(
+                    name -> notes.accept("warning: the object " + name + " is missing, so a new base is added"));
+        }
     }
 
     /** Archives everything that has been acknowledged so far, with a base if one is due. Retries nothing. */
@@ -97,6 +136,7 @@ public final class Archiver {
         Running on = open();
         catchUp(on);
         report(on, true);
+        checkChain(on);
         addBaseIfDue(on, new BaseCopier(on.archive(), cluster, clock, index -> {
             while (on.log().tail().piece().last() < index) {
                 on.log().step(false);
@@ -203,12 +243,17 @@ public final class Archiver {
         RetryLog pruneProblems = new RetryLog("pruning", failures, clock, notes);
         Duration retry = RETRY_INTERVAL;
         long pruneDue = System.nanoTime();
+        long checkDue = System.nanoTime();
         Duration pruneInterval =
                 Collections.min(List.of(options.keep().dividedBy(PRUNES_PER_PERIOD), PRUNE_INTERVAL_MAX));
         BaseCopier bases = new BaseCopier(on.archive(), cluster, clock, index -> awaitLog(on, index));
         while (true) {
             Duration pause = BASE_CHECK_INTERVAL;
             try {
+                if (System.nanoTime() - checkDue >= 0) {
+                    checkChain(on);
+                    checkDue = System.nanoTime() + CHAIN_CHECK_INTERVAL.toNanos();
+                }
                 addBaseIfDue(on, bases);
                 baseProblems.succeeded();
                 retry = RETRY_INTERVAL;
@@ -258,7 +303,11 @@ public final class Archiver {
     }
 
     private boolean isBaseDue(Running on) {
-        return BaseCopier.isDue(newestBase, on.log().tail().piece(), options.baseEvery(), clock.millis());
+        Base base = newestBase;
+        // A base is named after the last piece, so its replacement must wait for another one.
+        boolean canReplace = base != null && on.log().tail().number() > base.piece();
+        return (canReplace && isBroken(base))
+                || BaseCopier.isDue(base, on.log().tail().piece(), options.baseEvery(), clock.millis());
     }
 
     private void prune(Running on) throws IOException {

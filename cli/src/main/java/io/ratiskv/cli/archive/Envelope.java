@@ -96,7 +96,7 @@ final class Envelope {
         if (archiveId != null) {
             throw ArchiveException.badObject(name, "was not written with the archive's key");
         }
-        throw ArchiveException.refused(
+        throw ArchiveException.wrongKey(
                 key == null
                         ? "the archive is encrypted: give its key with --key-file"
                         : isEncrypted

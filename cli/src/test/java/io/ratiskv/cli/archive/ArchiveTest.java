@@ -486,6 +486,22 @@ final class ArchiveTest {
     }
 
     @Test
+    void a_missing_piece_or_file_before_the_end_causes_a_new_base() throws Exception {
+        archive(1);
+        archive(1);
+        for (String lost :
+                List.of(Archive.pieceName(4), target.list("files/", "").get(0))) {
+            archive(1);
+            target.objects.remove(lost);
+
+            archive(1);
+
+            assertThat(notes).anyMatch(note -> note.contains(lost + " is missing"));
+            assertThat(restore(RestorePoint.LATEST).state).isEqualTo(cluster.state());
+        }
+    }
+
+    @Test
     void pieces_are_deleted_across_folders() throws Exception {
         archive(1);
         target.objects.keySet().removeIf(name -> name.startsWith("log/"));

@@ -140,7 +140,7 @@ final class StandbyPromoteCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new IOException(e.getMessage() + advice, e);
         } catch (ArchiveException e) {
-            throw new UsageException(e.getMessage() + advice);
+            throw new UsageException(e.getMessage() + (e.reason() == ArchiveException.Reason.WRONG_KEY ? "" : advice));
         }
     }
 
