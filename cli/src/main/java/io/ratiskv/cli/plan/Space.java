@@ -64,7 +64,7 @@ public record Space(
                 data.missingBytes(),
                 live,
                 history,
-                Math.min(store / 2, (Long.MAX_VALUE - GIB) / 5) * 5 + GIB,
+                Math.min(large.map(LargeStore::quotaBytes).orElse(store) / 2, (Long.MAX_VALUE - GIB) / 5) * 5 + GIB,
                 large);
     }
 }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * decides when a round runs. A round rewrites about a gibibyte of keys if the free space allows, and the next one continues. Between
  * rounds, {@link EarlyCompaction} decides whether history must be compacted too.
  *
- * <p>Runs on its own thread, {@code space}.
+ * <p>Runs on its own threads, {@code space}.
  */
 public final class SpaceReclaimer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
@@ -46,12 +46,13 @@ public final class SpaceReclaimer implements AutoCloseable {
     private final SnapshotTaker snapshots;
     private final Supplier<SpaceReport> space;
     private final FatalFaultHandler faults;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(Threads.named("space"));
+    private final ScheduledExecutorService thread = Executors.newScheduledThreadPool(2, Threads.named("space"));
     private final LongAdder rounds = new LongAdder();
     private final LongAdder givenBackBytes = new LongAdder();
     private SpaceLevel levelBefore = SpaceLevel.ROOMY;
     private long scrubbedBefore;
     private boolean passContinues;
+    private long endedPassRevision;
     private Set<String> tablesBefore = Set.of();
     private final ReclaimPace pace = new ReclaimPace(System.nanoTime());
     private long snapshotNanos = System.nanoTime();
@@ -69,6 +70,12 @@ public final class SpaceReclaimer implements AutoCloseable {
 
     void start() {
         PeriodicTask.every(thread, CHECK_MILLIS, "reclaim space", this::check);
+        // A round can take minutes, and a short disk must release the log that is kept for others at once.
+        PeriodicTask.every(
+                thread,
+                CHECK_MILLIS,
+                "release the kept log",
+                () -> snapshots.diskIsShort(space.get().diskLevel().isAtLeast(SpaceLevel.PRESSED)));
     }
 
     /** Rounds since the process started. */
@@ -98,7 +105,6 @@ public final class SpaceReclaimer implements AutoCloseable {
         boolean worse = level.compareTo(levelBefore) > 0;
         levelBefore = level;
         snapshots.spaceIsShort(level.isAtLeast(SpaceLevel.PRESSED), level.isAtLeast(SpaceLevel.FULL));
-        snapshots.diskIsShort(now.diskLevel().isAtLeast(SpaceLevel.PRESSED));
         if (!level.isAtLeast(SpaceLevel.PRESSED)) {
             early.roomy(now.figures());
             compactRevisionNeeded = 0;
@@ -151,9 +157,11 @@ public final class SpaceReclaimer implements AutoCloseable {
         boolean history = state.rewriteHistory();
         KeyRewriter.Progress keys = state.rewriteKeys(ROUND_BYTES);
         boolean all = keys.fitted() && history;
-        passContinues = !keys.passEnded();
+        passContinues = !keys.passEnded() || !keys.sweepEnded();
+        // A part of a pass has returned about as much as a whole pass over that part of the revisions.
+        early.keysRewritten(endedPassRevision + (long) (keys.passDone() * (keys.passRevision() - endedPassRevision)));
         if (keys.passEnded()) {
-            early.keysRewritten(keys.passRevision());
+            endedPassRevision = keys.passRevision();
         }
         // Tables that were skipped for lack of space can be rewritten once the snapshot has released the replaced ones.
         tablesBefore = all ? state.tables() : begunWith;

@@ -85,7 +85,7 @@ public record StorageConfig(
     /**
      * Grows the default write buffer with the quota, and with it the tables, because each table costs a file
      * descriptor and a hard link in every snapshot. Compacting larger tables needs more free space, so the defaults for
-     * that grow too; a configured {@code storage.min-free-bytes} limits the growth instead.
+     * that grow too; a configured amount of free space limits the growth instead.
      */
     static Settings withDefaultsForQuota(Settings settings) {
         if (!settings.have(QUOTA_BYTES, WRITE_BUFFER_BYTES, MIN_FREE_BYTES, CRITICAL_FREE_BYTES)
@@ -96,6 +96,11 @@ public record StorageConfig(
         long minFree = settings.get(MIN_FREE_BYTES);
         if (!settings.isDefault(MIN_FREE_BYTES) && minFree > 0) {
             factor = Math.min(factor, minFree / MIN_FREE_BYTES.defaultValue().orElseThrow());
+        }
+        long criticalFree = settings.get(CRITICAL_FREE_BYTES);
+        if (!settings.isDefault(CRITICAL_FREE_BYTES) && criticalFree > 0) {
+            factor = Math.min(
+                    factor, criticalFree / CRITICAL_FREE_BYTES.defaultValue().orElseThrow());
         }
         if (factor <= 1) {
             return settings;

@@ -28,6 +28,7 @@ public final class KeyRewriter {
     private final RocksStore store;
     private final LongSupplier newestRevision;
     private final Deque<TableRange> pass = new ArrayDeque<>();
+    private int passSteps;
     private @Nullable Deque<TableRange> sweep;
 
     /** For the next pass. Guarded by this. */
@@ -39,11 +40,16 @@ public final class KeyRewriter {
      * The outcome of one call.
      *
      * @param passRevision the last revision that the current pass covers
-     * @param passEnded whether that pass has tried all its ranges
+     * @param passDone the share of its ranges that this pass has tried
+     * @param sweepEnded whether the sweep has tried all ranges
      * @param fitted false if a range was left to the next pass, because space was short or the store is closing
      * @param bytes the size of the tables in the ranges that were tried
      */
-    public record Progress(long passRevision, boolean passEnded, boolean fitted, long bytes) {}
+    public record Progress(long passRevision, double passDone, boolean sweepEnded, boolean fitted, long bytes) {
+        public boolean passEnded() {
+            return passDone >= 1;
+        }
+    }
 
     KeyRewriter(RocksStore store, LongSupplier newestRevision) {
         this.store = store;
@@ -56,6 +62,7 @@ public final class KeyRewriter {
         if (pass.isEmpty()) {
             ReplacedKeys keys = beginPass();
             pass.addAll(steps(range -> keys.intersects(range.from(), range.to()), stepBytes));
+            passSteps = pass.size();
         }
         if (sweep == null) {
             sweep = steps(range -> true, stepBytes);
@@ -70,7 +77,12 @@ public final class KeyRewriter {
                 add(step.from(), step.to());
             }
         }
-        return new Progress(passRevision, pass.isEmpty(), fitted, bytes);
+        return new Progress(
+                passRevision,
+                pass.isEmpty() ? 1 : 1 - (double) pass.size() / passSteps,
+                sweep.isEmpty(),
+                fitted,
+                bytes);
     }
 
     /** Must be called before the change is deleted from history. */

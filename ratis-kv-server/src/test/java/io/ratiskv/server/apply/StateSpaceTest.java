@@ -80,7 +80,7 @@ class StateSpaceTest {
             long budget = before / 4;
 
             KeyRewriter.Progress progress = state.space().rewriteKeys(budget);
-            assertThat(progress.passEnded()).isFalse();
+            assertThat(progress.passDone()).isStrictlyBetween(0.0, 1.0);
             assertThat(progress.bytes()).isLessThan(before / 2);
             for (int round = 0; round < 10 && !progress.passEnded(); round++) {
                 progress = state.space().rewriteKeys(budget);

@@ -72,6 +72,10 @@ class ServerConfigTest {
                 .storage();
         assertThat(free.writeBufferBytes()).isEqualTo(128L << 20);
         assertThat(free.minFreeBytes()).isEqualTo(1L << 30);
+        assertThat(parse("--storage.quota-bytes=300GiB", "--storage.critical-free-bytes=256MiB")
+                        .storage()
+                        .writeBufferBytes())
+                .isEqualTo(128L << 20);
     }
 
     @Test
