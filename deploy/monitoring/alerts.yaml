@@ -396,6 +396,26 @@ spec:
           annotations:
             summary: "The standby {{ $labels.instance }} of {{ $labels.cluster }} is more than ten minutes behind its schedule."
             runbook_url: docs/alerts.md#ratiskvstandbylag
+    # Links report these metrics. Of several processes that carry a route, one that works is enough.
+    - name: ratis-kv-links
+      rules:
+        # The range covers a link that has died or has exited after a restore. One that has never run reports 0.
+        - alert: RatisKvLinkLag
+          expr: time() - max by (job, link, source, target) (max_over_time(ratiskv_link_complete_timestamp_seconds[7d])) > 600
+          for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: "The link from {{ $labels.source }} to {{ $labels.target }} is more than ten minutes behind."
+            runbook_url: docs/alerts.md#ratiskvlinklag
+        - alert: RatisKvLinkBlocked
+          expr: max by (job, link, source, target) (ratiskv_link_running) == 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "The link from {{ $labels.source }} to {{ $labels.target }} is blocked or has stopped."
+            runbook_url: docs/alerts.md#ratiskvlinkblocked
     - name: ratis-kv-cluster
       rules:
         - alert: RatisKvCertificateEnds

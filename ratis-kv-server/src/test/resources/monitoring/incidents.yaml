@@ -759,3 +759,42 @@ tests:
       - expr: *firing
         eval_time: 35m
         exp_samples: []
+  - name: the target of a link is full, and then has room again
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_link_complete_timestamp_seconds{job="link", instance="l1", link="default", source="orders", target="incoming"}', values: '0+60x9 540x19 1800+60x9'}
+      - {series: 'ratiskv_link_running{job="link", instance="l1", link="default", source="orders", target="incoming"}', values: '1x9 0x19 1x9'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="RatisKvLinkBlocked"}', value: 1}
+      - expr: *firing
+        eval_time: 27m
+        exp_samples:
+          - {labels: '{alertname="RatisKvLinkBlocked"}', value: 1}
+          - {labels: '{alertname="RatisKvLinkLag"}', value: 1}
+      - expr: *firing
+        eval_time: 32m
+        exp_samples: []
+  - name: one of two links is blocked, then both die, and one is started again
+    interval: 1m
+    input_series:
+      - {series: 'ratiskv_link_complete_timestamp_seconds{job="link", instance="l1", link="default", source="orders", target="incoming"}', values: '0x19 stale'}
+      - {series: 'ratiskv_link_running{job="link", instance="l1", link="default", source="orders", target="incoming"}', values: '0x19 stale'}
+      - {series: 'ratiskv_link_complete_timestamp_seconds{job="link", instance="l2", link="default", source="orders", target="incoming"}', values: '0+60x19 stale _x19 2460+60x9'}
+      - {series: 'ratiskv_link_running{job="link", instance="l2", link="default", source="orders", target="incoming"}', values: '1x19 stale _x19 1x9'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 18m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 37m
+        exp_samples:
+          - {labels: '{alertname="RatisKvLinkLag"}', value: 1}
+      - expr: *firing
+        eval_time: 45m
+        exp_samples: []

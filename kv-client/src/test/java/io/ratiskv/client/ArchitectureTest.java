@@ -88,6 +88,14 @@ class ArchitectureTest {
                     .or(resideInAPackage("io.ratiskv.client").and(modifier(JavaModifier.PUBLIC))));
 
     @ArchTest
+    static final ArchRule links_use_only_the_public_api = classes()
+            .that()
+            .resideInAPackage("io.ratiskv.client.link")
+            .should()
+            .onlyDependOnClassesThat(resideInAnyPackage("io.ratiskv.client.link", "java..", "org.jspecify..")
+                    .or(resideInAPackage("io.ratiskv.client").and(modifier(JavaModifier.PUBLIC))));
+
+    @ArchTest
     static final ArchRule the_api_package_holds_no_implementation_classes = classes()
             .that()
             .resideInAPackage("io.ratiskv.client")
@@ -106,7 +114,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule the_client_has_one_logger = noClasses()
             .that()
-            .resideOutsideOfPackage("io.ratiskv.client.recipes")
+            .resideOutsideOfPackages("io.ratiskv.client.recipes", "io.ratiskv.client.link")
             .and()
             .doNotBelongToAnyOf(ClientLog.class)
             .should()

@@ -24,6 +24,7 @@ class GuidesTest {
         "docs/leases.md, recipes/LeasesGuide.java",
         "docs/queues.md, QueuesGuide.java",
         "docs/queue-settings.md, QueueSettingsGuide.java",
+        "docs/links.md, LinksGuide.java",
         "docs/security.md, SecurityGuide.java",
     })
     void the_examples_of_a_page_are_those_that_compile(String page, String source) throws IOException {

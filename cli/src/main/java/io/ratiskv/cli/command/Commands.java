@@ -35,6 +35,7 @@ import io.ratiskv.cli.command.lease.LeaseCommand;
 import io.ratiskv.cli.command.lease.LockCommand;
 import io.ratiskv.cli.command.lease.ProtectCommand;
 import io.ratiskv.cli.command.queue.BridgeCommand;
+import io.ratiskv.cli.command.queue.LinkCommand;
 import io.ratiskv.cli.command.queue.QueueCommand;
 import io.ratiskv.cli.command.queue.TopicCommand;
 import io.ratiskv.cli.command.sync.SyncCommand;
@@ -101,6 +102,7 @@ public final class Commands {
         commands.put("tx", () -> TxCommand.of(session));
         commands.put("saga", () -> SagaCommand.of(session));
         commands.put("sync", () -> SyncCommand.of(session));
+        commands.put("link", () -> LinkCommand.of(session));
         commands.put("bridge", () -> BridgeCommand.of(session));
         commands.put("protect", () -> ProtectCommand.of(session));
         commands.put("load", () -> new LoadCommand(session));

@@ -23,7 +23,7 @@ final class Configuration {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Allows for password hashing, which takes seconds on a busy machine. */
-    private static final Duration TIMEOUT_WITH_PASSWORD = Duration.ofSeconds(20);
+    static final Duration TIMEOUT_WITH_PASSWORD = Duration.ofSeconds(20);
 
     private static final Set<String> KEYS =
             Set.of("endpoints", "timeout", "output", "cluster.id", "certificates", "user", "user.password-file");
@@ -191,7 +191,7 @@ final class Configuration {
         return clusterDirectory().read();
     }
 
-    private static List<String> checked(List<String> endpoints, String source) {
+    static List<String> checked(List<String> endpoints, String source) {
         // Accept a URL scheme, which the tools of other stores require.
         List<String> trimmed = endpoints.stream()
                 .map(endpoint -> endpoint.strip().replaceFirst("^(?:http|tcp)://([^/]+)/?$", "$1"))

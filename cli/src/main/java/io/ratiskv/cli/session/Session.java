@@ -96,7 +96,7 @@ public final class Session {
      * Returns only the CA file for a password login, because a client certificate would take precedence over the
      * password.
      */
-    private static Path authorities(PasswordLogin login, Optional<Path> certificates) {
+    static Path authorities(PasswordLogin login, Optional<Path> certificates) {
         Path place = certificates.orElseThrow(() -> new UsageException("user " + login.user()
                 + " can log in only over TLS: specify the members' CA file with --certificates ca.crt"));
         return Files.isDirectory(place) ? place.resolve("ca.crt") : place;

@@ -25,8 +25,8 @@ class MonitoringTest {
     /** Reported by the processes that run sync jobs, not by members; SyncMetricNamesTest of cli checks these names. */
     private static final String SYNC_PREFIX = "ratis_kv_sync_";
 
-    /** Reported by archivers and standbys; the manual lists these names. */
-    private static final Pattern OF_ARCHIVE = Pattern.compile("ratiskv_(archive|standby)_[a-z_]+");
+    /** Reported by archivers, standbys and links; the manual lists these names. */
+    private static final Pattern OF_COMMANDS = Pattern.compile("ratiskv_(archive|standby|link)_[a-z_]+");
 
     private static final Set<String> TARGET_LABELS = Set.of("job", "instance", "le", "quantile", "area");
 
@@ -60,12 +60,12 @@ class MonitoringTest {
     @Test
     void every_expression_names_metrics_that_a_member_reports() throws IOException {
         Set<String> metrics = reported(Monitoring.recorded());
-        OF_ARCHIVE
+        OF_COMMANDS
                 .matcher(Files.readString(ALERTS.resolveSibling("monitoring.md")))
                 .results()
                 .forEach(found -> metrics.add(found.group()));
         Set<String> labels = labels();
-        labels.add("cluster");
+        labels.addAll(List.of("cluster", "link", "source", "target"));
         Set<String> wrong = new TreeSet<>();
         for (String expression : Monitoring.expressions()) {
             PromQl query = new PromQl(expression);

@@ -24,7 +24,7 @@ final class BridgeMetrics {
         return page.toString();
     }
 
-    private static String escaped(String label) {
+    static String escaped(String label) {
         return label.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 }

@@ -1,4 +1,4 @@
-/** The commands for queues, topics and the RabbitMQ bridge. */
+/** The commands for queues, topics, links between clusters and the RabbitMQ bridge. */
 @NullMarked
 package io.ratiskv.cli.command.queue;
 

@@ -1,0 +1,188 @@
+package io.ratiskv.cli;
+
+import static java.util.stream.Collectors.groupingBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ratiskv.cli.local.ClusterDirectory;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Message;
+import io.ratiskv.client.Op;
+import io.ratiskv.client.QueuedMessage;
+import io.ratiskv.client.Txn;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code kvctl link run} between two secured clusters with their own authorities, and the permissions of the manual. */
+@Tag("slow")
+final class LinkIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final int MESSAGES = 400;
+
+    @TempDir
+    Path directory;
+
+    private final List<RealKvctl> clusters = new ArrayList<>();
+    private final List<Process> links = new ArrayList<>();
+    private RealKvctl shop;
+    private RealKvctl depot;
+
+    @AfterEach
+    void stop_everything() throws IOException {
+        links.forEach(Process::destroyForcibly);
+        for (RealKvctl cluster : clusters) {
+            if (Files.exists(cluster.cluster().resolve("cluster.properties"))) {
+                run(cluster, "down --wipe");
+            }
+        }
+    }
+
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void messages_arrive_once_after_a_kill_and_a_restore_needs_a_decision() throws Exception {
+        Files.writeString(directory.resolve("password"), "correct horse battery staple\n");
+        shop = cluster("shop", "queue define orders", "at the source");
+        run(shop, "user add link --role link");
+        issueLinkCertificate();
+        depot = cluster("depot", "queue define incoming", "at the target");
+        run(depot, "user add link --role link --password-file " + directory.resolve("password"));
+        run(depot, "role revoke link send incoming");
+
+        try (KvClient target = admin(depot)) {
+            List<Message> sent = new ArrayList<>();
+            try (KvClient source = admin(shop)) {
+                for (int first = 0; first < MESSAGES; first += 100) {
+                    List<Message> batch = IntStream.range(first, first + 100)
+                            .mapToObj(i ->
+                                    Message.to("orders").group("group " + i % 4).body("message " + i))
+                            .toList();
+                    source.txn(Txn.of(batch.toArray(Op[]::new)));
+                    batch.forEach(message -> sent.add(message.passedTo("incoming")));
+                }
+                Process killed = link();
+                await().atMost(TIMEOUT).untilAsserted(() -> assertThat(output()).contains("needs send on incoming"));
+                run(depot, "role grant link send incoming");
+                await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> count(target, "incoming") > 0);
+                killed.destroyForcibly();
+
+                Process second = link();
+                await().atMost(TIMEOUT).until(() -> count(source, "orders") == 0);
+                second.destroy();
+                assertThat(exitCode(second)).as(output()).isZero();
+                assertThat(arrived(target).stream().collect(groupingBy(Message::group)))
+                        .isEqualTo(sent.stream().collect(groupingBy(Message::group)));
+                source.queues().send(Message.to("orders").body("in the backup"));
+            }
+
+            String name = run(shop, "snapshot save shop.backup -o json")
+                    .replaceAll("(?s).*\"cluster(?:Id)?\": ?\"([^\"]+)\".*", "$1");
+            run(shop, "down --wipe");
+            run(
+                    shop,
+                    "snapshot restore shop.backup --nodes 1 --same-cluster-id --new-cluster-id " + name
+                            + " --base-port " + shop.basePort());
+            run(shop, "up");
+            issueLinkCertificate();
+            assertThat(exitCode(link())).as(output()).isEqualTo(1);
+            Matcher choice = Pattern.compile("--accept-repeats (\\S+)\\. ").matcher(output());
+            assertThat(choice.find()).as(output()).isTrue();
+            assertThat(count(target, "incoming")).isEqualTo(MESSAGES);
+
+            link("--accept-repeats", choice.group(1));
+            await().atMost(TIMEOUT).until(() -> count(target, "incoming") == MESSAGES + 1);
+        }
+    }
+
+    private RealKvctl cluster(String name, String definition, String side) throws IOException {
+        RealKvctl kvctl = new RealKvctl(Files.createDirectory(directory.resolve(name)));
+        clusters.add(kvctl);
+        run(kvctl, "up --secure --nodes 1 --base-port " + kvctl.basePort());
+        run(kvctl, definition);
+        for (String line : Files.readAllLines(RealKvctl.ROOT.resolve("docs/links.md"))) {
+            if (line.endsWith("# " + side)) {
+                run(kvctl, line.substring("kvctl ".length(), line.indexOf('#')));
+            }
+        }
+        return kvctl;
+    }
+
+    private void issueLinkCertificate() throws IOException {
+        run(shop, "cert issue user link --directory " + shop.cluster().resolve("certificates"));
+    }
+
+    private static String run(RealKvctl kvctl, String command) throws IOException {
+        return kvctl.here(command.split(" +")).expect(0).out();
+    }
+
+    private static Path adminCertificates(RealKvctl kvctl) {
+        return new ClusterDirectory(kvctl.cluster()).certificates().orElseThrow();
+    }
+
+    private static String endpoint(RealKvctl kvctl) {
+        return new ClusterDirectory(kvctl.cluster())
+                .read()
+                .orElseThrow()
+                .endpoints()
+                .get(0);
+    }
+
+    private static KvClient admin(RealKvctl kvctl) {
+        return KvClient.builder()
+                .endpoints(endpoint(kvctl))
+                .certificates(adminCertificates(kvctl))
+                .deadline(TIMEOUT)
+                .build();
+    }
+
+    private Process link(String... more) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                RealKvctl.ROOT.resolve("bin/kvctl").toString(),
+                "link",
+                "run",
+                "--from=" + endpoint(shop),
+                "--from-certificates=" + shop.cluster().resolve("certificates/users/link"),
+                "--to=" + endpoint(depot),
+                "--to-certificates=" + adminCertificates(depot).resolve("ca.crt"),
+                "--to-user=link",
+                "--to-password-file=" + directory.resolve("password"),
+                "orders=incoming"));
+        command.addAll(List.of(more));
+        Process link = shop.start(command, directory.resolve("link.out"), directory.resolve("link.err"));
+        links.add(link);
+        return link;
+    }
+
+    private String output() throws IOException {
+        return Files.readString(directory.resolve("link.out")) + Files.readString(directory.resolve("link.err"));
+    }
+
+    private static int exitCode(Process link) throws InterruptedException {
+        assertThat(link.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .as("the link exits")
+                .isTrue();
+        return link.exitValue();
+    }
+
+    private static long count(KvClient db, String queue) {
+        return db.queues().details(queue).info().messages();
+    }
+
+    private static List<Message> arrived(KvClient target) {
+        return target.queues().peek("incoming", 0, 1_000).stream()
+                .map(QueuedMessage::sent)
+                .toList();
+    }
+}

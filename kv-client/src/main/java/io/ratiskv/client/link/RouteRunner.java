@@ -1,0 +1,146 @@
+package io.ratiskv.client.link;
+
+import io.ratiskv.client.link.LinkStatus.State;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the {@link Carrier} of one route with backoff after failures, and reports its status to any thread. */
+final class RouteRunner implements Runnable {
+    private static final System.Logger LOG = System.getLogger("io.ratiskv.client");
+    private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final long BACKOFF_MILLIS_MIN = 100;
+    private static final long BACKOFF_MILLIS_MAX = 5_000;
+
+    /** Lets the process that has won a conflict work undisturbed. */
+    private static final long CONFLICT_PAUSE_MILLIS = 2_000;
+
+    private final LinkRoute route;
+    private final Carrier carrier;
+    private final CountDownLatch closing;
+    private final Instant startedAt = Instant.now();
+
+    private long conflicts;
+    private long waiting;
+    private @Nullable Instant oldestAt;
+    private @Nullable Instant completeAt;
+
+    /** The only state that other threads read. Its lag is computed on demand. */
+    private volatile LinkStatus published;
+
+    RouteRunner(LinkRoute route, Carrier carrier, CountDownLatch closing) {
+        this.route = route;
+        this.carrier = carrier;
+        this.closing = closing;
+        this.published =
+                new LinkStatus(route, State.STARTING, Optional.empty(), 0, 0, 0, Optional.empty(), Duration.ZERO);
+    }
+
+    @Override
+    public void run() {
+        Optional<String> reason = Optional.empty();
+        try {
+            carryUntilClosed();
+        } catch (InterruptedException closed) {
+            LOG.log(System.Logger.Level.DEBUG, route.key() + ": interrupted while closing");
+        } catch (RouteException stopped) {
+            reason = Optional.ofNullable(stopped.getMessage());
+        } catch (RuntimeException | Error fault) {
+            LOG.log(System.Logger.Level.ERROR, route.key() + ": internal error", fault);
+            reason = Optional.of("internal error: " + fault);
+        } finally {
+            // After an interrupt, the release would not wait for the source, and could be taken for a crash.
+            Thread.interrupted();
+            carrier.release();
+            report(State.STOPPED, reason);
+        }
+    }
+
+    private void carryUntilClosed() throws InterruptedException {
+        long checkAtNanos = System.nanoTime();
+        long backoffMillis = BACKOFF_MILLIS_MIN;
+        long pauseMillis = 0;
+        while (!closing.await(pauseMillis, TimeUnit.MILLISECONDS)) {
+            long carriedBefore = carrier.carried();
+            try {
+                if (System.nanoTime() - checkAtNanos >= 0) {
+                    measured(carrier.check());
+                    checkAtNanos = System.nanoTime() + CHECK_INTERVAL_NANOS;
+                }
+                carrier.carry();
+                worked();
+                backoffMillis = BACKOFF_MILLIS_MIN;
+                pauseMillis = 0;
+            } catch (RouteException failure) {
+                if (closing.getCount() == 0) {
+                    return;
+                }
+                backoffMillis = carrier.carried() > carriedBefore
+                        ? BACKOFF_MILLIS_MIN
+                        : Math.min(BACKOFF_MILLIS_MAX, 2 * backoffMillis);
+                long pauseMillisMax = switch (failure.kind()) {
+                    case STOPPED -> throw failure;
+                    case CONFLICT -> {
+                        yielded();
+                        yield CONFLICT_PAUSE_MILLIS;
+                    }
+                    case BLOCKED -> {
+                        report(State.BLOCKED, Optional.ofNullable(failure.getMessage()));
+                        yield backoffMillis;
+                    }
+                };
+                carrier.release();
+                pauseMillis = ThreadLocalRandom.current().nextLong(pauseMillisMax / 2, pauseMillisMax);
+            }
+        }
+    }
+
+    private void measured(Source.Backlog backlog) {
+        waiting = backlog.messages();
+        oldestAt = Instant.now().minus(backlog.age());
+    }
+
+    /** A release resets the age of a message, so the lag is taken from the source only while nothing is blocked. */
+    private void worked() {
+        Optional<String> refusal = carrier.refusal();
+        if (refusal.isEmpty()) {
+            completeAt = oldestAt;
+        }
+        report(refusal.isEmpty() ? State.RUNNING : State.BLOCKED, refusal);
+    }
+
+    private void yielded() {
+        conflicts++;
+        worked();
+    }
+
+    private void report(State state, Optional<String> problem) {
+        published = new LinkStatus(
+                route,
+                state,
+                problem,
+                carrier.carried(),
+                conflicts,
+                waiting,
+                Optional.ofNullable(completeAt),
+                Duration.ZERO);
+    }
+
+    LinkStatus status() {
+        LinkStatus last = published;
+        Duration lag = Duration.between(last.completeAt().orElse(startedAt), Instant.now());
+        return new LinkStatus(
+                route,
+                last.state(),
+                last.problem(),
+                last.carried(),
+                last.conflicts(),
+                last.waiting(),
+                last.completeAt(),
+                lag.isNegative() ? Duration.ZERO : lag);
+    }
+}

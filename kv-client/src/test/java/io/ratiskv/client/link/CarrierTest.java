@@ -1,0 +1,110 @@
+package io.ratiskv.client.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ratiskv.client.UnavailableException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Tests how a route reacts to restores and to changes of its key. */
+final class CarrierTest {
+    private static final LinkRoute ROUTE = LinkRoute.from("orders").to("incoming");
+
+    private final ModelClusters clusters = new ModelClusters();
+
+    private Carrier carrier(LinkRoute route) {
+        return new Carrier(route, clusters.new ModelSource(() -> {}), clusters.new ModelTarget(() -> {}));
+    }
+
+    private Carrier carry(LinkRoute route, String body) {
+        clusters.revokeDeliveries();
+        clusters.send("", body);
+        Carrier carrier = carrier(route);
+        carrier.carry();
+        return carrier;
+    }
+
+    @Test
+    void a_restored_source_stops_the_link_and_a_reused_id_is_not_taken_for_a_carried_message() {
+        carry(ROUTE, "before");
+        clusters.sourceIdentity = new ClusterIdentity("shop-2", List.of("s3"));
+        clusters.lastId = 0;
+        clusters.sourceRevision += 1_000;
+
+        assertThatThrownBy(carrier(ROUTE.acceptingLosses("shop-2"))::carry)
+                .hasMessageContaining("--accept-repeats shop-2.");
+        carry(ROUTE.acceptingRepeats("shop-2"), "after");
+        carry(ROUTE, "without the option");
+
+        assertThat(clusters.arrivedBodies()).containsExactly("before", "after", "without the option");
+    }
+
+    @Test
+    void an_accepted_restore_does_not_accept_the_next_one() {
+        carry(ROUTE, "first");
+        clusters.targetIdentity = new ClusterIdentity("depot-2", List.of("t2"));
+        carry(ROUTE.acceptingLosses("depot-2"), "second");
+        clusters.targetIdentity = new ClusterIdentity("depot-2", List.of("t3"));
+
+        assertThatThrownBy(carrier(ROUTE.acceptingLosses("depot-2"))::carry)
+                .hasMessageContaining("--accept-losses depot-2@t3.");
+    }
+
+    @Test
+    void a_running_link_carries_nothing_from_a_source_that_was_restored_under_its_name() {
+        Carrier running = carry(ROUTE, "before");
+        clusters.sourceIdentity = new ClusterIdentity("shop", List.of("s3"));
+        clusters.send("", "after");
+
+        running.carry();
+
+        assertThatThrownBy(running::carry).hasMessageContaining("--accept-repeats shop@s3.");
+        assertThat(clusters.arrivedBodies()).containsExactly("before");
+    }
+
+    @Test
+    void replacing_the_members_one_by_one_is_not_a_restore() {
+        Carrier running = carry(ROUTE, "before");
+        for (List<String> members : List.of(List.of("s2", "s3"), List.of("s3", "s4"))) {
+            clusters.sourceIdentity = new ClusterIdentity("shop", members);
+            running.check();
+            running.carry();
+        }
+        carry(ROUTE, "after");
+
+        assertThat(clusters.arrivedBodies()).containsExactly("before", "after");
+    }
+
+    @Test
+    void a_carried_message_that_became_a_dead_letter_is_not_repeated_by_a_redrive() {
+        clusters.send("", "once");
+        Runnable cutAfterCommit = () -> {
+            if (!clusters.arrived.isEmpty()) {
+                throw new UnavailableException("no member responds", List.of(), null);
+            }
+        };
+        Carrier cut = new Carrier(ROUTE, clusters.new ModelSource(cutAfterCommit), clusters.new ModelTarget(() -> {}));
+        assertThatThrownBy(cut::carry).hasMessageStartingWith("source: no member responds");
+        clusters.queue.get(1L).isDead = true;
+        Carrier next = carry(ROUTE, "other");
+
+        clusters.queue.get(1L).isDead = false;
+        next.carry();
+
+        assertThat(clusters.queue).isEmpty();
+        assertThat(clusters.arrivedBodies()).containsExactly("once", "other");
+    }
+
+    @Test
+    void a_deleted_or_foreign_key_stops_the_link() {
+        Carrier running = carry(ROUTE, "before");
+        clusters.stored = Optional.empty();
+        running.check();
+        assertThatThrownBy(running::carry).hasMessageContaining("links/default/orders=incoming has disappeared");
+
+        clusters.stored = Optional.of(new Target.Stored("link 2", 7));
+        assertThatThrownBy(carrier(ROUTE)::carry).hasMessageContaining("newer version");
+    }
+}
