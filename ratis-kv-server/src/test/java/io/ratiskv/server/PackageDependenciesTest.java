@@ -139,6 +139,7 @@ class PackageDependenciesTest {
                             "raft.disk",
                             "raft.workaround",
                             "apply",
+                            "config",
                             "consensus",
                             "runtime",
                             "membership",

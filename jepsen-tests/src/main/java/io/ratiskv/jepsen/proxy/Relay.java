@@ -12,11 +12,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Forwards a loopback port to another, regardless of the protocol. It simulates one member taking over the address of
- * another.
+ * another, or a slow link.
  *
  * <p>Uses its own threads. Thread-safe.
  */
@@ -30,6 +32,8 @@ public final class Relay implements AutoCloseable {
         thread.setDaemon(true);
         return thread;
     });
+
+    private volatile long bytesPerSecond = Long.MAX_VALUE;
 
     private Relay(ServerSocket listens, int target) {
         this.listens = listens;
@@ -50,6 +54,12 @@ public final class Relay implements AutoCloseable {
         }
     }
 
+    /** Limits the rate of each connection towards the target. */
+    public Relay throttled(long newBytesPerSecond) {
+        bytesPerSecond = newBytesPerSecond;
+        return this;
+    }
+
     /** Bytes that have come to the port so far. */
     public long bytes() {
         return bytes.get();
@@ -60,13 +70,23 @@ public final class Relay implements AutoCloseable {
             try {
                 Socket from = listens.accept();
                 open.add(from);
-                Socket to = new Socket(InetAddress.getLoopbackAddress(), target);
+                Socket to = connect(from);
                 open.add(to);
                 threads.execute(() -> pump(from, to, true));
                 threads.execute(() -> pump(to, from, false));
             } catch (IOException closedOrUnreachable) {
                 // The caller sees a broken connection and retries.
             }
+        }
+    }
+
+    private Socket connect(Socket from) throws IOException {
+        try {
+            return new Socket(InetAddress.getLoopbackAddress(), target);
+        } catch (IOException unreachable) {
+            open.remove(from);
+            from.close();
+            throw unreachable;
         }
     }
 
@@ -80,6 +100,7 @@ public final class Relay implements AutoCloseable {
                 out.write(buffer, 0, read);
                 if (counted) {
                     bytes.addAndGet(read);
+                    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(read) / bytesPerSecond);
                 }
             }
         } catch (IOException ended) {

@@ -16,6 +16,9 @@ public final class HeapBounds {
     /** The approximate memory that Ratis keeps for each entry until a snapshot allows it to purge the log. */
     static final long ENTRY_BYTES = 350;
 
+    /** Entries that are retained for absent or new members may use the heap size divided by this. */
+    private static final int RETAINED_LOG_PART = 8;
+
     /** The store's backlog may use the write buffer size divided by this, up to a maximum. */
     static final int BACKLOG_PART = 16;
 
@@ -50,6 +53,11 @@ public final class HeapBounds {
      */
     public static long spareBytes(ServerConfig config, long heapBytes) {
         return heapBytes - neededBytes(config);
+    }
+
+    /** Returns how many entries a member may retain for others, in addition to those that its settings require. */
+    public static long retainedEntriesMax(long heapBytes) {
+        return heapBytes / RETAINED_LOG_PART / ENTRY_BYTES;
     }
 
     /**

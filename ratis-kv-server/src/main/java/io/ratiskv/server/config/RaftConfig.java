@@ -66,8 +66,9 @@ public record RaftConfig(
             512,
             0,
             10_000_000,
-            "Number of log entries retained before the newest snapshot. A member that lags by fewer"
-                    + " entries catches up from the log instead of receiving a snapshot.");
+            "Number of log entries that are always retained before the newest snapshot. More are retained while a"
+                    + " member is down or lags, so that it catches up from the log instead of receiving a snapshot;"
+                    + " 0 disables that too.");
 
     static final Setting<Boolean> DIRECT_CONNECTIONS = Setting.flag(
             "raft.direct-connections",

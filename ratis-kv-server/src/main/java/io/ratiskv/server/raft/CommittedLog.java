@@ -12,8 +12,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,6 +96,24 @@ public final class CommittedLog {
             batch.skipField(tag);
         }
         return 0;
+    }
+
+    /** The first entry in Ratis' log; -1 if it is empty. */
+    long start() {
+        return division.getRaftLog().getStartIndex();
+    }
+
+    /** The commit index of every other voter, by Raft id. Followers learn them from the leader's heartbeats. */
+    Map<String, Long> commitsOfOtherVoters() {
+        Map<String, Long> commits = new TreeMap<>();
+        for (RaftPeer voter : division.getRaftConf().getCurrentPeers()) {
+            commits.put(voter.getId().toString(), AbsentVoters.UNKNOWN);
+        }
+        for (CommitInfoProto known : division.getCommitInfos()) {
+            commits.replace(known.getServer().getId().toStringUtf8(), known.getCommitIndex());
+        }
+        commits.remove(division.getId().toString());
+        return commits;
     }
 
     /** Has Ratis drop its log up to an entry, as far as whole segments go, and keeps what an archive still needs. */

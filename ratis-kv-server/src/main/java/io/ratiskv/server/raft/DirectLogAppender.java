@@ -71,7 +71,7 @@ final class DirectLogAppender extends KvLogAppender {
     private long lastCall = HEARTBEAT_CALL;
 
     DirectLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, Dialer dialer) {
-        super(server, leader, follower);
+        super(server, leader, follower, new TableInquiry(dialer, follower::getPeer));
         this.silenceMillisMax = RaftServerConfigKeys.Rpc.requestTimeout(
                         server.getRaftServer().getProperties())
                 .toIntExact(TimeUnit.MILLISECONDS);

@@ -1,17 +1,23 @@
 package io.ratiskv.server.raft;
 
+import io.ratiskv.server.raft.disk.KeptTablesResponse;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
+import io.ratiskv.server.raft.disk.SnapshotVerifier;
 import io.ratiskv.server.raft.workaround.CatchUpRetention;
 import io.ratiskv.server.raft.workaround.EntriesToSend;
 import io.ratiskv.server.raft.workaround.LostReplyDetector;
+import io.ratiskv.server.raft.workaround.ResumedTransfer;
 import io.ratiskv.server.raft.workaround.Wakeups;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.BitSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -20,6 +26,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
@@ -56,6 +63,9 @@ import org.slf4j.LoggerFactory;
  * {@link CatchUpRetention}. No snapshot is sent before the follower has responded to a heartbeat: Ratis 3.3.0 starts a
  * transfer to a follower that is down and waits 24 s for it, even if it restarts in the meantime. Nor is one
  * sent before its files are verified; see {@link TransferGate}.
+ *
+ * <p><b>Repeated transfers.</b> Ratis 3.3.0 sends every file of a snapshot in every transfer. The follower is therefore
+ * asked first which tables it has, and these are omitted; see {@link TableInquiry}.
  */
 class KvLogAppender extends GrpcLogAppender {
     private static final Logger LOG = LoggerFactory.getLogger(KvLogAppender.class);
@@ -67,7 +77,9 @@ class KvLogAppender extends GrpcLogAppender {
     private static final long VERIFY_WAIT_MILLIS_MAX = 500;
 
     private final TimeDuration stagingTimeout;
-    private final TransferGate gate;
+    private final SnapshotVerifier verifier;
+    private final @Nullable TableInquiry inquiry;
+    private final TransferGate gate = new TransferGate(this::prepare);
     private final EntriesToSend toSend;
     private final KnownFollower known;
     private final CatchUpRetention.Claim claim;
@@ -75,10 +87,17 @@ class KvLogAppender extends GrpcLogAppender {
     // Only written by the appender's thread.
     private Timestamp lastCheck = Timestamp.currentTime();
     private final LostReplyDetector lostReplies = new LostReplyDetector(System::nanoTime);
+    private boolean lastChunkSent;
+    private int preparations;
+    /** The follower's tables of the snapshot that the gate prepares, or that is being sent. */
+    private volatile CompletableFuture<KeptTablesResponse> kept = new CompletableFuture<>();
+
     private volatile @Nullable SnapshotInfo sent;
     private volatile boolean asksFirst;
 
-    KvLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+    /** @param inquiry null if the follower cannot be asked for its tables, and is sent all of them */
+    KvLogAppender(
+            RaftServer.Division server, LeaderState leader, FollowerInfo follower, @Nullable TableInquiry inquiry) {
         super(server, leader, follower);
         RaftProperties settings = server.getRaftServer().getProperties();
         this.stagingTimeout = RaftServerConfigKeys.stagingTimeout(settings);
@@ -87,7 +106,8 @@ class KvLogAppender extends GrpcLogAppender {
                 RaftServerConfigKeys.Log.Appender.bufferByteLimit(settings).getSize());
         this.known = new KnownFollower(follower);
         this.claim = ((KvStateMachine) server.getStateMachine()).retention().claim(known);
-        this.gate = new TransferGate(((KvStateMachine) server.getStateMachine()).verifier()::verify);
+        this.verifier = ((KvStateMachine) server.getStateMachine()).verifier();
+        this.inquiry = inquiry;
     }
 
     @Override
@@ -101,6 +121,7 @@ class KvLogAppender extends GrpcLogAppender {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
+            abandonPreparation();
             claim.end();
         }
     }
@@ -136,9 +157,10 @@ class KvLogAppender extends GrpcLogAppender {
     @Override
     public @Nullable SnapshotInfo shouldInstallSnapshot() {
         asksFirst = false;
+        distrustIfRejected();
         if (super.shouldInstallSnapshot() == null) {
             claim.sent();
-            gate.reset();
+            abandonPreparation();
             return null;
         }
         if (getFollower()
@@ -147,20 +169,101 @@ class KvLogAppender extends GrpcLogAppender {
                         .compareTo(getServer().properties().rpcSlownessTimeout())
                 > 0) {
             asksFirst = true;
-            gate.reset();
+            abandonPreparation();
             return null;
         }
-        SnapshotArchive.Stored snapshot = claim.begin();
-        if (snapshot != null && !isVerified(snapshot)) {
+        SnapshotArchive.Stored snapshot = choose();
+        if (snapshot == null) {
+            return null;
+        }
+        if (!isPrepared(snapshot)) {
             asksFirst = true;
             return null;
         }
-        SnapshotInfo info = snapshot == null ? null : snapshot.info();
+        BitSet omitted = BitSet.valueOf(kept.join().getKept().toByteArray());
+        SnapshotInfo info = snapshot.without(omitted);
+        LOG.info(
+                "Sending the snapshot up to entry {} to {}: {} of {} bytes; it already has {} tables.",
+                info.getIndex(),
+                getFollowerId(),
+                bytesOf(info),
+                bytesOf(snapshot.info()),
+                omitted.cardinality());
         sent = info;
+        preparations = 0;
         return info;
     }
 
-    private boolean isVerified(SnapshotArchive.Stored snapshot) {
+    /**
+     * The first preparation may read the whole store, so the newest snapshot is chosen again after it. The second is
+     * short and keeps its snapshot; otherwise frequent snapshots could postpone the transfer forever.
+     */
+    private SnapshotArchive.@Nullable Stored choose() {
+        SnapshotArchive.Stored held = preparations > 1 ? claim.held() : null;
+        return held != null ? held : claim.begin();
+    }
+
+    private static long bytesOf(SnapshotInfo snapshot) {
+        return snapshot.getFiles().stream().mapToLong(FileInfo::getFileSize).sum();
+    }
+
+    /** A follower that rejects the last chunk may have found a table that was damaged here after its verification. */
+    private void distrustIfRejected() {
+        SnapshotInfo last = sent;
+        if (lastChunkSent && last != null && getFollower().getSnapshotIndex() != last.getIndex()) {
+            verifier.distrust();
+        }
+        lastChunkSent = false;
+    }
+
+    /** Verifies the snapshot, and then asks the follower for its tables. Returns whether the snapshot is intact. */
+    private CompletableFuture<Boolean> prepare(SnapshotArchive.Stored snapshot) {
+        CompletableFuture<KeptTablesResponse> response = new CompletableFuture<>();
+        kept = response;
+        preparations++;
+        return verifier.verify(snapshot).thenCompose(intact -> {
+            if (intact && inquiry != null) {
+                inquiry.ask(snapshot.manifest(), response);
+            } else {
+                response.complete(KeptTablesResponse.getDefaultInstance());
+            }
+            return response.thenApply(tables -> intact);
+        });
+    }
+
+    private void abandonPreparation() {
+        gate.reset();
+        preparations = 0;
+        if (!kept.isDone()) {
+            kept.cancel(false);
+        }
+    }
+
+    /** The chunks of the transfer that {@link #shouldInstallSnapshot} has just prepared. */
+    @Override
+    public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(String requestId, SnapshotInfo snapshot) {
+        String resumedId = kept.join().getTransferId();
+        boolean resumed = !resumedId.isEmpty();
+        Iterable<InstallSnapshotRequestProto> chunks =
+                super.newInstallSnapshotRequests(resumed ? resumedId : requestId, snapshot);
+        return () -> new Iterator<>() {
+            private final Iterator<InstallSnapshotRequestProto> remaining = chunks.iterator();
+
+            @Override
+            public boolean hasNext() {
+                return remaining.hasNext();
+            }
+
+            @Override
+            public InstallSnapshotRequestProto next() {
+                InstallSnapshotRequestProto chunk = remaining.next();
+                lastChunkSent = chunk.getSnapshotChunk().getDone();
+                return resumed ? ResumedTransfer.mark(chunk) : chunk;
+            }
+        };
+    }
+
+    private boolean isPrepared(SnapshotArchive.Stored snapshot) {
         long waitMillis = Math.max(VERIFY_WAIT_MILLIS_MIN, Math.min(VERIFY_WAIT_MILLIS_MAX, getHeartbeatWaitTimeMs()));
         TransferGate.Verdict verdict = gate.await(snapshot, waitMillis);
         if (verdict == TransferGate.Verdict.UNUSABLE) {

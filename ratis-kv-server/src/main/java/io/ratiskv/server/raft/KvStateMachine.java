@@ -9,6 +9,7 @@ import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.raft.disk.ConfigurationFile;
 import io.ratiskv.server.raft.disk.DataDirectoryException;
 import io.ratiskv.server.raft.disk.DurableNames;
+import io.ratiskv.server.raft.disk.KeptTables;
 import io.ratiskv.server.raft.disk.LogSize;
 import io.ratiskv.server.raft.disk.LogStart;
 import io.ratiskv.server.raft.disk.SnapshotArchive;
@@ -86,6 +87,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     private final ReplayStart replayStart = new ReplayStart();
     private volatile @Nullable DurableNames names;
     private volatile @Nullable ConfigurationFile configurationFile;
+    private volatile @Nullable KeptTables keptTables;
     private volatile @Nullable ElectionFence electionFence;
     private volatile boolean removed;
     private volatile boolean storeIsDamaged;
@@ -123,6 +125,7 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
         names = new DurableNames(log);
         configurationFile =
                 new ConfigurationFile(storage.getStorageDir().getRoot().toPath());
+        keptTables = new KeptTables(storage.getStorageDir().getRoot().toPath());
         electionFence = new ElectionFence(server.getDivision(groupId), faults);
         getLifeCycle().startAndTransition(() -> recover(log), IOException.class);
         verifier.start();
@@ -220,6 +223,10 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
     @Override
     public void close() {
         verifier.close();
+        KeptTables tables = keptTables;
+        if (tables != null) {
+            tables.close();
+        }
         live.closeCurrent();
     }
 
@@ -452,6 +459,10 @@ final class KvStateMachine extends BaseStateMachine implements ElectionFence.Own
                 && transferDueNanos.compareAndSet(due, System.nanoTime() + TRANSFER_INTERVAL.toNanos())) {
             with.toAnother(TRANSFER_TIMEOUT);
         }
+    }
+
+    KeptTables keptTables() {
+        return requireNonNull(keptTables);
     }
 
     ConfigurationFile configurationFile() {

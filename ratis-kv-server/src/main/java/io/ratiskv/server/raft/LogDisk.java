@@ -52,7 +52,6 @@ final class LogDisk implements PeerRequests.Disk {
         if (!piece.getSnapshotChunk().getDone()) {
             ReceivedSnapshots received = new ReceivedSnapshots(
                     division().getRaftStorage().getStorageDir().getRoot().toPath());
-            received.deleteEarlier(piece);
             received.syncFiles(piece);
         }
     }

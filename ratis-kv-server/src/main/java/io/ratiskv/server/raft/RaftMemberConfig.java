@@ -58,7 +58,7 @@ public record RaftMemberConfig(
      *
      * @param segmentBytes the size at which the log starts a new file
      * @param entriesKept the number of entries kept before the newest snapshot, so that a member that lags slightly
-     *     needs no snapshot
+     *     needs no snapshot; with 0, none are retained for absent voters either
      * @param entryBytesMax the size of the largest Raft entry
      */
     public record Log(long segmentBytes, int entriesKept, long entryBytesMax) {}

@@ -1,6 +1,7 @@
 package io.ratiskv.server.raft;
 
 import io.ratiskv.server.apply.StateLimits;
+import io.ratiskv.server.config.HeapBounds;
 import io.ratiskv.server.consensus.Leadership;
 import io.ratiskv.server.consensus.ReplicatedLog;
 import io.ratiskv.server.membership.Group;
@@ -21,7 +22,6 @@ import io.ratiskv.server.raft.workaround.DivisionWatchdog;
 import io.ratiskv.server.runtime.Alarm;
 import io.ratiskv.server.runtime.FatalFaultHandler;
 import io.ratiskv.server.storage.StoreException;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -36,7 +36,6 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -115,14 +114,7 @@ public final class RatisMember implements AutoCloseable {
                 config.snapshots().kept(),
                 directory.origin().isEmpty() ? null : directory.restored());
         StateLoader loader = new StateLoader(directory.store(), limits, parts);
-        LogTail logTail = new LogTail(
-                config.log().entriesKept(),
-                new CatchUpRetention(
-                        archive,
-                        new CatchUpRetention.Bounds(
-                                2 * config.snapshots().entries(),
-                                4 * config.snapshots().logBytes()),
-                        log(config, directory)::from));
+        LogTail logTail = logTail(config, archive, log(config, directory));
         KvStateMachine machine =
                 new KvStateMachine(archive, loader, live, appliedListener, parts, faults, observer, logTail);
         RaftTls tls =
@@ -288,17 +280,12 @@ public final class RatisMember implements AutoCloseable {
         return group;
     }
 
-    /** Bytes of a snapshot that a leader is sending just now; 0 if none. */
+    /** Bytes of a snapshot that a leader is sending, or whose transfer was interrupted; 0 if none. */
     public long receivedBytes() throws IOException {
-        Path arriving = division.getRaftStorage().getStorageDir().getTmpDir().toPath();
-        if (!Files.isDirectory(arriving)) {
-            return 0;
-        }
-        try (Stream<Path> files = Files.walk(arriving)) {
-            return files.map(Path::toFile)
-                    .filter(File::isFile)
-                    .mapToLong(File::length)
-                    .sum();
+        try {
+            return new ReceivedSnapshots(
+                            division.getRaftStorage().getStorageDir().getRoot().toPath())
+                    .bytes();
         } catch (UncheckedIOException movedMeanwhile) {
             return 0;
         }
@@ -322,6 +309,19 @@ public final class RatisMember implements AutoCloseable {
 
     RaftServer.Division division() {
         return division;
+    }
+
+    private static LogTail logTail(RaftMemberConfig config, SnapshotArchive archive, LogSize size) {
+        long retainedMax = HeapBounds.retainedEntriesMax(Runtime.getRuntime().maxMemory());
+        long betweenSnapshots = config.snapshots().entries();
+        CatchUpRetention.Bounds bounds = new CatchUpRetention.Bounds(
+                betweenSnapshots + Math.max(betweenSnapshots, retainedMax),
+                4 * config.snapshots().logBytes());
+        int entriesKept = config.log().entriesKept();
+        return new LogTail(
+                entriesKept,
+                new CatchUpRetention(archive, bounds, size::from),
+                new AbsentVoters(entriesKept == 0 ? 0 : retainedMax, size::from));
     }
 
     private static LogSize log(RaftMemberConfig config, DataDirectory directory) {

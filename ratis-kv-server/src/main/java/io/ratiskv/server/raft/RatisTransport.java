@@ -3,6 +3,8 @@ package io.ratiskv.server.raft;
 import io.ratiskv.server.raft.direct.DirectPort;
 import io.ratiskv.server.raft.workaround.PeerRequests;
 import io.ratiskv.server.raft.workaround.RaftGuards;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -28,9 +30,22 @@ public final class RatisTransport implements RpcType {
 
     /** The server as other members reach it, over either transport. */
     static RaftServer guarded(RaftServer server) {
-        RaftGuards guards =
-                new RaftGuards(server, division -> ((KvStateMachine) division.getStateMachine()).configurationFile());
+        RaftGuards guards = new RaftGuards(
+                server,
+                division -> machine(division).configurationFile(),
+                division -> machine(division).keptTables());
         return new PeerRequests(server, guards, new LogDisk(server)).guarded();
+    }
+
+    private static KvStateMachine machine(RaftServer.Division division) {
+        return (KvStateMachine) division.getStateMachine();
+    }
+
+    private static CompletableFuture<byte[]> keptTables(RaftServer server, byte[] request) throws IOException {
+        RaftServer.Division division =
+                server.getDivision(server.getGroupIds().iterator().next());
+        return TableInquiry.respond(
+                request, server.getId().toString(), machine(division).keptTables());
     }
 
     @Override
@@ -42,8 +57,11 @@ public final class RatisTransport implements RpcType {
                 RaftServer guarded = guarded(server);
                 int requestBytesMax = GrpcConfigKeys.messageSizeMax(server.getProperties(), ignored -> {})
                         .getSizeInt();
-                ProtocolNegotiator port =
-                        new DirectPort(guarded, connections.requestee()::isMeantHere, requestBytesMax);
+                ProtocolNegotiator port = new DirectPort(
+                        guarded,
+                        connections.requestee()::isMeantHere,
+                        request -> keptTables(server, request),
+                        requestBytesMax);
                 RaftTls tls = connections.tls();
                 ProtocolNegotiator entrance = tls == null ? port : tls.before(port);
                 GrpcServices.Customizer guards = GrpcConfigKeys.Server.servicesCustomizer(parameters);
@@ -60,10 +78,10 @@ public final class RatisTransport implements RpcType {
             public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
                 // A leader that forgot in a power cut that it had voted for itself could vote for another one of its
                 // term.
-                ((KvStateMachine) server.getStateMachine()).syncNames();
+                machine(server).syncNames();
                 return connections.direct()
                         ? new DirectLogAppender(server, leader, follower, connections.dialer())
-                        : new KvLogAppender(server, leader, follower);
+                        : new KvLogAppender(server, leader, follower, null);
             }
         };
     }

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Takes snapshots while entries continue to be applied. It flushes the store, takes a checkpoint between two entries
  * (the only pause, of milliseconds), and then computes checksums and fsyncs. Only then does it delete what the snapshot
- * replaces: older snapshots and the log that it covers.
+ * replaces: older snapshots and the log that it covers. Log that is retained for other members (see {@link LogTail})
+ * is dropped as soon as they no longer need it, or the disk is short.
  *
  * <p>Ratis is not asked to take them. Version 3.3.0 handles such a request only after applying everything that was
  * committed at its previous check. On a member that is catching up, that can be most of the log it has received, and
@@ -34,6 +35,9 @@ public final class SnapshotTaker implements AutoCloseable {
      * replay it.
      */
     private static final int LAST_PART = 8;
+
+    /** How often retained log is checked, which lists all segments. */
+    private static final long RETAINED_CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The other steps of a stop may take 18 of its 30 s. */
     private static final long CLOSE_SECONDS = 5;
@@ -52,6 +56,12 @@ public final class SnapshotTaker implements AutoCloseable {
     });
     private volatile Times last = new Times(0, 0);
     private volatile boolean spaceIsShort;
+    private volatile boolean diskIsShort;
+    // Used only by the snapshot thread. The log between the two indexes is retained for other members.
+    private long droppedIndex = -1;
+    private long replacedIndex = -1;
+    private long retainedCheckNanos;
+    private boolean diskWasShort;
 
     /**
      * The newest snapshot, and how the last one that was taken here went.
@@ -82,8 +92,7 @@ public final class SnapshotTaker implements AutoCloseable {
     }
 
     void start() {
-        thread.scheduleWithFixedDelay(
-                () -> takeIfDue(false), CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(this::check, CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Takes a snapshot now; completes with the index it holds, once it is durable and counts. */
@@ -111,9 +120,10 @@ public final class SnapshotTaker implements AutoCloseable {
         archive.keepOne(full);
     }
 
-    /** While disk space is short, nothing is retained for members that are catching up, or for archives. */
+    /** While disk space is short, nothing is retained for other members or for archives. */
     public void diskIsShort(boolean now) {
-        logTail.retention().diskIsShort(now);
+        logTail.diskIsShort(now);
+        diskIsShort = now;
         log.diskIsShort(now);
     }
 
@@ -147,6 +157,28 @@ public final class SnapshotTaker implements AutoCloseable {
             LOG.warn("A snapshot is still being written; it will not count.");
             thread.shutdownNow();
         }
+    }
+
+    private void check() {
+        try {
+            releaseRetainedLog();
+            archive.received().deleteUpTo(machine.getLastAppliedTermIndex().getIndex());
+        } catch (IOException | RuntimeException | Error e) {
+            LOG.warn("Files that are no longer needed could not be deleted; this will be retried: {}", e.toString());
+        }
+        takeIfDue(false);
+    }
+
+    private void releaseRetainedLog() {
+        boolean isShort = diskIsShort;
+        SnapshotArchive.Stored latest = archive.latest();
+        if (isShort && !diskWasShort && latest != null) {
+            // Includes what an earlier process has retained.
+            dropLog(latest.position().getIndex());
+        } else if (droppedIndex < replacedIndex && System.nanoTime() - retainedCheckNanos >= RETAINED_CHECK_NANOS) {
+            dropUnneededLog();
+        }
+        diskWasShort = isShort;
     }
 
     private void takeIfDue(boolean stopping) {
@@ -210,8 +242,26 @@ public final class SnapshotTaker implements AutoCloseable {
     /** @param upTo the log behind this entry is no longer needed */
     private void dropReplaced(long upTo) throws IOException {
         archive.deleteOlder();
+        dropLog(upTo);
+    }
+
+    private void dropLog(long upTo) {
         // The configuration may have been in that part of the log only.
         machine.syncNames();
-        log.purge(logTail.droppable(upTo, machine.getLastAppliedTermIndex().getIndex()));
+        replacedIndex = logTail.replaced(upTo, machine.getLastAppliedTermIndex().getIndex());
+        dropUnneededLog();
+    }
+
+    private void dropUnneededLog() {
+        retainedCheckNanos = System.nanoTime();
+        long droppable = logTail.droppable(
+                replacedIndex,
+                machine.getLastAppliedTermIndex().getIndex(),
+                new AbsentVoters.Position(
+                        log.start(), last().index(), archive.latestBytes(), log.commitsOfOtherVoters()));
+        if (droppable != droppedIndex) {
+            log.purge(droppable);
+            droppedIndex = droppable;
+        }
     }
 }

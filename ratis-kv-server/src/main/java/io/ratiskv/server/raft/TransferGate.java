@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back the transfer of a snapshot until it is verified. That takes minutes for a large store, so the log appender
- * waits only briefly, sends a heartbeat, and asks again.
+ * Holds back the transfer of a snapshot until it is verified, and the follower has verified the tables that it has.
+ * That takes minutes for a large store, so the log appender waits only briefly, sends a heartbeat, and asks again.
  *
  * <p>Thread: one log appender.
  */

@@ -37,6 +37,8 @@
  * <tr><td>{@code tmp/}, then {@code sm/}: a received snapshot</td><td>{@link ReceivedSnapshots}</td>
  * <td>{@link ReceivedSnapshots}, in {@code tmp/}; a start finds it there, too</td> <td>older ones and the log are
  * dropped, or the leader learns that it is here</td></tr>
+ * <tr><td>{@code tmp/}: an interrupted transfer</td><td></td><td></td><td>nothing: {@link KeptTables} verifies each
+ * table before it is used</td></tr>
  * <tr><td>{@code restored/}: the first state of a restored cluster</td><td>{@code SnapshotManifests}</td>
  * <td>{@link NewMemberDisk}</td><td>{@code member.properties} makes the directory valid</td></tr>
  * <tr><td>{@code store/}</td><td>RocksDB</td><td>RocksDB</td> <td>nothing: it is rebuilt from snapshot and log
@@ -48,6 +50,7 @@ package io.ratiskv.server.raft;
 
 import io.ratiskv.server.raft.disk.ConfigurationFile;
 import io.ratiskv.server.raft.disk.DurableNames;
+import io.ratiskv.server.raft.disk.KeptTables;
 import io.ratiskv.server.raft.disk.LogDurability;
 import io.ratiskv.server.raft.disk.MemberFile;
 import io.ratiskv.server.raft.disk.NewMemberDisk;

@@ -5,9 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.ratiskv.server.consensus.MemberId;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +27,7 @@ class FillUnderWritesIT {
 
     private final CountDownLatch arriving = new CountDownLatch(1);
     private final CountDownLatch goesOn = new CountDownLatch(1);
+    private final List<Path> receivedTables = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void let_go() {
@@ -80,10 +85,39 @@ class FillUnderWritesIT {
         }
     }
 
+    @Test
+    void if_the_log_is_dropped_during_a_transfer_the_next_round_carries_only_new_tables() throws Exception {
+        try (LocalGroup group = new LocalGroup(root, 3)) {
+            group.start("n1");
+            group.start("n2");
+            writeAndTakeSnapshots(group, 1);
+            RatisMember leader = group.member(group.leader());
+            holdTransfers();
+            RatisMember late = group.start("n3");
+            assertThat(arriving.await(LocalGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+            long firstRound = leader.snapshots().last().index();
+
+            leader.snapshots().diskIsShort(true);
+            writeAndTakeSnapshots(group, 1);
+            goesOn.countDown();
+
+            group.awaitAllApplied();
+            assertThat(late.snapshots().last().index()).isGreaterThan(firstRound);
+            assertThat(receivedTables).isNotEmpty().doesNotHaveDuplicates();
+            assertThat(group.faults).isEmpty();
+        }
+    }
+
     private void holdTransfers() {
         CodeInjectionForTesting.put(RECEIVED, (member, leader, received) -> {
+            SnapshotChunkProto piece = ((InstallSnapshotRequestProto) received[0]).getSnapshotChunk();
+            FileChunkProto file = piece.getFileChunks(0);
+            if (file.getFilename().endsWith(".sst") && file.getDone()) {
+                receivedTables.add(Path.of(file.getFilename()).getFileName());
+            }
             // The first piece is written, so that there is something to leave.
-            if (((InstallSnapshotRequestProto) received[0]).getSnapshotChunk().getRequestIndex() > 0) {
+            if (piece.getRequestIndex() > 0) {
                 arriving.countDown();
                 awaitGoingOn();
             }

@@ -28,7 +28,11 @@ final class ForgetfulFollower implements AutoCloseable {
                 (self, method, arguments) ->
                         CompletableFuture.completedFuture(append((AppendEntriesRequestProto) arguments[0])));
         port = NettyServerBuilder.forPort(raftPort)
-                .protocolNegotiator(new DirectPort(ratis, request -> true, REQUEST_BYTES_MAX))
+                .protocolNegotiator(new DirectPort(
+                        ratis,
+                        request -> true,
+                        request -> CompletableFuture.completedFuture(new byte[0]),
+                        REQUEST_BYTES_MAX))
                 .build()
                 .start();
     }

@@ -41,7 +41,7 @@ public final class GrpcAlone implements RpcType {
             @Override
             public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
                 ((KvStateMachine) server.getStateMachine()).syncNames();
-                return new KvLogAppender(server, leader, follower);
+                return new KvLogAppender(server, leader, follower, null);
             }
         };
     }

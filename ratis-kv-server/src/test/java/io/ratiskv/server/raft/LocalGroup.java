@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -47,6 +48,7 @@ final class LocalGroup implements AutoCloseable {
 
     private final Map<String, RaftParts> parts = new HashMap<>();
     private boolean direct = true;
+    private int entriesKept;
 
     private record Running(DataDirectory directory, RatisMember member) {}
 
@@ -86,6 +88,11 @@ final class LocalGroup implements AutoCloseable {
         direct = false;
     }
 
+    /** Members that start from now on retain the log for absent voters. */
+    void retainLog() {
+        entriesKept = 1;
+    }
+
     int raftPort(String id) {
         return members.stream()
                 .filter(member -> member.id().equals(id))
@@ -115,14 +122,27 @@ final class LocalGroup implements AutoCloseable {
 
     /** Proposes an entry that puts so many bytes under the key. */
     CompletableFuture<?> propose(String key, int bytes) {
-        return member(leader())
-                .log()
+        return propose(member(leader()), key, new byte[bytes]);
+    }
+
+    /** Writes so many keys, each with a random value of three quarters of the largest entry. */
+    void putIncompressible(String prefix, int count) throws Exception {
+        RatisMember leader = member(leader());
+        for (int i = 0; i < count; i++) {
+            byte[] value = new byte[ENTRY_BYTES_MAX * 3 / 4];
+            new Random((prefix + i).hashCode()).nextBytes(value);
+            propose(leader, prefix + i, value).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    private static CompletableFuture<?> propose(RatisMember leader, String key, byte[] value) {
+        return leader.log()
                 .propose(CommandBatch.newBuilder()
                         .setFormat(LogFormat.VERSION)
                         .addCommands(Command.newBuilder()
                                 .setPut(PutRequest.newBuilder()
                                         .setKey(ByteString.copyFromUtf8(key))
-                                        .setValue(ByteString.copyFrom(new byte[bytes]))))
+                                        .setValue(ByteString.copyFrom(value))))
                         .build());
     }
 
@@ -178,7 +198,7 @@ final class LocalGroup implements AutoCloseable {
                         Duration.ofSeconds(5),
                         Duration.ofMinutes(1)),
                 new RaftMemberConfig.Snapshots(1_000_000, 1L << 40, 2),
-                new RaftMemberConfig.Log(256 << 10, 0, ENTRY_BYTES_MAX),
+                new RaftMemberConfig.Log(256 << 10, entriesKept, ENTRY_BYTES_MAX),
                 true);
     }
 }

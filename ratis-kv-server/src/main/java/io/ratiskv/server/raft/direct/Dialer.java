@@ -56,7 +56,7 @@ public final class Dialer {
      * @param silenceMillisMax the response timeout
      * @throws ProtocolException if the peer does not support direct connections, or refuses this one
      */
-    FollowerConnection dial(RaftPeer follower, Purpose purpose, int silenceMillisMax) throws IOException {
+    public FollowerConnection dial(RaftPeer follower, Purpose purpose, int silenceMillisMax) throws IOException {
         BufferedSocket tcp = new BufferedSocket();
         // Before the handshake, during which certificates may be replaced.
         open.put(tcp, follower.getId().toString());

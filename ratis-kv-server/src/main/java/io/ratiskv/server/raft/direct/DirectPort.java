@@ -2,6 +2,8 @@ package io.ratiskv.server.raft.direct;
 
 import java.io.IOException;
 import java.net.ProtocolException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -21,6 +23,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelPromise;
 import org.apache.ratis.thirdparty.io.netty.channel.SimpleChannelInboundHandler;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,24 +31,32 @@ import org.slf4j.LoggerFactory;
  * Receives a leader's entries and heartbeats on gRPC's port. A connection that starts as {@link Wire} specifies is
  * served here, and any other by gRPC. It runs on top of TLS, if that is enabled.
  *
- * <p>Thread: gRPC's network threads until the greeting, then one thread for each {@link Purpose}, shared by all
- * connections. That thread calls Ratis, which may wait for locks and the disk; this delays only other requests of the
- * same purpose. The thread is never interrupted, because Ratis would close its log.
+ * <p>Thread: gRPC's network threads until the greeting, then one thread for heartbeats and one for the rest, shared by
+ * all connections. That thread calls Ratis, which may wait for locks and the disk; this delays only other requests on
+ * that thread. The thread is never interrupted, because Ratis would close its log.
  */
 public final class DirectPort implements ProtocolNegotiator {
     private static final Logger LOG = LoggerFactory.getLogger(DirectPort.class);
 
     private final RaftServer server;
     private final Predicate<RaftRpcRequestProto> meantHere;
+    private final Tables tables;
     private final int requestBytesMax;
     private final ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
     private final PortThreads threads = new PortThreads();
+
+    /** Responds to the requests on a connection for {@link Purpose#TABLES}. A failure closes the connection. */
+    @FunctionalInterface
+    public interface Tables {
+        CompletableFuture<byte[]> respond(byte[] request) throws IOException;
+    }
 
     /**
      * @param meantHere whether a request is for this incarnation of this member
      * @param requestBytesMax as gRPC has it, so that it never takes what is refused here
      */
-    public DirectPort(RaftServer server, Predicate<RaftRpcRequestProto> meantHere, int requestBytesMax) {
+    public DirectPort(RaftServer server, Predicate<RaftRpcRequestProto> meantHere, Tables tables, int requestBytesMax) {
+        this.tables = tables;
         this.server = server;
         this.meantHere = meantHere;
         this.requestBytesMax = requestBytesMax;
@@ -103,11 +114,13 @@ public final class DirectPort implements ProtocolNegotiator {
 
     private final class FromLeader extends SimpleChannelInboundHandler<ByteBuf> {
         private boolean greeted;
-        private boolean served;
+        private @Nullable Purpose served;
 
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, ByteBuf frame) throws IOException {
-            if (served) {
+            if (served == Purpose.TABLES) {
+                respond(ctx, tables.respond(ByteBufUtil.getBytes(frame)), Wire::frame);
+            } else if (served != null) {
                 append(ctx, AppendEntriesRequestProto.parser().parseFrom(frame.nioBuffer()));
             } else if (greeted) {
                 throw new ProtocolException("it does not wait for the greeting");
@@ -123,7 +136,7 @@ public final class DirectPort implements ProtocolNegotiator {
             // gRPC's own, which waits for HTTP/2, and closes a connection after two minutes without.
             ctx.pipeline().replace(ctx.pipeline().last(), null, new FromGrpc());
             threads.takeOver(ctx.channel(), purpose, () -> {
-                served = true;
+                served = purpose;
                 write(ctx, Wire.frame(greeting));
             });
         }
@@ -139,9 +152,13 @@ public final class DirectPort implements ProtocolNegotiator {
                 throw new ProtocolException("a request for "
                         + request.getServerRequest().getReplyId().toStringUtf8());
             }
-            server.appendEntriesAsync(request).whenComplete((reply, failure) -> {
+            respond(ctx, server.appendEntriesAsync(request), Wire::frame);
+        }
+
+        private <T> void respond(ChannelHandlerContext ctx, CompletableFuture<T> response, Function<T, byte[]> frame) {
+            response.whenComplete((reply, failure) -> {
                 if (failure == null) {
-                    write(ctx, Wire.frame(reply));
+                    write(ctx, frame.apply(reply));
                 } else {
                     exceptionCaught(ctx, failure);
                 }

@@ -16,7 +16,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
  * <p>Thread: one reader, and one writer at a time. Any thread may close it, which immediately unblocks both.
  */
 public final class FollowerConnection implements AutoCloseable {
-    /** A response contains only a few numbers and names. */
+    /** A response contains only a few numbers and names, or one bit for each table of a snapshot. */
     private static final int ANSWER_BYTES_MAX = 64 * 1024;
 
     private final DataInputStream in;
@@ -46,6 +46,16 @@ public final class FollowerConnection implements AutoCloseable {
 
     /** @throws java.net.SocketTimeoutException if none comes in time; the connection is of no use then */
     public AppendEntriesReplyProto read() throws IOException {
+        return AppendEntriesReplyProto.parseFrom(readFrame());
+    }
+
+    /** Sends a request on a connection for {@link Purpose#TABLES}, and waits for its response. */
+    public byte[] exchange(byte[] request) throws IOException {
+        out.write(Wire.frame(request));
+        return readFrame();
+    }
+
+    private byte[] readFrame() throws IOException {
         int size = in.readInt();
         if (size < 0 || size > ANSWER_BYTES_MAX) {
             throw new ProtocolException("a response of " + size + " bytes");
@@ -53,7 +63,7 @@ public final class FollowerConnection implements AutoCloseable {
         byte[] answer = new byte[size];
         in.readFully(answer);
         answered = true;
-        return AppendEntriesReplyProto.parseFrom(answer);
+        return answer;
     }
 
     /** Whether any response has arrived. A follower that is not the intended member never responds. */

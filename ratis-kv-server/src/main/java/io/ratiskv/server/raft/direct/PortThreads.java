@@ -53,7 +53,8 @@ final class PortThreads implements AutoCloseable {
         }
         channel.closeFuture().addListener(ended -> leave());
         EventLoopGroup thread = switch (purpose) {
-            case ENTRIES -> entries;
+            // No entries arrive while the leader prepares a snapshot.
+            case ENTRIES, TABLES -> entries;
             case HEARTBEATS -> heartbeats;
         };
         channel.deregister().addListener(left -> {

@@ -5,12 +5,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The kind of traffic that a connection carries. Each purpose has its own threads on both sides, so heartbeats never
+ * The kind of traffic that a connection carries. Heartbeats have their own threads on both sides, so they never
  * wait for entries.
  */
 public enum Purpose {
     ENTRIES("entries"),
-    HEARTBEATS("heartbeats");
+    HEARTBEATS("heartbeats"),
+    /** Before a snapshot transfer, the leader asks which tables the follower already has. */
+    TABLES("tables");
 
     /**
      * Of what follows the greeting. A member that does not know it ends the connection, and gets everything over gRPC.

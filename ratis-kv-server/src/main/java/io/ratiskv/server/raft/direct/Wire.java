@@ -9,7 +9,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 /**
  * The wire format of direct connections. Each frame is a four-byte length followed by a message. The first frame is a
  * greeting, which the follower echoes. After that, the leader sends AppendEntries requests and the follower sends their
- * responses.
+ * responses; on a connection for {@link Purpose#TABLES}, the messages are those of {@code snapshot.proto}.
  *
  * <p>The first byte of a direct connection is therefore 0, whereas it is 22 for TLS and the letter P for HTTP/2.
  */

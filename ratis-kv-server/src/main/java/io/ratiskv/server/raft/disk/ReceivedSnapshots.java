@@ -1,12 +1,16 @@
 package io.ratiskv.server.raft.disk;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -22,7 +26,10 @@ import org.slf4j.LoggerFactory;
  * <p>This class syncs the whole snapshot before the first rename. From then on it is on disk under one of these names,
  * whichever renames and deletions a power failure undoes, and {@link #recover} moves it into place.
  *
- * <p>Thread: gRPC's; {@link #recover} before Ratis starts.
+ * <p>An interrupted transfer stays, also across a restart, so that {@link KeptTables} can reuse its tables. It is
+ * deleted when the next transfer begins, or when this member has applied the snapshot's last entry.
+ *
+ * <p>Thread: any; {@link #recover} before Ratis starts.
  */
 public final class ReceivedSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(ReceivedSnapshots.class);
@@ -39,31 +46,88 @@ public final class ReceivedSnapshots {
     }
 
     /**
-     * On the first chunk of a transfer, deletes what earlier transfers left behind. Ratis 3.3.0 restarts each
-     * interrupted transfer under a new name and deletes none, so they would fill the disk.
+     * Begins a transfer with its first piece, and deletes what earlier transfers left behind. Ratis 3.3.0 starts each
+     * transfer under a new name and deletes none, so they would fill the disk.
+     *
+     * @param kept the tables that are already linked into the directory of this transfer
      */
-    public void deleteEarlier(InstallSnapshotRequestProto piece) throws IOException {
-        if (piece.getSnapshotChunk().getRequestIndex() > 0) {
-            return;
-        }
+    public IncomingSnapshot begin(InstallSnapshotRequestProto piece, Set<SnapshotFile> kept) throws IOException {
         for (Path transfer : list(group.resolve(RECEIVED))) {
             if (!transfer.getFileName().toString().equals(nameOf(piece))) {
                 LOG.info("Deleting {}: the transfer was interrupted, and another has started.", transfer);
                 DurableFiles.deleteTree(transfer);
             }
         }
+        return new IncomingSnapshot(directoryOf(piece), kept);
+    }
+
+    /** Deletes the transfers of snapshots that end at or before an applied entry, which are never installed. */
+    public void deleteUpTo(long appliedIndex) throws IOException {
+        for (Path transfer : list(group.resolve(RECEIVED))) {
+            long index = newestIn(transfer);
+            if (index >= 0 && index <= appliedIndex) {
+                LOG.info("Deleting {}: this member no longer needs that snapshot.", transfer);
+                DurableFiles.deleteTree(transfer);
+            }
+        }
+    }
+
+    void delete(String transferId) throws IOException {
+        DurableFiles.deleteTree(group.resolve(RECEIVED).resolve(nameOf(transferId)));
+    }
+
+    /** The size of the largest transfer that is in progress or was interrupted; 0 if there is none. */
+    public long bytes() throws IOException {
+        long largest = 0;
+        for (Path snapshot : inTransfer()) {
+            largest = Math.max(
+                    largest,
+                    list(snapshot).stream()
+                            .mapToLong(file -> file.toFile().length())
+                            .sum());
+        }
+        return largest;
     }
 
     private static String nameOf(InstallSnapshotRequestProto piece) {
-        return "snapshot-" + piece.getSnapshotChunk().getRequestId();
+        return nameOf(piece.getSnapshotChunk().getRequestId());
+    }
+
+    private static String nameOf(String transferId) {
+        return "snapshot-" + transferId;
     }
 
     /** The directory in which Ratis assembles the snapshot that a piece belongs to. */
     Path directoryOf(InstallSnapshotRequestProto piece) {
         TermIndexProto last = piece.getSnapshotChunk().getTermIndex();
-        return group.resolve(RECEIVED)
-                .resolve(nameOf(piece))
-                .resolve("snapshot." + last.getTerm() + "_" + last.getIndex());
+        return directoryOf(piece.getSnapshotChunk().getRequestId(), last.getTerm(), last.getIndex());
+    }
+
+    Path directoryOf(String transferId, long term, long index) {
+        return group.resolve(RECEIVED).resolve(nameOf(transferId)).resolve("snapshot." + term + "_" + index);
+    }
+
+    /** The directories that may contain tables of a leader's snapshot. */
+    List<Path> withTables() throws IOException {
+        List<Path> directories = inTransfer();
+        directories.addAll(inPlace());
+        return directories;
+    }
+
+    private List<Path> inTransfer() throws IOException {
+        List<Path> snapshots = new ArrayList<>();
+        for (Path transfer : list(group.resolve(RECEIVED))) {
+            snapshots.addAll(list(transfer));
+        }
+        return snapshots;
+    }
+
+    /** The index of the newest snapshot in a directory; -1 if there is none. */
+    private static long newestIn(Path directory) throws IOException {
+        return list(directory).stream()
+                .mapToLong(SnapshotArchive::indexOf)
+                .max()
+                .orElse(-1);
     }
 
     /** The snapshots that are installed or were taken here. */
@@ -84,12 +148,14 @@ public final class ReceivedSnapshots {
         }
     }
 
-    /** Makes everything that was received durable. */
+    /** Makes the transfer durable that has received its manifest. Others may be changing, and are not needed. */
     void sync() throws IOException {
-        Path received = group.resolve(RECEIVED);
-        if (Files.isDirectory(received)) {
-            DurableFiles.syncTree(received);
-            DurableFiles.syncDirectory(group);
+        for (Path snapshot : inTransfer()) {
+            if (Files.exists(snapshot.resolve(SnapshotManifests.FILE_NAME))) {
+                DurableFiles.syncTree(requireNonNull(snapshot.getParent()));
+                DurableFiles.syncDirectory(group.resolve(RECEIVED));
+                DurableFiles.syncDirectory(group);
+            }
         }
     }
 
@@ -115,7 +181,7 @@ public final class ReceivedSnapshots {
 
     /**
      * Finishes what a crash or a power cut has interrupted: takes over the newest whole snapshot that was received, or
-     * set aside for one, if there is none as new; deletes the rest.
+     * set aside for one, if there is none as new. Deletes the rest, except for transfers of a newer snapshot.
      */
     void recover(String clusterId) throws IOException {
         Optional<Path> snapshot = recoverable(clusterId);
@@ -129,8 +195,20 @@ public final class ReceivedSnapshots {
             DurableFiles.syncDirectory(home);
             DurableFiles.syncDirectory(group);
         }
+        long newest = newestIn(group.resolve(SNAPSHOTS));
+        for (Path transfer : list(group.resolve(RECEIVED))) {
+            if (newestIn(transfer) <= newest) {
+                DurableFiles.deleteTree(transfer);
+            }
+        }
+        for (Path incomplete : inTransfer()) {
+            // Otherwise every start would read the snapshot again.
+            Files.deleteIfExists(incomplete.resolve(SnapshotManifests.FILE_NAME));
+        }
         for (Path leftover : leftovers()) {
-            DurableFiles.deleteTree(leftover);
+            if (!leftover.endsWith(RECEIVED) || list(leftover).isEmpty()) {
+                DurableFiles.deleteTree(leftover);
+            }
         }
     }
 
@@ -143,9 +221,7 @@ public final class ReceivedSnapshots {
 
     /** The newest whole snapshot among the leftovers, if it is newer than those in place. */
     Optional<Path> recoverable(String clusterId) throws IOException {
-        Path home = group.resolve(SNAPSHOTS);
-        long newest =
-                list(home).stream().mapToLong(SnapshotArchive::indexOf).max().orElse(-1);
+        long newest = newestIn(group.resolve(SNAPSHOTS));
         List<Path> newer = new ArrayList<>();
         for (Path leftover : leftovers()) {
             // A replaced directory holds snapshots, the one for received ones a directory for each transfer.
@@ -180,6 +256,8 @@ public final class ReceivedSnapshots {
         }
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.toList();
+        } catch (NoSuchFileException movedMeanwhile) {
+            return List.of();
         }
     }
 }

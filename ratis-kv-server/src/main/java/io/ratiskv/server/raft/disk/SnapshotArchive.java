@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -93,6 +94,17 @@ public final class SnapshotArchive implements StateMachineStorage {
         public TermIndex position() {
             return info.getTermIndex();
         }
+
+        /** As {@link #info}, without the tables whose positions in the manifest are set. */
+        public SnapshotInfo without(BitSet tables) {
+            List<FileInfo> files = new ArrayList<>();
+            for (int i = 0; i < info.getFiles().size(); i++) {
+                if (i >= manifest.getFilesCount() || !tables.get(i)) {
+                    files.add(info.getFiles().get(i));
+                }
+            }
+            return new FileListSnapshotInfo(files, position());
+        }
     }
 
     /** Whether only the newest snapshot is kept from the next one on, whatever was asked for. */
@@ -142,7 +154,11 @@ public final class SnapshotArchive implements StateMachineStorage {
 
     /** To be called before Ratis puts what a leader sent in the place of all snapshots here. */
     public void syncReceived() throws IOException {
-        new ReceivedSnapshots(requireNonNull(home().getParent())).sync();
+        received().sync();
+    }
+
+    public ReceivedSnapshots received() {
+        return new ReceivedSnapshots(requireNonNull(home().getParent()));
     }
 
     public void open(Path sm) throws IOException {

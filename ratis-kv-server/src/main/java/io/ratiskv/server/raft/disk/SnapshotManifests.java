@@ -118,7 +118,10 @@ final class SnapshotManifests {
         if (!Files.exists(file)) {
             throw new SnapshotDamagedException("Snapshot " + snapshot + " has no manifest: it was never finished.");
         }
-        byte[] bytes = Files.readAllBytes(file);
+        return parse(snapshot, Files.readAllBytes(file));
+    }
+
+    static SnapshotManifest parse(Path snapshot, byte[] bytes) throws SnapshotDamagedException {
         if (bytes.length < CRC_BYTES) {
             throw new SnapshotDamagedException("Snapshot " + snapshot + " has a manifest that is cut off.");
         }

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +58,7 @@ public final class SnapshotVerifier implements AutoCloseable {
         t.setDaemon(true);
         return t;
     });
+    private final AtomicBoolean distrusted = new AtomicBoolean();
     // Used only by the verify thread.
     private final Set<SnapshotFile> trusted = new HashSet<>();
     private @Nullable Instant trustedSince;
@@ -100,6 +102,11 @@ public final class SnapshotVerifier implements AutoCloseable {
         }
     }
 
+    /** Makes the next verification read all tables again, because a receiver may have found one of them damaged. */
+    public void distrust() {
+        distrusted.set(true);
+    }
+
     @Override
     public void close() {
         thread.shutdownNow();
@@ -113,7 +120,7 @@ public final class SnapshotVerifier implements AutoCloseable {
     }
 
     private boolean isIntact(Stored snapshot) {
-        if (trustedSince != null && hasElapsed(trustedSince, TRUSTED_FOR)) {
+        if (distrusted.getAndSet(false) || (trustedSince != null && hasElapsed(trustedSince, TRUSTED_FOR))) {
             trusted.clear();
             trustedSince = null;
         }

@@ -129,6 +129,14 @@ public final class CatchUpRetention {
             }
         }
 
+        /** The snapshot from {@link #begin}, if it is still retained. */
+        @Nullable
+        public Stored held() {
+            synchronized (CatchUpRetention.this) {
+                return sending;
+            }
+        }
+
         /** The follower has the snapshot, and now reads the log behind it. */
         public void sent() {
             synchronized (CatchUpRetention.this) {

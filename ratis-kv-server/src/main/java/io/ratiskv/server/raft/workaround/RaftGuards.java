@@ -1,6 +1,7 @@
 package io.ratiskv.server.raft.workaround;
 
 import io.ratiskv.server.raft.disk.ConfigurationFile;
+import io.ratiskv.server.raft.disk.KeptTables;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -26,14 +27,17 @@ public final class RaftGuards implements PeerRequests.Handler {
 
     private record Guards(AppendGuard appends, ElectionFence elections, SnapshotGuard snapshots) {}
 
-    public RaftGuards(RaftServer server, Function<RaftServer.Division, ConfigurationFile> configurationOf) {
+    public RaftGuards(
+            RaftServer server,
+            Function<RaftServer.Division, ConfigurationFile> configurationOf,
+            Function<RaftServer.Division, KeptTables> keptTablesOf) {
         this.guards = MemoizedCheckedSupplier.valueOf(() -> {
             RaftServer.Division division =
                     server.getDivision(server.getGroupIds().iterator().next());
             return new Guards(
                     new AppendGuard(division),
                     ElectionFence.of(division),
-                    new SnapshotGuard(division, configurationOf.apply(division)));
+                    new SnapshotGuard(division, configurationOf.apply(division), keptTablesOf.apply(division)));
         });
     }
 

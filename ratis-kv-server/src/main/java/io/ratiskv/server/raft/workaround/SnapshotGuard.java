@@ -1,9 +1,14 @@
 package io.ratiskv.server.raft.workaround;
 
 import io.ratiskv.server.raft.disk.ConfigurationFile;
+import io.ratiskv.server.raft.disk.IncomingSnapshot;
+import io.ratiskv.server.raft.disk.KeptTables;
+import io.ratiskv.server.raft.disk.ReceivedSnapshots;
+import io.ratiskv.server.raft.disk.SnapshotFile;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -25,6 +30,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +43,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Otherwise the whole log is discarded (step 7). Ratis 3.3.0 deletes only the segments that end within the
  *       snapshot, so the conflicting entries from the snapshot's index on are truncated first.
  *   <li>The configuration changes only with the chunk that completes the snapshot, and is on disk before that chunk.
+ *   <li>A snapshot replaces nothing unless all its files have arrived intact or were kept; see {@link KeptTables}.
  * </ul>
  *
  * <p>Test: {@code SnapshotGuardIT}. {@code docs/ratis.md} describes what Ratis does instead.
@@ -54,19 +61,38 @@ final class SnapshotGuard {
     private final RaftServer.Division division;
     private final RaftLog log;
     private final ConfigurationFile configuration;
+    private final KeptTables keptTables;
+    private final ReceivedSnapshots received;
+    private @Nullable IncomingSnapshot incoming;
     private String transferId = "";
     private int nextChunk;
     private CompletableFuture<?> truncation = CompletableFuture.completedFuture(null);
 
-    SnapshotGuard(RaftServer.Division division, ConfigurationFile configuration) {
+    SnapshotGuard(RaftServer.Division division, ConfigurationFile configuration, KeptTables keptTables) {
         this.division = division;
         this.log = division.getRaftLog();
         this.configuration = configuration;
+        this.keptTables = keptTables;
+        this.received = new ReceivedSnapshots(
+                division.getRaftStorage().getStorageDir().getRoot().toPath());
     }
 
     /** @param earlierAppends done once the entries that leaders have sent so far are written */
     InstallSnapshotReplyProto install(InstallSnapshotRequestProto request, Future<?> earlierAppends)
             throws IOException {
+        if (!ResumedTransfer.isMarked(request)) {
+            return install(request, false, earlierAppends);
+        }
+        InstallSnapshotReplyProto reply = install(ResumedTransfer.unmark(request), true, earlierAppends);
+        return reply.hasRequestIndex()
+                ? reply.toBuilder()
+                        .setRequestIndex(request.getSnapshotChunk().getRequestIndex())
+                        .build()
+                : reply;
+    }
+
+    private InstallSnapshotReplyProto install(
+            InstallSnapshotRequestProto request, boolean resumed, Future<?> earlierAppends) throws IOException {
         SnapshotChunkProto chunk = request.getSnapshotChunk();
         TermIndex last = TermIndex.valueOf(chunk.getTermIndex());
         follow(request);
@@ -88,6 +114,7 @@ final class SnapshotGuard {
         if (!needed) {
             return acknowledgeWithoutInstalling(request, last);
         }
+        account(request, resumed);
         if (chunk.getDone()) {
             return complete(request, earlierAppends);
         }
@@ -95,6 +122,23 @@ final class SnapshotGuard {
                 .installSnapshot(request.toBuilder()
                         .clearLastRaftConfigurationLogEntryProto()
                         .build());
+    }
+
+    /** Fails if the transfer cannot, or with its last chunk does not, result in a complete and intact snapshot. */
+    private void account(InstallSnapshotRequestProto request, boolean resumed) throws IOException {
+        IncomingSnapshot snapshot = incoming;
+        // After a failure, the chunks that are still in flight are rejected too.
+        incoming = null;
+        if (request.getSnapshotChunk().getRequestIndex() == 0) {
+            Set<SnapshotFile> kept = keptTables.takeFor(transferId);
+            snapshot = resumed && kept.isEmpty() ? null : received.begin(request, kept);
+        }
+        if (snapshot == null) {
+            throw new IOException(
+                    "snapshot transfer " + transferId + " cannot be continued; the leader will start another");
+        }
+        snapshot.add(request);
+        incoming = request.getSnapshotChunk().getDone() ? null : snapshot;
     }
 
     /**

@@ -65,8 +65,11 @@ class DirectPortTest {
     private void start(Duration handshakeMax) throws IOException {
         grpc = NettyServerBuilder.forPort(0)
                 .handshakeTimeout(handshakeMax.toMillis(), TimeUnit.MILLISECONDS)
-                .protocolNegotiator(
-                        new DirectPort(ratis(), request -> request.getReplyId().equals(SELF), REQUEST_BYTES_MAX))
+                .protocolNegotiator(new DirectPort(
+                        ratis(),
+                        request -> request.getReplyId().equals(SELF),
+                        CompletableFuture::completedFuture,
+                        REQUEST_BYTES_MAX))
                 .build()
                 .start();
     }

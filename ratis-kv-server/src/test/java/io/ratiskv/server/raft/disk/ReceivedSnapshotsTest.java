@@ -24,17 +24,19 @@ class ReceivedSnapshotsTest {
     }
 
     @Test
-    void without_a_whole_one_the_replaced_one_comes_back() throws IOException {
+    void without_a_whole_one_the_replaced_one_comes_back_and_the_interrupted_transfer_stays() throws IOException {
         snapshot("sm.tmp20261221", 100);
         Files.delete(snapshot("tmp/snapshot-id", 200).resolve(SnapshotManifests.FILE_NAME));
         recover();
         assertThat(group.resolve("sm/snapshot.3_100/000007.sst")).exists();
-        assertThat(group).isDirectoryNotContaining("glob:**tmp*");
+        assertThat(group).isDirectoryNotContaining("glob:**sm.tmp*");
+        assertThat(group.resolve("tmp/snapshot-id/snapshot.3_200/000007.sst")).exists();
     }
 
     @Test
     void what_is_older_than_the_newest_is_only_a_leftover() throws IOException {
         snapshot("sm.tmp20261221", 100);
+        snapshot("tmp/snapshot-id", 150);
         snapshot("sm", 200);
         recover();
         assertThat(group.resolve("sm/snapshot.3_100")).doesNotExist();

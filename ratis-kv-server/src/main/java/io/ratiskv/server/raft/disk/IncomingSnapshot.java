@@ -1,0 +1,77 @@
+package io.ratiskv.server.raft.disk;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+
+/**
+ * Compares the files of one transfer with the manifest, which arrives last, before the snapshot replaces anything. A
+ * file counts if it was kept (see {@link KeptTables}), or if its chunks had the size and checksum in the manifest.
+ *
+ * <p>Thread: one at a time.
+ */
+public final class IncomingSnapshot {
+    private final Path directory;
+    private final Set<SnapshotFile> files;
+    private final CRC32C checksum = new CRC32C();
+    private final ByteArrayOutputStream manifest = new ByteArrayOutputStream();
+
+    /** @param kept the verified tables that are already in the transfer's directory */
+    IncomingSnapshot(Path directory, Set<SnapshotFile> kept) {
+        this.directory = directory;
+        this.files = new HashSet<>(kept);
+    }
+
+    /**
+     * Accounts for the next piece, before Ratis writes it.
+     *
+     * @throws IOException if it is the last piece, and a file is missing or differs from the manifest
+     */
+    public void add(InstallSnapshotRequestProto piece) throws IOException {
+        for (FileChunkProto chunk : piece.getSnapshotChunk().getFileChunksList()) {
+            String name = String.valueOf(Path.of(chunk.getFilename()).getFileName());
+            if (chunk.getOffset() == 0) {
+                checksum.reset();
+                files.removeIf(file -> file.getName().equals(name));
+            }
+            checksum.update(chunk.getData().asReadOnlyByteBuffer());
+            if (name.equals(SnapshotManifests.FILE_NAME)) {
+                chunk.getData().writeTo(manifest);
+            } else if (chunk.getDone()) {
+                files.add(SnapshotFile.newBuilder()
+                        .setName(name)
+                        .setSize(chunk.getOffset() + chunk.getData().size())
+                        .setCrc32C((int) checksum.getValue())
+                        .build());
+            }
+        }
+        if (piece.getSnapshotChunk().getDone()) {
+            requireComplete();
+        }
+    }
+
+    private void requireComplete() throws IOException {
+        SnapshotManifest expected;
+        try {
+            expected = SnapshotManifests.parse(directory, manifest.toByteArray());
+        } catch (SnapshotDamagedException e) {
+            throw new IOException(e.getMessage() + " It is not installed; the leader will send it again.", e);
+        }
+        if (expected.getFormat() != SnapshotManifests.FORMAT) {
+            return; // Loading it stops the member with a message that names the version to start.
+        }
+        for (SnapshotFile file : expected.getFilesList()) {
+            Path path = directory.resolve(file.getName());
+            if (!files.contains(file) || !Files.exists(path) || Files.size(path) != file.getSize()) {
+                throw new IOException("the leader's snapshot is not installed, because " + path
+                        + " is missing or does not match its checksum. The leader will send that file again.");
+            }
+        }
+    }
+}
