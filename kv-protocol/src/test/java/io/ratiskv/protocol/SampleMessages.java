@@ -51,6 +51,7 @@ final class SampleMessages {
             "RangeRequest.progress_ms",
             "SendRequest.routing_key",
             "Space.compact_revision_needed",
+            "Space.queue_messages_on_disk_max",
             "TakeResponse.handler_ms",
             "TermResponse.reaches_leader",
             "TopicBinding.pattern",

@@ -3,6 +3,7 @@ package io.ratiskv.server;
 import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.command.LogFormats;
 import io.ratiskv.server.compaction.SpaceMonitor;
+import io.ratiskv.server.config.ServerConfig;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.live.LiveQueueFacts;
 import io.ratiskv.server.live.LiveQuotaFacts;
@@ -39,7 +40,7 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
         SpaceMonitor space = new SpaceMonitor(
                 on.config().storage(),
                 new MessageAdmission(
-                        on.config().queue().maxMessages(Runtime.getRuntime().maxMemory()),
+                        messageBounds(on.config()),
                         new LiveQueueFacts(on.member().state())),
                 on.preGroup().directory().root(),
                 on.member(),
@@ -76,5 +77,12 @@ record WriteServices(FormatGate formats, WriteBatcher writes, SpaceMonitor space
         ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(Threads.named("propose"));
         stops.push(executor::shutdown);
         return ProposeThread.of(executor);
+    }
+
+    private static MessageAdmission.Bounds messageBounds(ServerConfig config) {
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        return new MessageAdmission.Bounds(
+                config.queue().maxMessages(heapBytes),
+                config.queue().maxMessagesOnDisk(heapBytes, config.storage().quotaBytes()));
     }
 }

@@ -34,7 +34,7 @@ public final class LogFormat {
 
     /**
      * The first format that bounds the work of applying one entry. It also has routing keys, patterns, and more
-     * settings of queues. It changes the effects of existing commands, so an upgraded cluster uses it only once an
+     * settings of queues, and keeps their backlog on disk. It changes the effects of existing commands, so an upgraded cluster uses it only once an
      * operator raises {@code raft.log-format}; until then the leader refuses commands that need it. Replicated code
      * compares it with the format of the store, which includes the entry being applied and never decreases.
      */

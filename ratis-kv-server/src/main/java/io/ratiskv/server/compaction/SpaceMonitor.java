@@ -101,7 +101,11 @@ public final class SpaceMonitor implements AutoCloseable {
         return peer -> statusOf.apply(peer).thenApply(status -> {
             if (status.hasSpace()) {
                 group.received(peer.memberId(), SpaceMessages.report(status.getSpace()));
-                messages.received(peer.memberId(), status.getSpace().getQueueMessagesMax());
+                messages.received(
+                        peer.memberId(),
+                        new MessageAdmission.Bounds(
+                                status.getSpace().getQueueMessagesMax(),
+                                status.getSpace().getQueueMessagesOnDiskMax()));
             }
             return status.getAppliedIndex();
         });
@@ -162,7 +166,8 @@ public final class SpaceMonitor implements AutoCloseable {
     /** Returns this member's space report for other members. */
     public Space message() {
         return SpaceMessages.message(report()).toBuilder()
-                .setQueueMessagesMax(messages.ownMax())
+                .setQueueMessagesMax(messages.own().inMemory())
+                .setQueueMessagesOnDiskMax(messages.own().onDisk())
                 .build();
     }
 

@@ -7,7 +7,7 @@ import java.util.Optional;
  * heap works until it is fully loaded, and then runs out of memory.
  *
  * <p>Memory that grows with the data is not included. It has its own limits, which are the same on all members:
- * responses stored for open sessions (256 MiB), and keys attached to leases (64 MiB, plus 150 bytes each).
+ * responses stored for open sessions (256 MiB), keys attached to leases (64 MiB, plus 150 bytes each), and from log format 5 on the heads of queues (about 70 MiB, plus 250 bytes for each message that a consumer holds).
  */
 public final class HeapBounds {
     /** The base memory of the process: threads, connections, gRPC and small caches. */

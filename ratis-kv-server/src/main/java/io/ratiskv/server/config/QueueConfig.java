@@ -5,25 +5,33 @@ import java.util.List;
 /**
  * Settings for message queues.
  *
- * @param maxMessages the maximum number of messages in all queues together; 0 derives it from the heap size
+ * @param maxMessages the maximum number of messages in all queues together; 0 derives it from the storage quota, or below log format 5 from the heap size
  */
 public record QueueConfig(int maxMessages) {
     /**
-     * The heap usage of a waiting message, as {@code bin/benchmarks Message} prints it; 280 if it has its own group.
+     * The heap usage of a waiting message in memory; 280 if it has its own group.
      */
     private static final int MESSAGE_BYTES = 180;
 
     private static final int PART_OF_HEAP = 10;
 
+    /** With small messages the limit, which rejects only sends, is reached before the quota, which rejects all writes. */
+    private static final int QUOTA_BYTES_PER_MESSAGE = 512;
+
+    private static final int MESSAGES_MAX = 100_000_000;
+
     static final Setting<Integer> MAX_MESSAGES = Setting.count(
             "queue.max-messages",
             0,
             0,
-            100_000_000,
-            "Maximum number of messages in all queues together; further sends are rejected. Every"
-                    + " member keeps every message in memory (about " + MESSAGE_BYTES
-                    + " bytes; the body stays on disk), so the smallest value of any member applies. 0 means as"
-                    + " many as fit into a tenth of this member's Java heap: 600,000 for 1 GiB.");
+            MESSAGES_MAX,
+            "Maximum number of messages in all queues together, and of remembered message IDs; further sends are"
+                    + " rejected. The smallest value of any member applies. 0 means one for every "
+                    + QUOTA_BYTES_PER_MESSAGE
+                    + " bytes of storage.quota-bytes (16.8 million for 8 GiB), but no fewer than below log format 5."
+                    + " Below that format every member keeps every message in memory (about " + MESSAGE_BYTES
+                    + " bytes; the body stays on disk), and 0 means as many as fit into a tenth of this member's Java"
+                    + " heap: 600,000 for 1 GiB.");
 
     static final List<Setting<?>> SETTINGS = List.of(MAX_MESSAGES);
 
@@ -31,7 +39,13 @@ public record QueueConfig(int maxMessages) {
         return new QueueConfig(settings.get(MAX_MESSAGES));
     }
 
-    /** Returns the effective limit for a member with the given heap size. */
+    /** Returns the effective limit from log format 5 on, when the backlog is on disk. A quota of 0 is unlimited. */
+    public int maxMessagesOnDisk(long heapBytes, long quotaBytes) {
+        long byQuota = quotaBytes == 0 ? MESSAGES_MAX : Math.min(MESSAGES_MAX, quotaBytes / QUOTA_BYTES_PER_MESSAGE);
+        return maxMessages > 0 ? maxMessages : (int) Math.max(byQuota, maxMessages(heapBytes));
+    }
+
+    /** Returns the effective limit below log format 5, when all messages are in memory. */
     public int maxMessages(long heapBytes) {
         return maxMessages > 0
                 ? maxMessages

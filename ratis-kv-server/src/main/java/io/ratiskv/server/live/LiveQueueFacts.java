@@ -1,6 +1,7 @@
 package io.ratiskv.server.live;
 
 import io.ratiskv.server.apply.ReplicatedState;
+import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.queue.QueueBounds;
 import io.ratiskv.server.queue.QueueSettings;
@@ -19,6 +20,11 @@ public final class LiveQueueFacts implements QueueFacts {
 
     public LiveQueueFacts(LiveState live) {
         this.live = live;
+    }
+
+    @Override
+    public boolean keepsBacklogOnDisk() {
+        return state().map(state -> state.format() >= LogFormat.BOUNDED_APPLY).orElse(false);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.ratiskv.server.monitoring;
 import io.ratiskv.protocol.QueueCounters;
 import io.ratiskv.protocol.QueueSpec;
 import io.ratiskv.protocol.QueueStatus;
-import io.ratiskv.server.apply.ReplicatedState;
 import io.ratiskv.server.consensus.LogTimeBound;
 import io.ratiskv.server.consensus.NotAppendedException;
 import io.ratiskv.server.metrics.QueueMetrics;
@@ -11,6 +10,7 @@ import io.ratiskv.server.metrics.QueueMetrics.Figure;
 import io.ratiskv.server.metrics.QueueMetrics.Sample;
 import io.ratiskv.server.metrics.ServerMetrics;
 import io.ratiskv.server.raft.LiveState;
+import io.ratiskv.server.storage.StoreClosedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -24,14 +24,14 @@ public final class QueueGauges {
         metrics.queue.allMessages.from(() -> state.get().queuedMessages());
         metrics.queue.allowedMessages.from(allowed::getAsInt);
         metrics.queue.from(() -> {
-            ReplicatedState live;
+            List<QueueStatus> largest;
             try {
-                live = state.get();
-            } catch (NotAppendedException installing) {
+                largest = state.get().queues().largest(QueueMetrics.NAMED_MAX, logTime.atMostMs());
+            } catch (NotAppendedException | StoreClosedException installing) {
                 return List.of();
             }
             List<Sample> samples = new ArrayList<>();
-            live.queues().largest(QueueMetrics.NAMED_MAX, logTime.atMostMs()).forEach(queue -> add(queue, samples));
+            largest.forEach(queue -> add(queue, samples));
             return samples;
         });
     }

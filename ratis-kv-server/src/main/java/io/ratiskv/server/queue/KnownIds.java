@@ -16,14 +16,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>From log format 5 on an id is kept as 128 bits of its SHA-256 digest, so that its length does not affect the heap.
  * Ids of older entries are kept as text until they expire, because the text is the key of their row.
+ *
+ * <p>Digests beyond a number are not kept in memory, but in {@link ColdIds}. Where an id is kept affects no result.
  */
 final class KnownIds {
+    /** About 20 MiB. */
+    private static final int IN_MEMORY_MAX = 100_000;
+
     /** One id in one queue: its text, or an empty text and its digest. */
     record Key(long queue, String text, long digestHigh, long digestLow) {
         private static final Comparator<Key> ORDER = Comparator.comparingLong(Key::queue)
                 .thenComparing(Key::text)
                 .thenComparingLong(Key::digestHigh)
                 .thenComparingLong(Key::digestLow);
+
+        boolean isDigest() {
+            return text.isEmpty();
+        }
 
         static Key ofText(long queue, String text) {
             return new Key(queue, text, 0, 0);
@@ -43,7 +52,18 @@ final class KnownIds {
     private final Map<Key, KnownId> byKey = new LinkedHashMap<>();
     private final NavigableSet<KnownId> byTime = new TreeSet<>(KnownId.BY_TIME);
     private final MessageDigest sha256 = sha256();
+    private final QueueRows rows;
+    private final ColdIds cold;
     private int weight;
+
+    /** Tests change it. */
+    int inMemoryMax;
+
+    KnownIds(QueueRows rows, ColdRows coldRows) {
+        this.rows = rows;
+        this.cold = new ColdIds(coldRows);
+        this.inMemoryMax = coldRows.hasStore() ? IN_MEMORY_MAX : Integer.MAX_VALUE;
+    }
 
     private static MessageDigest sha256() {
         try {
@@ -62,12 +82,28 @@ final class KnownIds {
     }
 
     private boolean isKnown(Key key, long nowMillis) {
-        KnownId known = byKey.get(key);
+        KnownId inMemory = byKey.get(key);
+        KnownId known = inMemory != null ? inMemory : cold.find(key);
         return known != null && known.untilMillis() > nowMillis;
     }
 
-    /** Remembers the id, and returns it. */
-    KnownId add(KnownId id) {
+    /** Remembers an id that is not {@linkplain #isKnown known} at this time. */
+    void add(KnownId id, long nowMillis) {
+        // An expired id may not have been removed yet. If none has expired, the lookup is not needed.
+        KnownId expired = untilMillis(cold.first()) <= nowMillis ? cold.find(id.key()) : null;
+        if (expired != null) {
+            cold.remove(expired);
+        }
+        if (id.key().isDigest() && byKey.size() >= inMemoryMax && !byKey.containsKey(id.key())) {
+            cold.add(id);
+        } else {
+            keepInMemory(id);
+            rows.added(id);
+        }
+    }
+
+    /** Writes no row. */
+    void keepInMemory(KnownId id) {
         KnownId before = byKey.put(id.key(), id);
         if (before == null) {
             weight += QueueBounds.weightOfId(id.key().text());
@@ -75,33 +111,47 @@ final class KnownIds {
             byTime.remove(before);
         }
         byTime.add(id);
-        return id;
     }
 
-    /** Removes the id that expired first; null if none has expired. */
-    @Nullable
-    KnownId takeExpired(long nowMillis) {
-        if (nextExpiryMillis() > nowMillis) {
-            return null;
+    /** Removes the id that expired first, and returns whether one had expired. */
+    boolean removeExpired(long nowMillis) {
+        KnownId first = first();
+        if (first == null || first.untilMillis() > nowMillis) {
+            return false;
         }
-        KnownId expired = byTime.first();
-        byTime.remove(expired);
-        byKey.remove(expired.key());
-        weight -= QueueBounds.weightOfId(expired.key().text());
-        return expired;
+        if (byKey.remove(first.key()) == null) {
+            cold.remove(first);
+        } else {
+            byTime.remove(first);
+            weight -= QueueBounds.weightOfId(first.key().text());
+            rows.gone(first);
+        }
+        return true;
+    }
+
+    private @Nullable KnownId first() {
+        KnownId inMemory = byTime.isEmpty() ? null : byTime.first();
+        KnownId onDisk = cold.first();
+        return inMemory == null || (onDisk != null && KnownId.BY_TIME.compare(onDisk, inMemory) < 0)
+                ? onDisk
+                : inMemory;
     }
 
     /** Log time at which the next id expires; {@link QueueTable#NEVER} if there is none. */
     long nextExpiryMillis() {
-        return byTime.isEmpty() ? QueueTable.NEVER : byTime.first().untilMillis();
+        return untilMillis(first());
+    }
+
+    private static long untilMillis(@Nullable KnownId id) {
+        return id == null ? QueueTable.NEVER : id.untilMillis();
     }
 
     int size() {
-        return byTime.size();
+        return byTime.size() + cold.size();
     }
 
     /** The sum of {@link QueueBounds#weightOfId}. */
     int weight() {
-        return weight;
+        return weight + cold.size();
     }
 }

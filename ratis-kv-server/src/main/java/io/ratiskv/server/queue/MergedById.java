@@ -25,8 +25,12 @@ final class MergedById implements Iterator<QueuedMessage> {
     }
 
     void add(Collection<QueuedMessage> ascending) {
-        if (!ascending.isEmpty()) {
-            sources.add(new Source(ascending.iterator()));
+        add(ascending.iterator());
+    }
+
+    void add(Iterator<QueuedMessage> ascending) {
+        if (ascending.hasNext()) {
+            sources.add(new Source(ascending));
         }
     }
 

@@ -2,7 +2,6 @@ package io.ratiskv.server.queue;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
@@ -20,9 +19,16 @@ final class MessageGroups {
 
     private final NavigableSet<QueuedMessage> ready = new TreeSet<>(QueuedMessage.BY_GROUP);
     private final NavigableMap<String, Hold> holds = new TreeMap<>();
+    private final ColdQueue cold;
+
+    /** The stuck groups that no cold message holds. Those that one holds are all stuck. */
     private int stuck;
 
-    /** Why a group waits. */
+    MessageGroups(ColdQueue cold) {
+        this.cold = cold;
+    }
+
+    /** The messages in memory for which a group waits. */
     private static final class Hold {
         @Nullable
         QueuedMessage message;
@@ -36,15 +42,25 @@ final class MessageGroups {
 
     /** Whether none of the group's messages may go. */
     boolean isHeld(String group) {
-        return !holds.isEmpty() && holds.containsKey(group);
+        return (!holds.isEmpty() && holds.containsKey(group)) || cold.isHeld(group);
     }
 
-    /** The message of the group that may go next; null if none may. */
-    @Nullable
-    QueuedMessage first(String group) {
-        if (isHeld(group)) {
-            return null;
+    /** Whether a message that becomes ready may go next in its group. */
+    boolean wouldBeFirst(QueuedMessage message) {
+        if (isHeld(message.group)) {
+            return false;
         }
+        QueuedMessage inMemory = firstInMemory(message.group);
+        if (inMemory != null && inMemory.id < message.id) {
+            return false;
+        }
+        ColdQueue.FirstOfGroup onDisk = cold.firstOf(message.group);
+        return onDisk == null || message.id < onDisk.id();
+    }
+
+    /** The group's first ready message in memory. */
+    @Nullable
+    QueuedMessage firstInMemory(String group) {
         QueuedMessage first = ready.ceiling(MessageQueue.mark(0, group, 0));
         return first != null && first.group.equals(group) ? first : null;
     }
@@ -61,7 +77,7 @@ final class MessageGroups {
     void hold(QueuedMessage message) {
         Hold hold = holds.computeIfAbsent(message.group, any -> new Hold());
         hold.message = message;
-        stuck += hold.isStuck() && hold.deadLetters == 0 ? 1 : 0;
+        countStuck(message.group, hold.isStuck() && hold.deadLetters == 0 ? 1 : 0);
     }
 
     /** The message holds its group no more, if it did. */
@@ -70,7 +86,7 @@ final class MessageGroups {
         if (hold == null || hold.message != message) {
             return;
         }
-        stuck -= hold.isStuck() && hold.deadLetters == 0 ? 1 : 0;
+        countStuck(message.group, hold.isStuck() && hold.deadLetters == 0 ? -1 : 0);
         hold.message = null;
         forgetIfFree(message.group, hold);
     }
@@ -80,8 +96,52 @@ final class MessageGroups {
         Hold hold = holds.computeIfAbsent(group, any -> new Hold());
         boolean before = hold.isStuck();
         hold.deadLetters += letters;
-        stuck += (hold.isStuck() ? 1 : 0) - (before ? 1 : 0);
+        countStuck(group, (hold.isStuck() ? 1 : 0) - (before ? 1 : 0));
         forgetIfFree(group, hold);
+    }
+
+    private void countStuck(String group, int change) {
+        if (change != 0 && !cold.isHeld(group)) {
+            stuck += change;
+        }
+    }
+
+    /** A waiting message of this queue has become cold. */
+    void cooled(QueuedMessage message) {
+        if (holdsWhileWaiting(message)) {
+            release(message);
+            changeColdHold(message.group, message.id, 0);
+        } else if (message.hasGroup()) {
+            remove(message);
+        }
+    }
+
+    /** The inverse of {@link #cooled}. */
+    void warmed(QueuedMessage message) {
+        if (holdsWhileWaiting(message)) {
+            changeColdHold(message.group, -message.id, 0);
+            hold(message);
+        } else if (message.hasGroup() && message.state == MessageState.READY) {
+            add(message);
+        }
+    }
+
+    private static boolean holdsWhileWaiting(QueuedMessage message) {
+        return message.hasGroup() && message.state == MessageState.DELAYED && message.wasDelivered();
+    }
+
+    /** A dead letter that holds the group has become cold (1), or has returned to memory (-1). */
+    void moveDeadLetterHold(String group, int sign) {
+        holdForDead(group, -sign);
+        changeColdHold(group, 0, sign);
+    }
+
+    private void changeColdHold(String group, long failedId, int deadLetters) {
+        int change = cold.changeHold(group, failedId, deadLetters);
+        Hold inMemory = holds.get(group);
+        if (inMemory != null && inMemory.isStuck()) {
+            stuck -= change;
+        }
     }
 
     private void forgetIfFree(String group, Hold hold) {
@@ -92,20 +152,28 @@ final class MessageGroups {
 
     /** Groups that wait because a message of them failed or is a dead letter. */
     int stuck() {
-        return stuck;
+        return stuck + cold.heldGroups();
     }
 
     /** The first of those that are {@link #stuck}. */
     List<StuckGroup> stuck(int limit) {
         List<StuckGroup> found = new ArrayList<>();
-        int scanned = 0;
-        for (Map.Entry<String, Hold> held : holds.entrySet()) {
-            if (found.size() >= limit || scanned++ >= SCANNED_MAX) {
+        NavigableMap<String, Long> coldHolds = cold.firstHolds(limit);
+        // No group has an empty name.
+        String group = "";
+        for (int scanned = 0; scanned < SCANNED_MAX && found.size() < limit; scanned++) {
+            String inMemory = holds.higherKey(group);
+            String onDisk = coldHolds.higherKey(group);
+            String next = inMemory == null || (onDisk != null && onDisk.compareTo(inMemory) < 0) ? onDisk : inMemory;
+            if (next == null) {
                 break;
             }
-            if (held.getValue().isStuck()) {
-                QueuedMessage failed = held.getValue().message;
-                found.add(new StuckGroup(held.getKey(), failed == null ? 0 : failed.id, waiting(held.getKey())));
+            group = next;
+            Hold hold = holds.get(group);
+            if (coldHolds.containsKey(group) || (hold != null && hold.isStuck())) {
+                QueuedMessage failed = hold == null ? null : hold.message;
+                long failedId = failed == null ? coldHolds.getOrDefault(group, 0L) : failed.id;
+                found.add(new StuckGroup(group, failedId, waiting(group)));
             }
         }
         return found;
@@ -119,6 +187,6 @@ final class MessageGroups {
             }
             count++;
         }
-        return count;
+        return count + cold.readyIn(group, StuckGroup.COUNTED_MAX - count);
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: each message is in exactly one of {@code deliverable}, {@code blocked}, {@code delayed} and
  * {@code out}. {@code deliverable} contains only immediately deliverable messages, so blocked groups add no cost for
- * the others.
+ * the others. A cold message is in none of these sets, but in their counterparts in {@link ColdQueue}.
  */
 final class MessageQueue {
     static final int PRIORITY_MAX = 9;
@@ -36,7 +36,9 @@ final class MessageQueue {
 
     private final NavigableSet<QueuedMessage> delayed = new TreeSet<>(QueuedMessage.BY_ID);
     private final NavigableSet<QueuedMessage> out = new TreeSet<>(QueuedMessage.BY_ID);
-    private final MessageGroups groups = new MessageGroups();
+    final ColdQueue cold;
+    private final MessageTiers tiers;
+    private final MessageGroups groups;
 
     private final NavigableMap<Long, Consumer> consumers = new TreeMap<>();
     private final NavigableMap<Long, Consumer> withCapacity = new TreeMap<>();
@@ -45,9 +47,20 @@ final class MessageQueue {
     private long bytesOut;
     private int deadLetters;
 
-    MessageQueue(QueueId id, QueueSettings settings) {
+    MessageQueue(QueueId id, QueueSettings settings, MessageTiers tiers) {
         this.id = id;
         this.settings = settings;
+        this.tiers = tiers;
+        this.cold = new ColdQueue(this, id.number(), tiers.cold);
+        this.groups = new MessageGroups(cold);
+    }
+
+    /** Reads the counts of its cold messages. Called before any message is added. */
+    void restoreCold() {
+        cold.restore();
+        bytes = cold.bytes();
+        deadLetters = cold.deadLetters();
+        tiers.restored(cold.messages());
     }
 
     /** A search key that sorts before the first message with this id. */
@@ -57,12 +70,16 @@ final class MessageQueue {
 
     private static final MessageQueue NOWHERE = new MessageQueue(
             new QueueId(0, ""),
-            new QueueSettings(
-                    "", "", 0, 0, 0, 0, 0, QueueSettings.Expiry.DELETE, QueueSettings.Overflow.REFUSE, false));
+            new QueueSettings("", "", 0, 0, 0, 0, 0, QueueSettings.Expiry.DELETE, QueueSettings.Overflow.REFUSE, false),
+            QueueTable.empty().tiers);
 
     /** All messages, those that are out included. */
     int messages() {
-        return ready() + delayed.size() + out.size();
+        return waitingInMemory() + cold.messages() + out.size();
+    }
+
+    int waitingInMemory() {
+        return deliverable.size() + blocked.size() + delayed.size();
     }
 
     long bytes() {
@@ -78,16 +95,16 @@ final class MessageQueue {
     }
 
     int ready() {
-        return deliverable.size() + blocked.size();
+        return deliverable.size() + blocked.size() + cold.ready();
     }
 
     /** Of the ready ones: those that wait for others of their group. */
     int blocked() {
-        return blocked.size();
+        return blocked.size() + cold.blocked();
     }
 
     int delayed() {
-        return delayed.size();
+        return delayed.size() + cold.delayed();
     }
 
     int out() {
@@ -118,12 +135,17 @@ final class MessageQueue {
     /** The message leaves, in whichever state it is. */
     void remove(QueuedMessage message) {
         leave(message);
+        promoteFirst(message.group);
         bytes -= message.bytes;
         deadLetters -= message.sentTo.equals(id) ? 0 : 1;
     }
 
     void change(QueuedMessage message, MessageState state) {
         leave(message);
+        // A message that is handed out holds its group, so the next one stays blocked.
+        if (state != MessageState.OUT) {
+            promoteFirst(message.group);
+        }
         message.state = state;
         enter(message);
     }
@@ -143,9 +165,13 @@ final class MessageQueue {
                 hold(message);
             }
         }
+        tiers.grown(this);
     }
 
     private void leave(QueuedMessage message) {
+        if (message.isCold()) {
+            throw new IllegalStateException("message " + message.id + " must be warmed before it changes");
+        }
         switch (message.state) {
             case READY -> {
                 if (!deliverable.remove(message)) {
@@ -161,7 +187,6 @@ final class MessageQueue {
         }
         if (message.hasGroup()) {
             groups.release(message);
-            promoteFirst(message.group);
         }
     }
 
@@ -170,22 +195,38 @@ final class MessageQueue {
             deliverable.add(message);
             return;
         }
-        boolean held = groups.isHeld(message.group);
-        QueuedMessage before = held ? null : groups.first(message.group);
-        groups.add(message);
-        if (!held && (before == null || message.id < before.id)) {
+        if (groups.wouldBeFirst(message)) {
+            block(first(message.group, true));
             deliverable.add(message);
-            block(before);
         } else {
             blocked.add(message);
         }
+        groups.add(message);
     }
 
     private void hold(QueuedMessage message) {
         if (message.hasGroup()) {
-            block(groups.first(message.group));
+            block(first(message.group, true));
             groups.hold(message);
         }
+    }
+
+    /**
+     * Returns the message of the group that may go next, in memory; null if none may.
+     *
+     * @param toBlock whether the caller blocks it or makes it deliverable. A cold message that is so already stays
+     *     cold, and null is returned
+     */
+    private @Nullable QueuedMessage first(String group, boolean toBlock) {
+        if (groups.isHeld(group)) {
+            return null;
+        }
+        QueuedMessage inMemory = groups.firstInMemory(group);
+        ColdQueue.FirstOfGroup onDisk = cold.firstOf(group);
+        if (onDisk == null || (inMemory != null && inMemory.id < onDisk.id())) {
+            return inMemory;
+        }
+        return onDisk.isDeliverable() == toBlock ? tiers.warm(cold.message(onDisk.id())) : null;
     }
 
     private void block(@Nullable QueuedMessage first) {
@@ -197,7 +238,7 @@ final class MessageQueue {
 
     /** The group's first message may have changed. */
     private void promoteFirst(String group) {
-        QueuedMessage first = groups.first(group);
+        QueuedMessage first = group.isEmpty() ? null : first(group, false);
         if (first != null && blocked.remove(first)) {
             deliverable.add(first);
         }
@@ -205,7 +246,7 @@ final class MessageQueue {
 
     /** A message of the group is a dead letter now, and the group waits for it. */
     void holdForDead(String group) {
-        block(groups.first(group));
+        block(first(group, true));
         groups.holdForDead(group, 1);
     }
 
@@ -215,10 +256,51 @@ final class MessageQueue {
         promoteFirst(group);
     }
 
-    /** What is handed out next; null if there is nothing to hand out. */
+    /** The waiting message in memory that is cooled next: the last of the largest set. There must be one. */
+    QueuedMessage leastUrgent() {
+        NavigableSet<QueuedMessage> largest = blocked.size() >= delayed.size() ? blocked : delayed;
+        return (largest.size() >= deliverable.size() ? largest : deliverable).last();
+    }
+
+    /** This queue's part of cooling a waiting message. */
+    void cool(QueuedMessage message) {
+        boolean isDeliverable = deliverable.remove(message);
+        message.tier = isDeliverable ? QueuedMessage.COLD_DELIVERABLE : QueuedMessage.COLD_WAITING;
+        if (!isDeliverable) {
+            (message.state == MessageState.READY ? blocked : delayed).remove(message);
+        }
+        cold.add(message);
+        groups.cooled(message);
+    }
+
+    /** This queue's part of {@link MessageTiers#warm}. */
+    void warm(QueuedMessage message) {
+        cold.remove(message);
+        if (message.tier == QueuedMessage.COLD_DELIVERABLE) {
+            deliverable.add(message);
+        } else {
+            (message.state == MessageState.READY ? blocked : delayed).add(message);
+        }
+        message.tier = QueuedMessage.IN_MEMORY;
+        groups.warmed(message);
+        tiers.grown(this);
+    }
+
+    /** What is handed out next, possibly cold; null if there is nothing to hand out, or no consumer has capacity. */
     @Nullable
     QueuedMessage next() {
-        return deliverable.isEmpty() ? null : deliverable.first();
+        if (withCapacity.isEmpty()) {
+            return null;
+        }
+        QueuedMessage inMemory = deliverable.isEmpty() ? null : deliverable.first();
+        int lowest = inMemory == null ? 0 : inMemory.priority;
+        for (int priority = PRIORITY_MAX; priority >= lowest && cold.hasDeliverable(); priority--) {
+            ColdQueue.FirstDeliverable onDisk = cold.firstDeliverable(priority);
+            if (onDisk != null && (inMemory == null || priority > lowest || onDisk.id() < inMemory.id)) {
+                return cold.message(onDisk.id());
+            }
+        }
+        return inMemory;
     }
 
     /**
@@ -227,14 +309,19 @@ final class MessageQueue {
      */
     long readySinceMillis() {
         long since = QueuedMessage.NEVER;
-        for (int priority = 0; priority <= PRIORITY_MAX && !deliverable.isEmpty(); priority++) {
+        for (int priority = 0; priority <= PRIORITY_MAX && ready() > blocked(); priority++) {
             QueuedMessage first = deliverable.ceiling(mark(priority, "", 0));
-            since = first == null ? since : Math.min(since, first.sinceMillis);
+            ColdQueue.FirstDeliverable onDisk = cold.firstDeliverable(priority);
+            if (first != null && first.priority == priority && (onDisk == null || first.id < onDisk.id())) {
+                since = Math.min(since, first.sinceMillis);
+            } else if (onDisk != null) {
+                since = Math.min(since, onDisk.sinceMillis());
+            }
         }
         return since;
     }
 
-    /** The messages from this id on that no consumer holds, in ascending order of id. Invalid after the next change. */
+    /** The messages from this id on that no consumer holds, in ascending order of id; some may be cold. Invalid after the next change. */
     Iterator<QueuedMessage> waiting(long firstId) {
         return waitingFrom(firstId);
     }
@@ -253,6 +340,7 @@ final class MessageQueue {
         }
         waiting.add(blocked.tailSet(mark(0, "", firstId)));
         waiting.add(delayed.tailSet(mark(0, "", firstId)));
+        waiting.add(cold.from(firstId));
         return waiting;
     }
 
@@ -277,7 +365,8 @@ final class MessageQueue {
 
     /** Whether a message and a consumer that can take it are waiting for each other. */
     boolean canHandOut() {
-        return !paused && !deliverable.isEmpty() && consumerFor(deliverable.first()) != null;
+        QueuedMessage next = paused ? null : next();
+        return next != null && consumerFor(next) != null;
     }
 
     /** Updates whether a consumer has capacity: it is new, or has got or lost messages. */

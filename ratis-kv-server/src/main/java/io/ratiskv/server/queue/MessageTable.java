@@ -8,7 +8,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the messages of all queues. It sends, delivers, settles and moves them, and tracks their timers. Callers have
- * validated the arguments.
+ * validated the arguments, and have {@linkplain MessageTiers#warm warmed} the messages that they delete or redrive.
  */
 final class MessageTable {
     private static final long NEVER = QueuedMessage.NEVER;
@@ -30,12 +29,11 @@ final class MessageTable {
     /** Those that are out, by token. */
     private final Map<Long, QueuedMessage> out = new LinkedHashMap<>();
 
-    private final NavigableSet<QueuedMessage> byWakeTime = new TreeSet<>(QueuedMessage.BY_WAKE_TIME);
-    private final KnownIds known = new KnownIds();
+    private final MessageTiers tiers;
+    private final KnownIds known;
     private final SenderTotals senders = new SenderTotals();
     private final RecentBodies bodies = new RecentBodies();
-    /** How many messages have a body that they share, by its id. */
-    private final Map<Long, Integer> copies = new LinkedHashMap<>();
+
     /** Consumers that have got or lost messages. */
     private Set<Long> woken = new TreeSet<>();
 
@@ -47,6 +45,8 @@ final class MessageTable {
         this.queues = queues;
         this.rows = rows;
         this.last = last;
+        this.tiers = queues.tiers();
+        this.known = new KnownIds(rows, tiers.cold);
     }
 
     long lastToken() {
@@ -55,6 +55,17 @@ final class MessageTable {
 
     int size() {
         return size;
+    }
+
+    /** Of all queues: the messages that are neither cold nor held by a consumer. */
+    int waitingInMemory() {
+        return size - tiers.coldMessages() - out.size();
+    }
+
+    /** Counts the cold messages, once their queues are loaded. */
+    void restoreCold() {
+        size += tiers.coldMessages();
+        tiers.restoreSenders(senders);
     }
 
     KnownIds known() {
@@ -123,7 +134,7 @@ final class MessageTable {
                 KnownIds.Key key = budget.isBounded()
                         ? known.digested(queue.id.number(), sent.messageId())
                         : KnownIds.Key.ofText(queue.id.number(), sent.messageId());
-                rows.added(known.add(new KnownId(key, until)));
+                known.add(new KnownId(key, until), nowMillis);
             }
         }
     }
@@ -148,11 +159,9 @@ final class MessageTable {
     private void add(QueuedMessage message) {
         size++;
         senders.added(message);
-        if (message.copy > 0) {
-            copies.merge(message.bodyId(), 1, Integer::sum);
-        }
+        tiers.retainBody(message);
         message.queue.add(message);
-        wakeAt(message, message.wakeMillis);
+        tiers.wakeAt(message, message.wakeMillis);
         Consumer consumer = message.consumer;
         if (consumer != null) {
             out.put(message.token, message);
@@ -164,7 +173,7 @@ final class MessageTable {
     /** Of a message that is out. */
     void settle(QueuedMessage message, Settlement settlement, long nowMillis) {
         if (settlement.kind() == Settlement.Kind.EXTEND) {
-            wakeAt(message, later(nowMillis, settlement.millis()));
+            tiers.wakeAt(message, later(nowMillis, settlement.millis()));
             rows.changed(message);
             return;
         }
@@ -183,7 +192,7 @@ final class MessageTable {
     void startHandlerTime(QueuedMessage message, long nowMillis) {
         long deadline = later(nowMillis, message.queue.settings.handlerMillis());
         if (deadline > message.wakeMillis) {
-            wakeAt(message, deadline);
+            tiers.wakeAt(message, deadline);
             rows.changed(message);
         }
     }
@@ -257,7 +266,7 @@ final class MessageTable {
     private void becomes(MessageState state, QueuedMessage message, long wakeMillis, long nowMillis) {
         message.queue.change(message, state);
         message.sinceMillis = nowMillis;
-        wakeAt(message, wakeMillis);
+        tiers.wakeAt(message, wakeMillis);
         queues.changed(message.queue);
         rows.changed(message);
     }
@@ -307,7 +316,7 @@ final class MessageTable {
                 return;
             }
             letters.counters.evicted++;
-            delete(waiting.next());
+            delete(tiers.warm(waiting.next()));
         }
     }
 
@@ -339,7 +348,7 @@ final class MessageTable {
         message.state = MessageState.READY;
         message.sinceMillis = nowMillis;
         to.add(message);
-        wakeAt(message, message.endMillis);
+        tiers.wakeAt(message, message.endMillis);
         queues.changed(to);
         rows.changed(message);
     }
@@ -355,14 +364,11 @@ final class MessageTable {
         queues.changed(message.queue);
         message.queue.remove(message);
         releaseGroup(message);
-        byWakeTime.remove(message);
+        tiers.cancelTimer(message);
         rows.gone(message);
-        long bodyId = message.bodyId();
-        Integer left = message.copy == 0 ? null : copies.merge(bodyId, -1, Integer::sum);
-        if (left == null || left == 0) {
-            copies.remove(bodyId);
-            bodies.remove(bodyId);
-            rows.bodyGone(bodyId);
+        if (tiers.releaseBody(message)) {
+            bodies.remove(message.bodyId());
+            rows.bodyGone(message.bodyId());
         }
     }
 
@@ -377,6 +383,7 @@ final class MessageTable {
 
     /** Evicts a message that no consumer holds, because its queue needs the space. */
     void evict(QueuedMessage message, long nowMillis) {
+        tiers.warm(message);
         if (message.queue.settings.overflow() == Overflow.OLDEST_DEAD) {
             dead(message, "the queue was full", nowMillis);
         } else {
@@ -388,14 +395,12 @@ final class MessageTable {
     /** See {@link QueueTable#expire}. */
     void expire(long nowMillis) {
         for (int i = 0; i < QueueBounds.DUE_PER_ENTRY_MAX; i++) {
-            KnownId over = known.takeExpired(nowMillis);
-            if (over == null) {
+            if (!known.removeExpired(nowMillis)) {
                 break;
             }
-            rows.gone(over);
         }
         for (int i = 0; i < QueueBounds.DUE_PER_ENTRY_MAX && nextWakeMillis() <= nowMillis; i++) {
-            QueuedMessage message = byWakeTime.first();
+            QueuedMessage message = tiers.nextToWake();
             Consumer slow = message.consumer;
             if (slow != null && slow.hasEnded()) {
                 i += takeBackAll(slow, nowMillis);
@@ -473,7 +478,7 @@ final class MessageTable {
 
     /** Log time at which something happens by itself; {@link QueueTable#NEVER} if nothing does. */
     long nextWakeMillis() {
-        return byWakeTime.isEmpty() ? NEVER : byWakeTime.first().wakeMillis;
+        return tiers.nextWakeMillis();
     }
 
     /** See {@link QueueTable#handOut}. */
@@ -501,7 +506,7 @@ final class MessageTable {
             if (message == null || consumer == null || message.hasEnded(nowMillis)) {
                 return;
             }
-            give(message, consumer, nowMillis);
+            give(tiers.warm(message), consumer, nowMillis);
             budget.countHandOut();
             effects.accept(message.token);
             effects.accept(message.id);
@@ -525,19 +530,11 @@ final class MessageTable {
         woken.add(consumer.id);
         queue.change(message, MessageState.OUT);
         message.sinceMillis = nowMillis;
-        wakeAt(message, later(nowMillis, queue.settings.handlerMillis()));
+        tiers.wakeAt(message, later(nowMillis, queue.settings.handlerMillis()));
         queue.updateCapacity(consumer);
         queue.lastServed = consumer.id;
         rows.changed(queue);
         rows.changed(message);
-    }
-
-    private void wakeAt(QueuedMessage message, long millis) {
-        byWakeTime.remove(message);
-        message.wakeMillis = millis;
-        if (millis != NEVER) {
-            byWakeTime.add(message);
-        }
     }
 
     private static long later(long nowMillis, long millis) {

@@ -19,10 +19,13 @@ public final class QueueBounds {
     public static final int PREFETCH_MAX = 1_000;
 
     /**
-     * Message ids that are remembered over all queues; members with little memory take fewer. Each costs about 220
+     * Message ids that are remembered over all queues below log format 5; members with little memory take fewer. Each costs about 220
      * bytes.
      */
     public static final int KNOWN_IDS_MAX = 1_000_000;
+
+    /** Message ids that are remembered over all queues from log format 5 on, when most are on disk. */
+    public static final int KNOWN_IDS_ON_DISK_MAX = 100_000_000;
 
     /** Messages whose time has come that one entry deals with; the rest comes with the next entries. */
     public static final int DUE_PER_ENTRY_MAX = 4_096;

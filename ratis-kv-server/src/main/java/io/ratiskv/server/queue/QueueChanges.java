@@ -19,7 +19,7 @@ public final class QueueChanges {
     private final QueueDirectory queues;
     private final TopicTable topics;
     private final MessageTable messages;
-    private final boolean boundsDeadLetters;
+    private final boolean isFormat5;
     private final long nowMillis;
     private final List<LongConsumer> steps = new ArrayList<>();
     private final Set<Long> settled = new LinkedHashSet<>();
@@ -32,9 +32,9 @@ public final class QueueChanges {
             TopicTable topics,
             MessageTable messages,
             LastNumbers last,
-            boolean boundsDeadLetters,
+            boolean isFormat5,
             long nowMillis) {
-        this.boundsDeadLetters = boundsDeadLetters;
+        this.isFormat5 = isFormat5;
         this.queues = queues;
         this.topics = topics;
         this.messages = messages;
@@ -95,8 +95,9 @@ public final class QueueChanges {
                     0,
                     "queue " + queue.id.name() + " has got message " + messageId + " before");
         }
-        if (messages.known().size() + messageIds.size() > QueueBounds.KNOWN_IDS_MAX) {
-            throw QueueRefusedException.tooMany("known message ids", QueueBounds.KNOWN_IDS_MAX);
+        int idsMax = isFormat5 ? QueueBounds.KNOWN_IDS_ON_DISK_MAX : QueueBounds.KNOWN_IDS_MAX;
+        if (messages.known().size() + messageIds.size() > idsMax) {
+            throw QueueRefusedException.tooMany("known message ids", idsMax);
         }
     }
 
@@ -134,7 +135,7 @@ public final class QueueChanges {
             if (growth.overflows()) {
                 requireSpace(growth);
             }
-            if (boundsDeadLetters && growth.messages + growth.died > 0) {
+            if (isFormat5 && growth.messages + growth.died > 0) {
                 requireSpaceForDeadLetters(growth);
             }
         }

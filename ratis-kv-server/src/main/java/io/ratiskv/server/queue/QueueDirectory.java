@@ -15,6 +15,7 @@ final class QueueDirectory {
     private final QueueRows rows;
     private final LastNumbers last;
     private final QueueRoutes routes;
+    private final MessageTiers tiers;
     private final NavigableMap<String, MessageQueue> byName = new TreeMap<>();
     private final Map<Long, MessageQueue> byNumber = new LinkedHashMap<>();
     private final NavigableMap<String, MessageQueue> changed = new TreeMap<>();
@@ -23,10 +24,15 @@ final class QueueDirectory {
      */
     private final NavigableMap<String, MessageQueue> backlog = new TreeMap<>();
 
-    QueueDirectory(QueueRows rows, LastNumbers last, QueueRoutes routes) {
+    QueueDirectory(QueueRows rows, LastNumbers last, QueueRoutes routes, ColdRows cold) {
+        this.tiers = new MessageTiers(cold, rows, this);
         this.routes = routes;
         this.rows = rows;
         this.last = last;
+    }
+
+    MessageTiers tiers() {
+        return tiers;
     }
 
     int size() {
@@ -73,7 +79,7 @@ final class QueueDirectory {
 
     MessageQueue create(QueueSettings settings) {
         last.queue++;
-        MessageQueue queue = new MessageQueue(new QueueId(last.queue, settings.name()), settings);
+        MessageQueue queue = new MessageQueue(new QueueId(last.queue, settings.name()), settings, tiers);
         add(queue);
         rows.changed(queue);
         return queue;
@@ -108,6 +114,7 @@ final class QueueDirectory {
         backlog.remove(queue.id.name());
         routes.deleted(queue.id.name());
         rows.gone(queue);
+        tiers.deleted(queue);
     }
 
     /** Its consumers may get messages, or what it holds is another. */

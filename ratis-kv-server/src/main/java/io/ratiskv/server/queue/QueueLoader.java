@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Rebuilds a {@link QueueTable} from the rows that {@link QueueRows} has written. */
@@ -56,6 +57,18 @@ final class QueueLoader {
         } catch (IOException e) {
             throw QueueRows.corrupt("half a row");
         }
+        table.messages.restoreCold();
+    }
+
+    /** Decodes a message that no consumer holds from the row that begins at the offset. */
+    static QueuedMessage waitingMessage(MessageQueue queue, long id, byte[] place, int offset) {
+        DataInputStream row = stream(place);
+        try {
+            row.skipNBytes(offset + (long) Long.BYTES);
+            return place(queue, id, row, away -> away, (consumer, token) -> null);
+        } catch (IOException e) {
+            throw QueueRows.corrupt("half a row");
+        }
     }
 
     /** The failure reason in a message's row. */
@@ -83,7 +96,8 @@ final class QueueLoader {
                 }
             }
             case QueueRows.CONSUMER -> readConsumer(number, key, row);
-            case QueueRows.KNOWN_ID -> table.messages.known().add(new KnownId(idIn(number, key), row.readLong()));
+            case QueueRows.KNOWN_ID ->
+                table.messages.known().keepInMemory(new KnownId(idIn(number, key), row.readLong()));
             case QueueRows.PLACE -> table.messages.restore(place(number, row));
             default -> throw QueueRows.corrupt("a row of an unknown kind");
         }
@@ -92,13 +106,14 @@ final class QueueLoader {
     private void readCounters(DataInputStream row) throws IOException {
         table.last.queue = row.readLong();
         table.last.message = row.readLong();
+        table.rows.lastSavedMessage = table.last.message;
         table.last.token = row.readLong();
         if (row.available() > 0) {
             table.budget.restore(row.readInt(), row.readInt());
         }
     }
 
-    private static MessageQueue queue(long number, DataInputStream row) throws IOException {
+    private MessageQueue queue(long number, DataInputStream row) throws IOException {
         QueueSettings settings = new QueueSettings(
                 row.readUTF(),
                 row.readUTF(),
@@ -110,7 +125,8 @@ final class QueueLoader {
                 row.readBoolean() ? Expiry.DEAD : Expiry.DELETE,
                 Overflow.of(row.readByte()),
                 row.readBoolean());
-        MessageQueue queue = new MessageQueue(new QueueId(number, settings.name()), settings);
+        MessageQueue queue = new MessageQueue(new QueueId(number, settings.name()), settings, table.tiers);
+        queue.restoreCold();
         queue.paused = row.readBoolean();
         queue.lastServed = row.readLong();
         long timeToLiveMillis = row.available() > 0 ? row.readLong() : 0;
@@ -152,8 +168,21 @@ final class QueueLoader {
 
     private QueuedMessage place(long id, DataInputStream row) throws IOException {
         MessageQueue queue = table.queues.numbered(row.readLong());
+        return place(queue, id, row, away -> origins.computeIfAbsent(away, same -> same), this::holder);
+    }
+
+    /** Finds the consumer that holds a delivery. */
+    private interface Holders {
+        @Nullable
+        Consumer of(long consumer, long token);
+    }
+
+    /** Reads the rest of a message's row, after the number of its queue. */
+    private static QueuedMessage place(
+            MessageQueue queue, long id, DataInputStream row, UnaryOperator<QueueId> origin, Holders holders)
+            throws IOException {
         QueueId away = new QueueId(row.readLong(), row.readUTF());
-        QueueId sentTo = away.number() == 0 ? queue.id : origins.computeIfAbsent(away, same -> same);
+        QueueId sentTo = away.number() == 0 ? queue.id : origin.apply(away);
         int copy = row.readByte();
         int bytes = row.readInt();
         int priority = row.readByte();
@@ -166,7 +195,7 @@ final class QueueLoader {
         message.endMillis = row.readLong();
         message.wakeMillis = row.readLong();
         message.token = row.readLong();
-        message.consumer = holder(row.readLong(), message.token);
+        message.consumer = holders.of(row.readLong(), message.token);
         message.failures = row.readInt();
         message.deliveries = row.readShort();
         message.hasReason = !row.readUTF().isEmpty();

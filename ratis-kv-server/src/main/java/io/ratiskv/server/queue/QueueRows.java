@@ -8,6 +8,7 @@ import io.ratiskv.server.storage.KeyLayout;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 import io.ratiskv.server.storage.StoreException;
+import io.ratiskv.server.storage.StoreSnapshot;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -35,7 +36,9 @@ final class QueueRows {
     static final char CONSUMER = 'C';
 
     static final char KNOWN_ID = 'D';
+    /** Of a message in memory; {@link ColdRows} has the others. */
     static final char PLACE = 'E';
+
     static final char BODY = 'F';
     /** See {@link LeakedHolds}. Between the rows of leases and those of fences, where no older build reads. */
     static final char LEAKED_HOLD = 'N';
@@ -47,7 +50,7 @@ final class QueueRows {
     static final byte DIGEST_MARK = (byte) 0xFF;
 
     /** The approximate size of an unsaved row: its key and encoder in the map, and later its bytes in the batch. */
-    private static final long UNSAVED_ROW_BYTES = 256;
+    static final long UNSAVED_ROW_BYTES = 256;
 
     /** Of a topic or a message id, in the key of its row. */
     static final int NAME_AT = 1 + Long.BYTES;
@@ -59,6 +62,9 @@ final class QueueRows {
 
     /** Failure reasons that are not in the store yet, by message id. */
     private final Map<Long, String> newReasons = new LinkedHashMap<>();
+
+    /** Messages with greater ids have never had a row. */
+    long lastSavedMessage;
 
     /** What is written when the entry is: the object's last state; null: the row is deleted. */
     private interface Value {
@@ -173,7 +179,7 @@ final class QueueRows {
         newReasons.put(message.id, reason);
     }
 
-    private String reason(QueuedMessage message, RocksStore store) {
+    String reason(QueuedMessage message, RocksStore store) {
         String reason = message.hasReason ? newReasons.get(message.id) : "";
         return reason != null ? reason : storedReason(store, message.id);
     }
@@ -181,7 +187,27 @@ final class QueueRows {
     /** Empty if the message has no row. */
     static String storedReason(RocksStore store, long message) {
         byte[] row = store.get(Family.LEASES, KeyLayout.row(PLACE, message));
-        return row == null ? "" : QueueLoader.reasonIn(row);
+        if (row != null) {
+            return QueueLoader.reasonIn(row);
+        }
+        // Both rows at one moment, because the message may be warmed meanwhile.
+        try (StoreSnapshot snapshot = store.snapshot()) {
+            byte[] cold = snapshot.get(Family.LEASES, MessageTiers.reasonKey(message));
+            if (cold != null) {
+                return new String(cold, StandardCharsets.UTF_8);
+            }
+            row = snapshot.get(Family.LEASES, KeyLayout.row(PLACE, message));
+            return row == null ? "" : QueueLoader.reasonIn(row);
+        }
+    }
+
+    /** A message that turns cold when it is sent leaves no tombstone for a start to cross. */
+    void cooled(QueuedMessage message) {
+        if (message.id > lastSavedMessage) {
+            rows.remove(ByteBuffer.wrap(KeyLayout.row(PLACE, message.id)));
+        } else {
+            gone(message);
+        }
     }
 
     void gone(QueuedMessage message) {
@@ -208,6 +234,7 @@ final class QueueRows {
         }
         rows.clear();
         newReasons.clear();
+        lastSavedMessage = last.message;
         batch.put(Family.LEASES, COUNTERS, encoded(row -> {
             row.writeLong(last.queue);
             row.writeLong(last.message);
@@ -219,8 +246,8 @@ final class QueueRows {
         }));
     }
 
-    long unsavedBytes() {
-        return rows.size() * UNSAVED_ROW_BYTES;
+    int unsavedRows() {
+        return rows.size();
     }
 
     /** Writes the parts of a row. */
@@ -274,7 +301,7 @@ final class QueueRows {
         row.writeUTF(consumer.name);
     }
 
-    private static byte[] place(QueuedMessage message, String reason) {
+    static byte[] place(QueuedMessage message, String reason) {
         Consumer consumer = message.consumer;
         boolean away = !message.sentTo.equals(message.queue.id);
         return encoded(row -> {

@@ -28,15 +28,16 @@ public final class QueueTable {
     final EntryBudget budget = new EntryBudget();
     final QueueRows rows = new QueueRows();
     private final QueueRoutes routes = new QueueRoutes();
-    final QueueDirectory queues = new QueueDirectory(rows, last, routes);
     final TopicTable topics = new TopicTable(rows, routes);
     final ConsumerTable consumers = new ConsumerTable(rows);
-    final LeakedHolds leakedHolds = new LeakedHolds(queues, rows);
-    final MessageTable messages = new MessageTable(queues, rows, last, budget, leakedHolds);
-    private final QueueView view = new QueueView(queues, topics, consumers, messages, routes);
+    final QueueDirectory queues;
+    final MessageTiers tiers;
+    final LeakedHolds leakedHolds;
+    final MessageTable messages;
+    private final QueueView view;
 
     /** Tests put something weaker in its place. */
-    HandOut handOut = messages::handOut;
+    HandOut handOut;
 
     /**
      * The number of messages that were moved or deleted.
@@ -50,19 +51,27 @@ public final class QueueTable {
         void handOut(long nowMillis, LongConsumer effects);
     }
 
-    private QueueTable() {}
+    private QueueTable(ColdRows cold) {
+        queues = new QueueDirectory(rows, last, routes, cold);
+        tiers = queues.tiers();
+        leakedHolds = new LeakedHolds(queues, rows);
+        messages = new MessageTable(queues, rows, last, budget, leakedHolds);
+        view = new QueueView(queues, topics, consumers, messages, routes);
+        handOut = messages::handOut;
+    }
 
+    /** Reads all but the cold messages and message ids. The table reads those from the store when it needs them. */
     public static QueueTable load(RocksStore store) {
-        QueueTable table = new QueueTable();
+        QueueTable table = new QueueTable(new ColdRows(store));
         QueueLoader.load(store, table);
         table.queues.after("").forEach(table.queues::updateBacklog);
         table.queues.after("").forEach(table.routes::update);
         return table;
     }
 
-    /** An empty one. */
+    /** An empty table that keeps everything in memory. */
     static QueueTable empty() {
-        return new QueueTable();
+        return new QueueTable(new ColdRows(null));
     }
 
     /**
@@ -122,8 +131,9 @@ public final class QueueTable {
     }
 
     /** Applies {@code step} to messages that no consumer has; it returns whether it has changed the message. */
-    private static Moved eachOf(MessageQueue queue, long firstId, long lastId, Predicate<QueuedMessage> step) {
+    private Moved eachOf(MessageQueue queue, long firstId, long lastId, Predicate<QueuedMessage> step) {
         Some some = Some.of(queue.waiting(firstId), lastId == 0 ? Long.MAX_VALUE : lastId);
+        some.messages().forEach(tiers::warm);
         int moved = 0;
         for (QueuedMessage message : some.messages()) {
             moved += step.test(message) ? 1 : 0;
@@ -131,7 +141,7 @@ public final class QueueTable {
         return new Moved(moved, some.nextId());
     }
 
-    /** As many messages as one command may change, and the id of the one after them. */
+    /** As many messages as one command may change, and the id of the one after them. All must be warmed before the first changes, because a change can warm the next message of a group. */
     private record Some(List<QueuedMessage> messages, long nextId) {
         static Some of(Iterator<QueuedMessage> ascending, long lastId) {
             List<QueuedMessage> messages = new ArrayList<>();
@@ -166,6 +176,7 @@ public final class QueueTable {
                     "queue " + name + " has " + queue.messages() + " messages: purge it first, or force it");
         }
         Some some = Some.of(queue.all(0), Long.MAX_VALUE);
+        some.messages().forEach(tiers::warm);
         some.messages().forEach(messages::delete);
         if (queue.messages() > 0) {
             pause(name, true);
@@ -328,17 +339,21 @@ public final class QueueTable {
     }
 
     /**
-     * Puts everything that changed since the last call into the batch.
+     * Puts everything that changed since the last call into the batch, which must be written before the table is used again.
      *
      * @param store has received every earlier batch
      */
     public void save(StoreBatch batch, RocksStore store) {
+        if (budget.isBounded()) {
+            tiers.coolSurplus(messages.waitingInMemory(), store);
+        }
+        tiers.cold.save(batch);
         rows.save(batch, store, last, budget);
     }
 
     /** An estimate of the heap and batch bytes of the changes that are not saved yet. */
     public long unsavedBytes() {
-        return rows.unsavedBytes();
+        return (rows.unsavedRows() + tiers.cold.unsavedRows()) * QueueRows.UNSAVED_ROW_BYTES;
     }
 
     /** What it is like now. */

@@ -4,12 +4,19 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory record of one message; its body is in the store. There may be a million instances, so every field costs
+ * The in-memory record of one message; its body is in the store. There may be many instances, so every field costs
  * memory. Only the classes of this package modify it.
  */
 final class QueuedMessage {
     static final long NEVER = Long.MAX_VALUE;
     static final long NO_SENDER = 0;
+
+    // Values of the tier, as rows have them. An enum would make each instance eight bytes larger.
+    static final byte IN_MEMORY = 0;
+    static final byte COLD_DELIVERABLE = 1;
+
+    /** Blocked or delayed. */
+    static final byte COLD_WAITING = 2;
 
     static final Comparator<QueuedMessage> BY_ID = Comparator.comparingLong(message -> message.id);
 
@@ -72,6 +79,9 @@ final class QueuedMessage {
     /** Whether its row states why it failed last. The text is not kept in memory. */
     boolean hasReason;
 
+    /** Unless it is {@link #IN_MEMORY}, this instance is a read-only copy of rows; see {@link MessageTiers}. */
+    byte tier = IN_MEMORY;
+
     QueuedMessage(MessageQueue queue, QueueId sentTo, long id, int copy, int bytes, int priority, String group) {
         this.queue = queue;
         this.sentTo = sentTo;
@@ -85,6 +95,10 @@ final class QueuedMessage {
     /** The id under which its body is stored. */
     long bodyId() {
         return copy == 0 ? id : id - copy + 1;
+    }
+
+    boolean isCold() {
+        return tier != IN_MEMORY;
     }
 
     boolean hasGroup() {

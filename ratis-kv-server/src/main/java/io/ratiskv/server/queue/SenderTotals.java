@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The queued messages of each user who sent some. Rebuilt from the messages' rows. Thread: any; never waits for an
+ * The queued messages of each user who sent some. Rebuilt from the rows at each start. Thread: any; never waits for an
  * entry.
  */
 public final class SenderTotals {
@@ -36,7 +36,7 @@ public final class SenderTotals {
         }
     }
 
-    private synchronized void add(long sender, Total change) {
+    synchronized void add(long sender, Total change) {
         if (bySender.merge(sender, change, Total::plus).messages() == 0) {
             bySender.remove(sender);
         }

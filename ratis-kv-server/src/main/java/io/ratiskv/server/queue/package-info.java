@@ -2,8 +2,11 @@
  * Queues in the replicated state: the waiting messages, their assignment to consumers, and their settlement. Start with
  * {@link QueueTable}, then read {@code MessageTable} and {@code MessageQueue}.
  *
- * <p>The state is kept in memory, and written to the store with the entry that changed it. Bodies and failure reasons
- * are only in the store. Every call is given the current log time.
+ * <p>The state is written to the store with the entry that changed it. Bodies and failure reasons are only in the store.
+ * So are, from log format 5 on, the <em>cold</em> messages and message ids: those beyond what {@code MessageTiers} and
+ * {@code KnownIds} keep in memory. Every call is given the current log time.
+ *
+ * <p>Invariant: no result depends on which messages or ids are cold. Members may differ in that, and so in their rows.
  *
  * <p>Invariant: a message is delivered to one consumer at a time, each time with a new token, and only the newest token
  * can settle it. The messages of a group are delivered one at a time, in the order in which they were sent.

@@ -22,8 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Decides whether a leader proposes a command that adds messages to queues. Every member keeps all messages in memory,
- * so the member with the lowest bound decides, even while it is down.
+ * Decides whether a leader proposes a command that adds messages to queues. Every member keeps all messages, so the member with the lowest bound decides, even while it is down.
  *
  * <p>An admitted command reserves the messages and message ids that it can add, a topic's copies included, until its
  * entry has been applied. Applied and reserved messages together never exceed the bound.
@@ -35,7 +34,7 @@ public final class MessageAdmission {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    private final int ownMax;
+    private final Bounds own;
     private final QueueFacts queues;
     private final BacklogGuard backlogs;
 
@@ -46,9 +45,26 @@ public final class MessageAdmission {
     private Growth reserved = Growth.NONE;
 
     /** As members reported them last. */
-    private final Map<String, Integer> maxima = new ConcurrentHashMap<>();
+    private final Map<String, Bounds> maxima = new ConcurrentHashMap<>();
 
-    private volatile int max;
+    private volatile Bounds least;
+
+    /**
+     * The messages that a member can hold; 0 if it does not support the format.
+     *
+     * @param inMemory below log format 5
+     * @param onDisk from log format 5 on
+     */
+    public record Bounds(int inMemory, int onDisk) {
+        private Bounds min(Bounds other) {
+            return new Bounds(
+                    Math.min(inMemory, other.inMemory), other.onDisk == 0 ? onDisk : Math.min(onDisk, other.onDisk));
+        }
+
+        private int limit(boolean isOnDisk) {
+            return isOnDisk ? onDisk : inMemory;
+        }
+    }
 
     /** The most that a command can add. Messages are negative if it settles more than it sends. */
     private record Growth(long messages, long ids) {
@@ -67,44 +83,40 @@ public final class MessageAdmission {
         }
     }
 
-    public MessageAdmission(int ownMax, QueueFacts queues) {
-        this.ownMax = ownMax;
+    public MessageAdmission(Bounds own, QueueFacts queues) {
+        this.own = own;
         this.queues = queues;
         this.backlogs = new BacklogGuard(queues);
         this.cycles = new DeadLetterCycles(queues);
-        this.max = ownMax;
+        this.least = own;
     }
 
     /** What a member can hold; 0 from one that does not know queues. */
-    public void received(String memberId, int memberMax) {
-        if (memberMax > 0) {
-            maxima.put(memberId, memberMax);
+    public void received(String memberId, Bounds bounds) {
+        if (bounds.inMemory() > 0) {
+            maxima.put(memberId, bounds);
         }
     }
 
     /** Forgets all but these members. Called several times a second. */
     public void look(Collection<String> voters) {
         maxima.keySet().retainAll(voters);
-        int least = ownMax;
-        for (int known : maxima.values()) {
-            least = Math.min(least, known);
-        }
-        max = least;
+        least = maxima.values().stream().reduce(own, Bounds::min);
     }
 
     /** What this member can hold. */
-    public int ownMax() {
-        return ownMax;
+    public Bounds own() {
+        return own;
     }
 
     /** The maximum number of messages in all queues together. */
     public int max() {
-        return max;
+        return least.limit(queues.keepsBacklogOnDisk());
     }
 
     /** Why no more messages are taken, if so. */
     public Optional<Refusal> closed() {
-        int limit = max;
+        int limit = max();
         int held = queues.messages();
         return held < limit ? Optional.empty() : Optional.of(tooManyMessages(held, 0, limit));
     }
@@ -135,7 +147,7 @@ public final class MessageAdmission {
         if (growth.equals(Growth.NONE)) {
             return Admission.Granted.FREE;
         }
-        int limit = max;
+        int limit = least.limit(bounded);
         long messages = queues.messages() + reserved.messages();
         if (growth.messages() > 0 && messages + growth.messages() > limit) {
             return new Admission.Refused(tooManyMessages(messages, growth.messages(), limit));

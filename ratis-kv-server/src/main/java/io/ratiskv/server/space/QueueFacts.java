@@ -14,6 +14,9 @@ public interface QueueFacts {
      */
     record DeadLetterRoute(String queue, boolean holdsGroup) {}
 
+    /** Whether the state has log format 5 or later. */
+    boolean keepsBacklogOnDisk();
+
     /** Messages of all queues. */
     int messages();
 

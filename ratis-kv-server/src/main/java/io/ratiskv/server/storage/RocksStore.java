@@ -11,6 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
@@ -18,6 +19,8 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
@@ -201,6 +204,28 @@ public final class RocksStore implements StoreReader, AutoCloseable {
     public StoreCursor cursor(Family family) {
         settle();
         return cursor(family, readOptions);
+    }
+
+    /**
+     * Passes the keys and rows in [from, to) to the visitor until it returns false. Unlike a cursor, it does not cross
+     * the tombstones after the range.
+     */
+    public void scan(Family family, byte[] from, byte[] to, BiPredicate<byte[], byte[]> visitor) {
+        settle();
+        enter();
+        try (Slice end = new Slice(to);
+                ReadOptions bounded = new ReadOptions().setIterateUpperBound(end);
+                RocksIterator rows = database.newIterator(handle(family), bounded)) {
+            rows.seek(from);
+            while (rows.isValid() && visitor.test(rows.key(), rows.value())) {
+                rows.next();
+            }
+            rows.status();
+        } catch (RocksDBException e) {
+            throw fault("read", e);
+        } finally {
+            exit();
+        }
     }
 
     /**

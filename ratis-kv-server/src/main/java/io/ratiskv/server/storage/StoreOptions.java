@@ -138,8 +138,8 @@ final class StoreOptions implements AutoCloseable {
                 .setPinTopLevelIndexAndFilter(true)
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(true);
-        if (family == Family.LATEST) {
-            // Most writes ask for one key first, and new keys are on no disk.
+        if (family == Family.LATEST || family == Family.LEASES) {
+            // Most writes ask for one key first, and new keys are on no disk. The same holds for message ids.
             table.setFilterPolicy(keep(new BloomFilter(BLOOM_BITS_PER_KEY)));
         }
         ColumnFamilyOptions options = keep(new ColumnFamilyOptions(denseDeletions()));

@@ -50,11 +50,18 @@ final class RandomWorkload {
     static final int LEASES = 3;
 
     private final Random random;
+    private final int depth;
     private final RandomGenerator<Command> others = RandomCommands.command().generator(1_000);
     private long nowMillis;
     private boolean isFormat5;
 
     RandomWorkload(long seed) {
+        this(seed, 1);
+    }
+
+    /** @param depth multiplies the limits of the queues */
+    RandomWorkload(long seed, int depth) {
+        this.depth = depth;
         this.random = new Random(seed);
     }
 
@@ -146,7 +153,7 @@ final class RandomWorkload {
                     case 11 -> request.setUnbind(binding);
                     case 12 ->
                         request.setDefine(withNewSettings(spec(queue + ".dead")
-                                .setMessagesMax(random.nextInt(4))
+                                .setMessagesMax(depth * random.nextInt(4))
                                 .setOverflowValue(random.nextInt(3))));
                     default ->
                         request.setDefine(withNewSettings(settings(queue))).setIfAbsent(isFormat5 && chance(5));
@@ -173,8 +180,8 @@ final class RandomWorkload {
                 .setDeadHoldsGroup(!chance(3))
                 .setOverflowValue(random.nextInt(3))
                 .setExpiredBecomeDead(chance(2))
-                .setMessagesMax(3 + random.nextInt(10))
-                .setBytesMax(chance(2) ? 0 : 150 + random.nextInt(300))
+                .setMessagesMax(depth * (3 + random.nextInt(10)))
+                .setBytesMax(chance(2) ? 0 : depth * (150L + random.nextInt(300)))
                 .setFailuresMax(1 + random.nextInt(3))
                 .setHandlerMs(300L + random.nextInt(5_000))
                 .setDedupeMs(1L + random.nextInt(5_000));

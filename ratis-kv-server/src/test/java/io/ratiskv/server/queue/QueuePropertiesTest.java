@@ -19,7 +19,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Anything that can be done to queues, compared with {@link PlainQueues}, with restarts in between. */
 class QueuePropertiesTest {
@@ -41,15 +41,15 @@ class QueuePropertiesTest {
     private long now;
 
     @ParameterizedTest
-    @ValueSource(ints = {4, 5})
-    void messages_go_where_they_go_in_a_plain_list_also_after_restarts(int format) {
+    @CsvSource({"4, 1", "5, 1", "5, 10000"})
+    void messages_go_where_they_go_in_a_plain_list_also_after_restarts(int format, int head) {
         isFormat5 = format == 5;
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
             plain = new PlainQueues(isFormat5);
-            table = QueueTable.empty();
             now = 0;
             try (RocksStore store = RocksStore.open(directory.resolve("db" + seed), StoreConfig.defaults())) {
+                load(store, head);
                 QUEUES.forEach(queue -> define(queue, random));
                 for (int i = 0; i < STEPS; i++) {
                     table.beginEntry(isFormat5, now);
@@ -60,7 +60,7 @@ class QueuePropertiesTest {
                     save(store);
                     if (random.nextInt(20) == 0) {
                         compareBodies(step, store);
-                        table = QueueTable.load(store);
+                        load(store, head);
                     }
                 }
                 deleteEverything();
@@ -70,6 +70,11 @@ class QueuePropertiesTest {
                         .isEqualTo("A");
             }
         }
+    }
+
+    private void load(RocksStore store, int head) {
+        table = QueueTable.load(store);
+        SmallHeads.set(table, head);
     }
 
     private void compare(String step) {

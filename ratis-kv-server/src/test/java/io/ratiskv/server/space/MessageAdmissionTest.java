@@ -18,6 +18,7 @@ import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.Admission;
 import io.ratiskv.server.consensus.Refusal;
 import io.ratiskv.server.queue.QueueBounds;
+import io.ratiskv.server.space.MessageAdmission.Bounds;
 import io.ratiskv.server.space.QueueFacts.DeadLetterRoute;
 import java.util.Collections;
 import java.util.HashMap;
@@ -47,7 +48,7 @@ class MessageAdmissionTest {
     private final Map<String, DeadLetterRoute> routes = new HashMap<>();
     private final Map<String, Integer> lengths = new HashMap<>();
     private final Set<String> closed = new HashSet<>();
-    private final MessageAdmission admission = new MessageAdmission(100, new Facts());
+    private final MessageAdmission admission = new MessageAdmission(new Bounds(100, 100), new Facts());
 
     @Test
     void at_the_bound_only_what_sends_is_refused_and_the_setting_is_named() {
@@ -139,13 +140,26 @@ class MessageAdmissionTest {
     @Test
     void the_member_that_can_hold_the_fewest_decides_for_as_long_as_it_is_one() {
         messages = 50;
-        admission.received("n2", 40);
-        admission.received("n3", 0);
+        admission.received("n2", new Bounds(40, 40));
+        admission.received("n3", new Bounds(0, 0));
         admission.look(List.of("n1", "n2", "n3"));
         assertThat(admission.max()).isEqualTo(40);
         assertThat(refusal(commit(SEND))).isPresent();
         admission.look(List.of("n1", "n3"));
         assertThat(refusal(commit(SEND))).isEmpty();
+    }
+
+    @Test
+    void the_bound_of_the_heap_applies_until_the_backlog_is_on_disk() {
+        messages = 50;
+        admission.received("n2", new Bounds(40, 70));
+        admission.received("n3", new Bounds(45, 0));
+        admission.look(List.of("n1", "n2", "n3"));
+        assertThat(admission.max()).isEqualTo(70);
+        assertThat(refusal(commit(SEND))).isEmpty();
+        format = 4;
+        assertThat(admission.max()).isEqualTo(40);
+        assertThat(refusal(commit(SEND))).isPresent();
     }
 
     @Test
@@ -351,6 +365,11 @@ class MessageAdmissionTest {
     }
 
     private final class Facts implements QueueFacts {
+        @Override
+        public boolean keepsBacklogOnDisk() {
+            return format >= LogFormat.BOUNDED_APPLY;
+        }
+
         @Override
         public int messages() {
             return messages;
