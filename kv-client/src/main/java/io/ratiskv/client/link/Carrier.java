@@ -6,7 +6,10 @@ import io.ratiskv.client.KvException;
 import io.ratiskv.client.LimitReachedException;
 import io.ratiskv.client.Message;
 import io.ratiskv.client.OutOfSpaceException;
+import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.client.ProtocolMismatchException;
 import io.ratiskv.client.QueueFullException;
+import io.ratiskv.client.QueueNotFoundException;
 import io.ratiskv.client.ReceivedMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,20 +31,24 @@ import org.jspecify.annotations.Nullable;
  *   <li>In one transaction at the target, compare the ledger's revision, send the messages that it does not list, and
  *       list them.
  *   <li>Acknowledge them at the source. They leave the ledger with the next transaction.
- *   <li>After any failure, close the consumer and begin at step 1.
+ *   <li>If the target has no room, repeat step 3 later. After any other failure, close the consumer and begin at step 1.
  * </ol>
  *
  * <p>The comparison proves that no other carrier has sent anything since step 1. A delivery from before step 1 could be
  * a stale copy of a message that another carrier has since sent, acknowledged and dropped from the ledger. Groups stay
  * in order because the source delivers a group's next message only after step 4.
  *
- * <p>Methods throw {@link RouteException}, after which the caller must call {@link #release}. Not thread-safe.
+ * <p>Methods throw {@link RouteException}, after which the caller must call {@link #release}, unless the exception
+ * {@linkplain RouteException#keepsMessages keeps the messages}. Not thread-safe.
  */
 final class Carrier {
     private static final System.Logger LOG = System.getLogger("io.ratiskv.client");
 
     /** Bounds the memory for refused messages. One is enough to keep the route reported as blocked. */
     private static final int REFUSALS_MAX = 100;
+
+    /** Each release counts a delivery, and below log format 5 a message becomes a dead letter after 1,000 of them. */
+    private static final Duration HOLD_MAX = Duration.ofHours(12);
 
     private final LinkRoute route;
     private final Source source;
@@ -50,6 +57,7 @@ final class Carrier {
     private @Nullable Run run;
     private boolean hasSeenLedger;
     private long carried;
+    private long revision;
 
     Carrier(LinkRoute route, Source source, Target target) {
         this.route = route;
@@ -93,6 +101,11 @@ final class Carrier {
         return carried;
     }
 
+    /** The last revision of the ledger that this carrier has seen. It changes while any carrier makes progress. */
+    long revision() {
+        return revision;
+    }
+
     private Run begin() {
         Optional<Target.Stored> stored = atTarget(target::read);
         ClusterIdentity to = atTarget(target::identity);
@@ -112,11 +125,11 @@ final class Carrier {
         boolean namesBoth = stored.isPresent()
                 && recorded.source().equals(from)
                 && recorded.target().equals(to);
-        long revision = namesBoth
+        revision = namesBoth
                 ? read
                 : atTarget(() -> target.commit(read, ledger.text(), List.of())).orElseThrow(RouteException::conflict);
         hasSeenLedger = true;
-        return new Run(ledger, revision, atSource(source::open));
+        return new Run(ledger, atSource(source::open));
     }
 
     private Ledger parse(Target.Stored stored) {
@@ -128,7 +141,7 @@ final class Carrier {
 
     private void requireAccepted(Ledger recorded, ClusterIdentity from, ClusterIdentity to) {
         List<String> choices = new ArrayList<>();
-        String newSource = from.nameAfter(recorded.source());
+        String newSource = from.token();
         if (!from.isSameCluster(recorded.source()) && !newSource.equals(route.acceptedSource())) {
             choices.add(("the source is now cluster %s, but was %s. If it was restored, messages that were carried"
                             + " after the restored point will be carried again: purge them from %s or accept the"
@@ -136,7 +149,7 @@ final class Carrier {
                             + " give its link another --name.")
                     .formatted(newSource, recorded.source().name(), route.sourceQueue(), newSource));
         }
-        String newTarget = to.nameAfter(recorded.target());
+        String newTarget = to.token();
         if (!to.isSameCluster(recorded.target()) && !newTarget.equals(route.acceptedTarget())) {
             choices.add(("the target is now cluster %s, but was %s. If it was restored, messages that were carried"
                             + " after the restored point are lost: send them again or accept the losses, and start the"
@@ -176,13 +189,13 @@ final class Carrier {
     private final class Run {
         private final Ledger clusters;
         private final Source.Intake intake;
+        private final List<ReceivedMessage> unsettled = new ArrayList<>();
         private Set<MessageRef> listed;
-        private long revision;
+        private long takenNanos;
 
-        Run(Ledger ledger, long revision, Source.Intake intake) {
+        Run(Ledger ledger, Source.Intake intake) {
             this.clusters = ledger;
             this.listed = ledger.carried();
-            this.revision = revision;
             this.intake = intake;
         }
 
@@ -193,7 +206,11 @@ final class Carrier {
         }
 
         void carry() {
-            List<ReceivedMessage> batch = atSource(intake::take);
+            if (unsettled.isEmpty()) {
+                unsettled.addAll(atSource(intake::take));
+                takenNanos = System.nanoTime();
+            }
+            List<ReceivedMessage> batch = List.copyOf(unsettled);
             if (batch.isEmpty()) {
                 return;
             }
@@ -223,9 +240,12 @@ final class Carrier {
                     | QueueFullException
                     | DuplicateMessageException
                     | LimitReachedException
+                    | ProtocolMismatchException
                     | OutOfSpaceException rejection) {
                 rejected(batch, rejection);
                 return;
+            } catch (QueueNotFoundException | PermissionDeniedException rejection) {
+                throw waitFor(rejection);
             } catch (KvException failure) {
                 throw RouteException.atTarget(route, failure);
             }
@@ -233,13 +253,21 @@ final class Carrier {
             tellSource(() -> intake.acknowledge(batch));
             batch.forEach(message -> listing.remove(MessageRef.of(message)));
             listed = listing;
+            unsettled.subList(0, batch.size()).clear();
+        }
+
+        private RouteException waitFor(KvException rejection) {
+            RouteException blocked = RouteException.atTarget(route, rejection);
+            return System.nanoTime() - takenNanos < HOLD_MAX.toNanos() ? blocked.keepingMessages() : blocked;
         }
 
         /** The target has changed nothing, and may accept a part of the batch. */
         private void rejected(List<ReceivedMessage> batch, KvException rejection) {
             if (batch.size() > 1) {
-                carry(batch.subList(0, batch.size() / 2), true);
-                carry(batch.subList(batch.size() / 2, batch.size()), true);
+                // The client retries a lack of space until its deadline, so halving would take minutes.
+                int first = rejection instanceof OutOfSpaceException ? 1 : batch.size() / 2;
+                carry(batch.subList(0, first), true);
+                carry(batch.subList(first, batch.size()), true);
                 return;
             }
             ReceivedMessage message = batch.get(0);
@@ -250,7 +278,9 @@ final class Carrier {
                         route.key() + ": message " + message.id() + " is carried without its message id: "
                                 + rejection.getMessage());
                 carry(batch, false);
-            } else if (rejection instanceof InvalidRequestException || exceedsQueue(message, rejection)) {
+            } else if (rejection instanceof InvalidRequestException
+                    || rejection instanceof ProtocolMismatchException
+                    || exceedsQueue(message, rejection)) {
                 if (refusals.size() < REFUSALS_MAX) {
                     refusals.put(
                             MessageRef.of(message),
@@ -259,8 +289,9 @@ final class Carrier {
                                     .formatted(message.id(), route.sourceQueue(), rejection.getMessage()));
                 }
                 tellSource(() -> intake.postpone(message));
+                unsettled.remove(0);
             } else {
-                throw RouteException.atTarget(route, rejection);
+                throw waitFor(rejection);
             }
         }
     }

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
 
 /** Implements {@link Source} with a client. Not thread-safe. */
 final class ClientSource implements Source {
@@ -39,14 +40,20 @@ final class ClientSource implements Source {
     /** Waiting for the target must not count as a failure, however short the queue's handler time is. */
     private static final Duration HOLD_TIME_MAX = Duration.ofDays(1);
 
+    /** Each message is a request, and a client allows 1,024 at a time. */
+    static final int ACKNOWLEDGING_ROUTES_MAX = 4;
+
     private final KvClient db;
+    private final Semaphore acknowledging;
     private final LinkRoute route;
     private final String queue;
 
     /** A client stays with one cluster, so the name is read once. */
     private String clusterName = "";
 
-    ClientSource(KvClient db, LinkRoute route) {
+    /** @param acknowledging shared by the routes of a client */
+    ClientSource(KvClient db, LinkRoute route, Semaphore acknowledging) {
+        this.acknowledging = acknowledging;
         this.db = db;
         this.route = route;
         this.queue = route.sourceQueue();
@@ -73,7 +80,7 @@ final class ClientSource implements Source {
                 }
             }
         }
-        return new Backlog(info.ready() + info.held(), age);
+        return new Backlog(info.ready() + info.held(), info.held(), age);
     }
 
     @Override
@@ -155,8 +162,9 @@ final class ClientSource implements Source {
 
         @Override
         public void acknowledge(List<ReceivedMessage> messages) {
+            // Each call ends within the client's deadline, and so does each route's turn.
+            acknowledging.acquireUninterruptibly();
             try {
-                // Each call ends within the client's deadline.
                 CompletableFuture.allOf(messages.stream()
                                 .map(message -> remove(message).async().done().whenComplete((done, failure) -> {
                                     if (failure instanceof OutcomeUnknownException unknown) {
@@ -167,6 +175,8 @@ final class ClientSource implements Source {
                         .join();
             } catch (CompletionException failed) {
                 throw failed.getCause() instanceof KvException cause ? cause : failed;
+            } finally {
+                acknowledging.release();
             }
         }
 

@@ -31,9 +31,9 @@ record ClusterIdentity(String name, List<String> incarnations) {
                         || !Collections.disjoint(incarnations, other.incarnations));
     }
 
-    /** Returns the word with which an operator accepts this cluster in place of an earlier one. */
-    String nameAfter(ClusterIdentity earlier) {
-        if (!name.equals(earlier.name) || incarnations.isEmpty()) {
+    /** Returns the word with which an operator accepts this cluster in place of an earlier one. No other restore has it. */
+    String token() {
+        if (incarnations.isEmpty()) {
             return name;
         }
         String first = incarnations.get(0);

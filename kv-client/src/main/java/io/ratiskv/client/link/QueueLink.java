@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -42,6 +43,7 @@ public final class QueueLink implements AutoCloseable {
             throw new InvalidArgumentException("link.routes", "must not be empty");
         }
         Set<String> sources = new HashSet<>();
+        Semaphore acknowledging = new Semaphore(ClientSource.ACKNOWLEDGING_ROUTES_MAX, true);
         QueueLink link = new QueueLink();
         for (LinkRoute route : routes) {
             if (!sources.add(route.sourceQueue())) {
@@ -49,8 +51,8 @@ public final class QueueLink implements AutoCloseable {
                         "link.routes",
                         "name the source queue " + route.sourceQueue() + " twice; use a topic to copy its messages");
             }
-            Carrier carrier =
-                    new Carrier(route, new ClientSource(source, route), new ClientTarget(target, route.key()));
+            Carrier carrier = new Carrier(
+                    route, new ClientSource(source, route, acknowledging), new ClientTarget(target, route.key()));
             RouteRunner runner = new RouteRunner(route, carrier, link.closing);
             Thread thread = new Thread(runner, "ratis-kv-link-" + route.sourceQueue());
             thread.setDaemon(true);

@@ -20,6 +20,8 @@ final class RouteException extends RuntimeException {
         CONFLICT,
         /** The route reports the problem and starts again. */
         BLOCKED,
+        /** The target has changed nothing. The route reports the problem, and tries the same messages again. */
+        WAITING,
         /** The route ends. */
         STOPPED
     }
@@ -36,6 +38,14 @@ final class RouteException extends RuntimeException {
 
     Kind kind() {
         return kind;
+    }
+
+    boolean keepsMessages() {
+        return kind == Kind.WAITING;
+    }
+
+    RouteException keepingMessages() {
+        return new RouteException(Kind.WAITING, String.valueOf(getMessage()), (KvException) getCause());
     }
 
     static RouteException conflict() {

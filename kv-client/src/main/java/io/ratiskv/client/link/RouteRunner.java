@@ -26,6 +26,7 @@ final class RouteRunner implements Runnable {
 
     private long conflicts;
     private long waiting;
+    private long measuredRevision;
     private @Nullable Instant oldestAt;
     private @Nullable Instant completeAt;
 
@@ -88,12 +89,14 @@ final class RouteRunner implements Runnable {
                         yielded();
                         yield CONFLICT_PAUSE_MILLIS;
                     }
-                    case BLOCKED -> {
+                    case BLOCKED, WAITING -> {
                         report(State.BLOCKED, Optional.ofNullable(failure.getMessage()));
                         yield backoffMillis;
                     }
                 };
-                carrier.release();
+                if (!failure.keepsMessages()) {
+                    carrier.release();
+                }
                 pauseMillis = ThreadLocalRandom.current().nextLong(pauseMillisMax / 2, pauseMillisMax);
             }
         }
@@ -101,7 +104,11 @@ final class RouteRunner implements Runnable {
 
     private void measured(Source.Backlog backlog) {
         waiting = backlog.messages();
-        oldestAt = Instant.now().minus(backlog.age());
+        // Messages that another process holds without carrying them have no age here.
+        if (backlog.held() == 0 || carrier.revision() != measuredRevision) {
+            oldestAt = Instant.now().minus(backlog.age());
+        }
+        measuredRevision = carrier.revision();
     }
 
     /** A release resets the age of a message, so the lag is taken from the source only while nothing is blocked. */

@@ -7,8 +7,8 @@ import java.util.Set;
 
 /** The source queue of a route. Calls block, and fail with the client's exceptions. */
 interface Source {
-    /** The messages that wait to be carried, and the age of the oldest. */
-    record Backlog(long messages, Duration age) {}
+    /** The messages that wait to be carried, how many of them consumers hold, and the age of the oldest other one. */
+    record Backlog(long messages, long held, Duration age) {}
 
     /** A consumer of the queue. */
     interface Intake {

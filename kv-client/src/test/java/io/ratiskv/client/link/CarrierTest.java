@@ -3,9 +3,11 @@ package io.ratiskv.client.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ratiskv.client.QueueNotFoundException;
 import io.ratiskv.client.UnavailableException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a route reacts to restores and to changes of its key. */
@@ -33,9 +35,9 @@ final class CarrierTest {
         clusters.lastId = 0;
         clusters.sourceRevision += 1_000;
 
-        assertThatThrownBy(carrier(ROUTE.acceptingLosses("shop-2"))::carry)
-                .hasMessageContaining("--accept-repeats shop-2.");
-        carry(ROUTE.acceptingRepeats("shop-2"), "after");
+        assertThatThrownBy(carrier(ROUTE.acceptingLosses("shop-2@s3"))::carry)
+                .hasMessageContaining("--accept-repeats shop-2@s3.");
+        carry(ROUTE.acceptingRepeats("shop-2@s3"), "after");
         carry(ROUTE, "without the option");
 
         assertThat(clusters.arrivedBodies()).containsExactly("before", "after", "without the option");
@@ -44,11 +46,13 @@ final class CarrierTest {
     @Test
     void an_accepted_restore_does_not_accept_the_next_one() {
         carry(ROUTE, "first");
+        Optional<Target.Stored> backedUp = clusters.stored;
         clusters.targetIdentity = new ClusterIdentity("depot-2", List.of("t2"));
-        carry(ROUTE.acceptingLosses("depot-2"), "second");
+        carry(ROUTE.acceptingLosses("depot-2@t2"), "second");
         clusters.targetIdentity = new ClusterIdentity("depot-2", List.of("t3"));
+        clusters.stored = backedUp;
 
-        assertThatThrownBy(carrier(ROUTE.acceptingLosses("depot-2"))::carry)
+        assertThatThrownBy(carrier(ROUTE.acceptingLosses("depot-2@t2"))::carry)
                 .hasMessageContaining("--accept-losses depot-2@t3.");
     }
 
@@ -95,6 +99,27 @@ final class CarrierTest {
 
         assertThat(clusters.queue).isEmpty();
         assertThat(clusters.arrivedBodies()).containsExactly("once", "other");
+    }
+
+    @Test
+    void messages_that_wait_for_the_target_are_not_delivered_again() {
+        AtomicInteger callsUntilRefusal = new AtomicInteger(-1);
+        Carrier carrier = new Carrier(ROUTE, clusters.new ModelSource(() -> {}), clusters.new ModelTarget(() -> {
+            if (callsUntilRefusal.getAndDecrement() == 0) {
+                throw new QueueNotFoundException("no such queue", "incoming", null);
+            }
+        }));
+        carrier.carry();
+        clusters.send("", "waits");
+        callsUntilRefusal.set(0);
+
+        assertThatThrownBy(carrier::carry)
+                .isInstanceOfSatisfying(
+                        RouteException.class,
+                        blocked -> assertThat(blocked.keepsMessages()).isTrue());
+        carrier.carry();
+
+        assertThat(clusters.arrivedBodies()).containsExactly("waits");
     }
 
     @Test

@@ -115,7 +115,7 @@ final class ModelClusters {
 
         @Override
         public Backlog backlog() {
-            return call(interference, () -> new Backlog(queue.size(), Duration.ZERO));
+            return call(interference, () -> new Backlog(queue.size(), 0, Duration.ZERO));
         }
 
         @Override

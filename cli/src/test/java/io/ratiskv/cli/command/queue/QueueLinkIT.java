@@ -124,7 +124,7 @@ final class QueueLinkIT {
         List<Message> sent = send("full", 0, 60);
         List<Message> received = new ArrayList<>();
         try (QueueLink link = link("full")) {
-            awaitProblem(link, State.BLOCKED, "target: queue full is full");
+            awaitProblem(link, State.BLOCKED, "queue full is full");
             assertThat(arrived("full")).hasSize(25);
             assertThat(link.status().get(0).completeAt()).isEmpty();
             try (Deliveries deliveries = target.queues().take(Consume.from("full"))) {
