@@ -21,6 +21,9 @@ final class AbsentVoters {
     /** The commit index of a voter that has not reported one. The whole remaining log is retained for it. */
     static final long UNKNOWN = -1;
 
+    /** Ratis reads the whole log at a start, and the majority may be waiting for it. */
+    private static final long BYTES_MAX = 4L << 30;
+
     private final long entriesMax;
     private final LongUnaryOperator logBytesFrom;
     private volatile boolean diskIsShort;
@@ -87,6 +90,9 @@ final class AbsentVoters {
             return "it exceeds " + entriesMax + " entries, which is the limit for this heap";
         }
         long bytes = logBytesFrom.applyAsLong(needed) - logBytesFrom.applyAsLong(at.snapshotIndex() + 1);
+        if (bytes > BYTES_MAX) {
+            return "it exceeds " + (BYTES_MAX >> 30) + " GiB";
+        }
         return bytes > at.snapshotBytes() / 2 ? "it exceeds half the size of the store" : null;
     }
 }

@@ -126,7 +126,8 @@ final class QueueLinkIT {
         try (QueueLink link = link("full")) {
             awaitProblem(link, State.BLOCKED, "queue full is full");
             assertThat(arrived("full")).hasSize(25);
-            assertThat(link.status().get(0).completeAt()).isEmpty();
+            Duration lag = link.status().get(0).lag();
+            await().until(() -> link.status().get(0).lag().compareTo(lag.plusSeconds(1)) > 0);
             try (Deliveries deliveries = target.queues().take(Consume.from("full"))) {
                 while (received.size() < sent.size()) {
                     Delivery next = deliveries.poll(TIMEOUT).orElseThrow();

@@ -44,7 +44,10 @@ public final class SnapshotVerifier implements AutoCloseable {
     /** The delay after a start, and between two checks whether a pass is due. */
     static final Duration IDLE = Duration.ofSeconds(20);
 
-    /** For this long, a repeated transfer does not verify the same tables again. */
+    /**
+     * A transfer that is prepared this soon after another does not verify the same tables again. Counting from the first
+     * table would make the preparations of a large store outlast each other.
+     */
     static final Duration TRUSTED_FOR = Duration.ofHours(1);
 
     private static final long CLOSE_SECONDS = 2;
@@ -132,7 +135,7 @@ public final class SnapshotVerifier implements AutoCloseable {
                 return false;
             }
             trusted.add(table);
-            trustedSince = trustedSince == null ? clock.instant() : trustedSince;
+            trustedSince = clock.instant();
         }
         return true;
     }
