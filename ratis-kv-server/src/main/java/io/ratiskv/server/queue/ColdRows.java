@@ -238,6 +238,10 @@ final class ColdRows {
             public boolean hasNext() {
                 if (!page.hasNext() && !Arrays.equals(unread, head.end)) {
                     NavigableMap<byte[], byte[]> rows = read(unread, head.end, pageRowsMax);
+                    if (Arrays.equals(unread, head.frontier)) {
+                        // The next call need not cross the same deleted rows.
+                        head.frontier = rows.isEmpty() ? head.end : rows.firstKey();
+                    }
                     unread = rows.size() < pageRowsMax ? head.end : after(rows.lastKey());
                     page = rows.entrySet().iterator();
                 }

@@ -16,6 +16,8 @@ final class ConsumerTable {
     /** Ended consumers whose messages are still to be taken back, by their last token. */
     private final NavigableMap<Long, Consumer> ended = new TreeMap<>();
 
+    private long totalPrefetch;
+
     ConsumerTable(QueueRows rows) {
         this.rows = rows;
     }
@@ -23,6 +25,13 @@ final class ConsumerTable {
     @Nullable
     Consumer find(long id) {
         return byId.get(id);
+    }
+
+    /** Returns how much of the wanted prefetch the other consumers leave to this one. */
+    int allowedPrefetch(long id, int wanted) {
+        Consumer known = byId.get(id);
+        long left = QueueBounds.TOTAL_PREFETCH_MAX - totalPrefetch + (known == null ? 0 : known.prefetch);
+        return (int) Math.min(wanted, Math.max(left, QueueBounds.PREFETCH_ALWAYS_ALLOWED));
     }
 
     /** Registers a consumer, or changes the prefetch of one that is registered. */
@@ -34,6 +43,7 @@ final class ConsumerTable {
         if (known == null) {
             add(asked);
         } else {
+            totalPrefetch += asked.prefetch - known.prefetch;
             known.prefetch = asked.prefetch;
             known.queue.updateCapacity(known);
         }
@@ -42,12 +52,15 @@ final class ConsumerTable {
 
     void add(Consumer consumer) {
         byId.put(consumer.id, consumer);
+        totalPrefetch += consumer.prefetch;
         byLease.computeIfAbsent(consumer.lease, any -> new TreeMap<>()).put(consumer.id, consumer);
         consumer.queue.updateCapacity(consumer);
     }
 
     void remove(Consumer consumer) {
-        byId.remove(consumer.id);
+        if (byId.remove(consumer.id) != null) {
+            totalPrefetch -= consumer.prefetch;
+        }
         byLease.computeIfPresent(consumer.lease, (lease, others) -> {
             others.remove(consumer.id);
             return others.isEmpty() ? null : others;

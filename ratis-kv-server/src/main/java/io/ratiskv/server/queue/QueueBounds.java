@@ -18,6 +18,12 @@ public final class QueueBounds {
     /** Messages that one consumer has at a time. */
     public static final int PREFETCH_MAX = 1_000;
 
+    /** The prefetch of all consumers together, from log format 5 on. Held messages are always on the heap. */
+    static final int TOTAL_PREFETCH_MAX = 400_000;
+
+    /** What a consumer gets beyond {@link #TOTAL_PREFETCH_MAX}, so that no others can starve it. */
+    static final int PREFETCH_ALWAYS_ALLOWED = 16;
+
     /**
      * Message ids that are remembered over all queues below log format 5; members with little memory take fewer. Each costs about 220
      * bytes.

@@ -220,7 +220,8 @@ public final class QueueTable {
      * @param name for display
      */
     public void open(long id, String queue, long lease, int prefetch, int workers, String name, long nowMillis) {
-        Consumer consumer = new Consumer(id, queues.require(queue), lease, workers, prefetch, name);
+        int allowed = budget.isBounded() ? consumers.allowedPrefetch(id, prefetch) : prefetch;
+        Consumer consumer = new Consumer(id, queues.require(queue), lease, workers, allowed, name);
         consumers.open(consumer);
         queues.changed(consumer.queue);
         // A registered consumer keeps its queue, whichever queue the request names.

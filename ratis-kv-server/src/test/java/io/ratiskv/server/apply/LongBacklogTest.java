@@ -109,6 +109,22 @@ class LongBacklogTest extends QueueScenario {
         assertThat(ids("jobs.dead")).containsExactly(2L);
     }
 
+    @Test
+    void consumers_beyond_the_total_prefetch_get_a_small_one_also_after_a_restart() {
+        run(define(spec("busy")), define(spec("jobs")), grant(LEASE, HOUR_MILLIS));
+        run(IntStream.rangeClosed(1, 400)
+                .mapToObj(id -> consumer(id, "busy", LEASE, 1_000))
+                .toArray(Command[]::new));
+        sendAll(100, i -> to("jobs"));
+        reload();
+
+        run(consumer(401, "jobs", LEASE, 1_000));
+        assertThat(status("jobs").getReady()).isEqualTo(100 - 16);
+
+        run(consumer(1, "busy", LEASE, 950), consumer(401, "jobs", LEASE, 1_000));
+        assertThat(status("jobs").getReady()).isEqualTo(100 - 50);
+    }
+
     private void sendAll(int count, IntFunction<SendRequest.Builder> message) {
         run(sends(count, message));
     }
