@@ -39,6 +39,7 @@ final class SampleMessages {
      * so that the bytes of that release stay recorded.
      */
     private static final Set<String> ADDED_FIELDS = Set.of(
+            "BackupClose.saved",
             "LoginRequest.client_address",
             "LoginRequest.client_address_proof",
             "AccessQueryResponse.quotas",

@@ -16,6 +16,9 @@ public record LargeStore(long quotaBytes, long blockCacheBytes, double fillSecon
     /** The size that one cluster is designed for. */
     public static final long BYTES_MAX = 300 * GIB;
 
+    /** The largest store that has been run; docs/sizing.md has the results. */
+    public static final long MEASURED_BYTES_MAX = 20 * GIB;
+
     private static final long DEFAULT_CACHE_BYTES = 128 * MIB;
     private static final long DEFAULT_BUFFER_BYTES = 64 * MIB;
     private static final long QUOTA_BYTES_PER_BUFFER = 64 * GIB;

@@ -113,6 +113,12 @@ final class PlanReport {
         row("storage.block-cache-bytes", (large.blockCacheBytes() >> 20) + "MiB", "holds the indexes and filters");
         row("new member", minutes(large.fillSeconds()), "calculated for 1 Gbit/s, without verification");
         row("backup", minutes(large.backupSeconds()), "calculated for the default backup.bytes-per-second");
+        if (storeBytes > LargeStore.MEASURED_BYTES_MAX) {
+            row(
+                    "largest store measured",
+                    Units.bytes(LargeStore.MEASURED_BYTES_MAX),
+                    "the figures for this one are calculated");
+        }
         if (storeBytes > LargeStore.BYTES_MAX) {
             row(
                     "clusters",
