@@ -86,8 +86,9 @@ public final class CheckCommand implements Callable<Integer> {
             }
             if (System.nanoTime() > deadline) {
                 session.console()
-                        .note("found no common log index within " + wait.toSeconds()
-                                + " s; try again under less load or with a longer --wait");
+                        .note(
+                                "found no common log index within " + wait.toSeconds()
+                                        + " s; if 'kvctl status' shows a member that is catching up, wait for it. Otherwise, try again under less load or with a longer --wait");
                 return ExitCode.UNAVAILABLE;
             }
             Thread.sleep(PAUSE.toMillis());
