@@ -62,10 +62,10 @@ public final class Archiver {
      * How to archive.
      *
      * @param interval between two pieces of the log
-     * @param keep how far back every point stays restorable
+     * @param keep how far back every point stays restorable; null for no pruning
      * @param baseEvery the longest time between two bases
      */
-    public record Options(Duration interval, Duration keep, Duration baseEvery) {}
+    public record Options(Duration interval, @Nullable Duration keep, Duration baseEvery) {}
 
     /**
      * @param base null if there is none
@@ -244,8 +244,10 @@ public final class Archiver {
         Duration retry = RETRY_INTERVAL;
         long pruneDue = System.nanoTime();
         long checkDue = System.nanoTime();
-        Duration pruneInterval =
-                Collections.min(List.of(options.keep().dividedBy(PRUNES_PER_PERIOD), PRUNE_INTERVAL_MAX));
+        Duration keep = options.keep();
+        Duration pruneInterval = keep == null
+                ? PRUNE_INTERVAL_MAX
+                : Collections.min(List.of(keep.dividedBy(PRUNES_PER_PERIOD), PRUNE_INTERVAL_MAX));
         BaseCopier bases = new BaseCopier(on.archive(), cluster, clock, index -> awaitLog(on, index));
         while (true) {
             Duration pause = BASE_CHECK_INTERVAL;
@@ -311,7 +313,8 @@ public final class Archiver {
     }
 
     private void prune(Running on) throws IOException {
-        int deleted = Pruner.prune(on.archive(), options.keep(), clock.millis());
+        Duration keep = options.keep();
+        int deleted = keep == null ? 0 : Pruner.prune(on.archive(), keep, clock.millis());
         if (deleted > 0) {
             notes.accept("pruned " + deleted + (deleted == 1 ? " base" : " bases") + " older than --keep");
         }

@@ -2,6 +2,7 @@ package io.ratiskv.cli.archive;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,19 +23,23 @@ final class Pruner {
     static int prune(Archive archive, Duration keep, long now) throws IOException {
         Set<String> released = new HashSet<>();
         int deleted = 0;
-        Base previous = null;
-        // The newest base before the period stays, because the period's first points are restored from it.
+        Map<String, Long> parts = archive.parts();
+        List<Base> older = new ArrayList<>();
+        // The newest complete base before the period stays, because the period's first points are restored from it.
         for (Archive.BaseName name : archive.baseNames()) {
             Base base = readable(archive, name).orElse(null);
             if (base == null || base.time() > now - keep.toMillis()) {
                 break;
             }
-            if (previous != null) {
-                archive.delete(previous);
-                released.addAll(previous.parts());
-                deleted++;
+            if (parts.keySet().containsAll(base.parts())) {
+                for (Base replaced : older) {
+                    archive.delete(replaced);
+                    released.addAll(replaced.parts());
+                    deleted++;
+                }
+                older.clear();
             }
-            previous = base;
+            older.add(base);
         }
         List<Archive.BaseName> kept = archive.baseNames();
         Set<String> needed = new HashSet<>();
@@ -45,7 +50,7 @@ final class Pruner {
             }
             needed.addAll(base.get().parts());
         }
-        for (Map.Entry<String, Long> part : archive.parts().entrySet()) {
+        for (Map.Entry<String, Long> part : parts.entrySet()) {
             if (!needed.contains(part.getKey())
                     && (released.contains(part.getKey()) || part.getValue() < now - UNLISTED_AGE_MAX.toMillis())) {
                 archive.deletePart(part.getKey());

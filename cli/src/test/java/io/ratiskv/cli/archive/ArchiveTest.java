@@ -502,6 +502,21 @@ final class ArchiveTest {
     }
 
     @Test
+    void a_base_is_not_pruned_in_favor_of_one_that_lacks_a_file_nor_without_a_retention() throws Exception {
+        options = new Archiver.Options(Duration.ofMillis(1), null, HOUR);
+        for (int hour = 0; hour < 3; hour++) {
+            cluster.now += HOUR.toMillis();
+            archive(1);
+        }
+        assertThat(target.list("bases/", "")).hasSize(3);
+        target.objects.remove(target.list("files/", "").get(2));
+
+        Pruner.prune(open(), Duration.ofMinutes(30), cluster.now);
+
+        assertThat(restore(RestorePoint.before(4)).state).isEqualTo(cluster.states.get(2));
+    }
+
+    @Test
     void pieces_are_deleted_across_folders() throws Exception {
         archive(1);
         target.objects.keySet().removeIf(name -> name.startsWith("log/"));

@@ -70,7 +70,11 @@ final class Carrier {
         if (run == null) {
             run = begin();
         }
-        run.carry();
+        Run current = run;
+        current.carry();
+        if (current.hasStoppedTaking) {
+            release();
+        }
     }
 
     /** Returns all messages to the source. The next batch begins at step 1. */
@@ -192,6 +196,7 @@ final class Carrier {
         private final List<ReceivedMessage> unsettled = new ArrayList<>();
         private Set<MessageRef> listed;
         private long takenNanos;
+        private boolean hasStoppedTaking;
 
         Run(Ledger ledger, Source.Intake intake) {
             this.clusters = ledger;
@@ -257,6 +262,9 @@ final class Carrier {
         }
 
         private RouteException waitFor(KvException rejection) {
+            // The client extends only the deliveries that it has fetched; the others would time out.
+            intake.stopTaking();
+            hasStoppedTaking = true;
             RouteException blocked = RouteException.atTarget(route, rejection);
             return System.nanoTime() - takenNanos < HOLD_MAX.toNanos() ? blocked.keepingMessages() : blocked;
         }

@@ -185,6 +185,11 @@ final class ClientSource implements Source {
             remove(message).later(POSTPONEMENT);
         }
 
+        @Override
+        public void stopTaking() {
+            deliveries.stopTaking();
+        }
+
         private Delivery remove(ReceivedMessage message) {
             return Objects.requireNonNull(byToken.remove(message.token()));
         }

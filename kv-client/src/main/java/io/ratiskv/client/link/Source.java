@@ -21,6 +21,9 @@ interface Source {
         /** Lets a message and its group wait, without counting a failure. */
         void postpone(ReceivedMessage message);
 
+        /** Releases the messages that have not been taken, and receives no more. */
+        void stopTaking();
+
         /** Releases all unsettled messages, without counting a failure. */
         void close();
     }

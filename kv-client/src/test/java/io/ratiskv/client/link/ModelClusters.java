@@ -154,6 +154,15 @@ final class ModelClusters {
             prefetch();
         }
 
+        @Override
+        public void stopTaking() {
+            for (Queued queued : queue.values()) {
+                if (buffer.removeIf(message -> message.token() == queued.token)) {
+                    queued.holder = null;
+                }
+            }
+        }
+
         private void prefetch() {
             Set<String> groups = new HashSet<>();
             for (Queued queued : queue.values()) {

@@ -52,7 +52,6 @@ public final class SpaceReclaimer implements AutoCloseable {
     private SpaceLevel levelBefore = SpaceLevel.ROOMY;
     private long scrubbedBefore;
     private boolean passContinues;
-    private long endedPassRevision;
     private Set<String> tablesBefore = Set.of();
     private final ReclaimPace pace = new ReclaimPace(System.nanoTime());
     private long snapshotNanos = System.nanoTime();
@@ -158,10 +157,10 @@ public final class SpaceReclaimer implements AutoCloseable {
         KeyRewriter.Progress keys = state.rewriteKeys(ROUND_BYTES);
         boolean all = keys.fitted() && history;
         passContinues = !keys.passEnded() || !keys.sweepEnded();
-        // A part of a pass has returned about as much as a whole pass over that part of the revisions.
-        early.keysRewritten(endedPassRevision + (long) (keys.passDone() * (keys.passRevision() - endedPassRevision)));
         if (keys.passEnded()) {
-            endedPassRevision = keys.passRevision();
+            early.keysRewritten(keys.passRevision());
+        } else {
+            early.keysPartlyRewritten(keys.passRevision(), keys.passDone());
         }
         // Tables that were skipped for lack of space can be rewritten once the snapshot has released the replaced ones.
         tablesBefore = all ? state.tables() : begunWith;

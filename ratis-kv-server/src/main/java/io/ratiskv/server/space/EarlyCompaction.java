@@ -20,6 +20,8 @@ public final class EarlyCompaction {
 
     private final SpacePolicy afterRewrite;
     private long rewrittenRevision;
+    private long passRevision;
+    private double passDone;
 
     public EarlyCompaction(SpaceLimits limits) {
         this.afterRewrite = new SpacePolicy(limits, 0);
@@ -28,12 +30,26 @@ public final class EarlyCompaction {
     /** The tables of the newest states were rewritten, as far as possible, after this revision was applied. */
     public void keysRewritten(long revision) {
         rewrittenRevision = revision;
+        passDone = 0;
+    }
+
+    /** This share of the tables that {@link #keysRewritten} will report for the revision has been rewritten. */
+    public void keysPartlyRewritten(long revision, double share) {
+        passRevision = revision;
+        passDone = share;
+    }
+
+    /** The bytes of the changes after a revision whose old rows are still in the tables. */
+    private long unrewrittenBytes(HistorySize history, long afterRevision) {
+        long returned =
+                passRevision > afterRevision ? (long) (passDone * history.bytes(afterRevision, passRevision)) : 0;
+        return history.bytes(afterRevision, history.revision()) - returned;
     }
 
     /** About what rewriting tables would return of compacted history, and of old rows whose history is still kept. */
     public long reclaimableBytes(HistorySize history) {
         long compacted = history.compactRevision();
-        return history.bytes(0, compacted) + history.bytes(Math.max(compacted, rewrittenRevision), history.revision());
+        return history.bytes(0, compacted) + unrewrittenBytes(history, Math.max(compacted, rewrittenRevision));
     }
 
     /** Space is not short now. */
@@ -49,7 +65,7 @@ public final class EarlyCompaction {
         long compacted = history.compactRevision();
         long newest = history.revision();
         // Each change since the last rewrite may have left an old row as large as its own.
-        long reclaimable = history.bytes(0, compacted) + history.bytes(rewrittenRevision, newest);
+        long reclaimable = history.bytes(0, compacted) + unrewrittenBytes(history, rewrittenRevision);
         long excess = excessBytes(now, reclaimable);
         if (excess <= 0 || compacted >= newest) {
             return 0;

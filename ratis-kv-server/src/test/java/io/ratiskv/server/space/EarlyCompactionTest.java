@@ -65,6 +65,15 @@ class EarlyCompactionTest {
         assertThat(needed(100, 10)).isEqualTo(100);
     }
 
+    @Test
+    void a_part_of_a_pass_leaves_the_rest_of_its_bytes_reclaimable() {
+        history.revision = 500;
+
+        early.keysPartlyRewritten(400, 0.25);
+
+        assertThat(early.reclaimableBytes(history)).isEqualTo(400);
+    }
+
     private long needed(long usedBytes, long freeBytes) {
         return early.revisionNeeded(figures(usedBytes, freeBytes), history);
     }

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -44,9 +43,6 @@ final class ArchiveRunCommand implements Callable<Integer> {
     private static final Duration PERIOD_MIN = Duration.ofSeconds(1);
 
     private static final Duration KEEP = Duration.ofDays(14);
-
-    /** A single run before a restore must not shorten the retention of the service that keeps the archive. */
-    private static final Duration KEEP_WITH_ONCE = ChronoUnit.MILLENNIA.getDuration();
 
     private final Session session;
 
@@ -86,8 +82,9 @@ final class ArchiveRunCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Duration keep = givenKeep != null ? givenKeep : once ? KEEP_WITH_ONCE : KEEP;
-        if (keep.compareTo(PERIOD_MIN) < 0 || baseEvery.compareTo(PERIOD_MIN) < 0) {
+        // A single run before a restore must not shorten the retention of the service that keeps the archive.
+        Duration keep = givenKeep != null || once ? givenKeep : KEEP;
+        if ((keep != null && keep.compareTo(PERIOD_MIN) < 0) || baseEvery.compareTo(PERIOD_MIN) < 0) {
             throw new UsageException("--keep and --base-every must be at least 1s");
         }
         if (interval != null && (interval.compareTo(INTERVAL_MIN) < 0 || interval.compareTo(INTERVAL_MAX) > 0)) {

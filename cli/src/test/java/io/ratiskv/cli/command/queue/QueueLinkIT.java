@@ -119,6 +119,18 @@ final class QueueLinkIT {
     }
 
     @Test
+    void a_link_that_waits_holds_only_the_batch_that_it_has_fetched() {
+        declare("waiting", QueueSpec.of("waiting").messagesMax(1));
+        for (int i = 0; i < 150; i++) {
+            source.queues().send(Message.to("waiting").body("body"));
+        }
+        try (QueueLink link = link("waiting")) {
+            awaitProblem(link, State.BLOCKED, "is full");
+            await().until(() -> source.queues().details("waiting").info().held() < 101);
+        }
+    }
+
+    @Test
     void messages_wait_for_a_full_target_without_counting_a_failure() throws Exception {
         declare("full", QueueSpec.of("full").messagesMax(25));
         List<Message> sent = send("full", 0, 60);
