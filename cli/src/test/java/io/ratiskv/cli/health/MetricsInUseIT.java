@@ -63,6 +63,7 @@ final class MetricsInUseIT {
             "ratiskv_storage_total_disk_bytes",
             // ObserversTest, HttpEndpointTest.
             "ratiskv_raft_failed_snapshots_total",
+            "ratiskv_raft_damaged_snapshots_total",
             "ratiskv_member_draining_state",
             "ratiskv_member_live_state",
             // Members here have no certificates: AuditLogTest, FrontEndTlsTest.
@@ -426,8 +427,8 @@ final class MetricsInUseIT {
         unseen.removeAll(NOT_HERE);
         // Members do not report these: SyncMetersTest, SyncMetricNamesTest.
         unseen.removeIf(name -> name.startsWith("ratis_kv_sync_"));
-        // Archivers and standbys report these.
-        unseen.removeIf(name -> name.matches("ratiskv_(archive|standby)_.*"));
+        // Archivers, standbys and links report these: StandbyIT, QueueLinkIT.
+        unseen.removeIf(name -> name.matches("ratiskv_(archive|standby|link)_.*"));
         unseen.removeAll(MOVED);
         assertThat(unseen).isEmpty();
     }

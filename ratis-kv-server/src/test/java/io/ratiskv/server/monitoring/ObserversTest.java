@@ -67,6 +67,7 @@ class ObserversTest {
         observers.raft().leaderChanged("n2~be24a0c7d1f3");
         observers.raft().loaded(7);
         observers.raft().snapshotTaken(77, 1_000, 10);
+        observers.raft().snapshotDamaged();
         observers.raft().snapshotFailed();
         observers.raft().snapshotFailed();
         assertThat(values("apply_applied_entries_total")).containsExactly("1.0");
@@ -77,6 +78,7 @@ class ObserversTest {
         assertThat(values("raft_taken_snapshots_total")).containsExactly("1.0");
         assertThat(values("raft_snapshot_seconds_sum")).containsExactly("0.001");
         assertThat(values("raft_snapshot_pause_seconds_sum")).containsExactly("1.0E-5");
+        assertThat(values("raft_damaged_snapshots_total")).containsExactly("1.0");
         assertThat(values("raft_failed_snapshots_total")).containsExactly("2.0");
     }
 
