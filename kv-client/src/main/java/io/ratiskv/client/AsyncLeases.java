@@ -18,6 +18,12 @@ public interface AsyncLeases {
     /** See {@link Leases#grantOnce(Duration, long)}. */
     CompletableFuture<Long> grantOnce(Duration ttl, long id);
 
+    /** See {@link Leases#grantDetached}. */
+    default CompletableFuture<Long> grantDetached(Duration ttl, long id) {
+        throw new UnsupportedOperationException(
+                "detached leases are not supported by " + getClass().getName());
+    }
+
     /** See {@link Leases#keepAlive}. */
     CompletableFuture<Duration> keepAlive(long id);
 

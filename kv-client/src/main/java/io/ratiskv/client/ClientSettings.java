@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     certificates only; empty for none
  * @param login empty if the client is identified by its certificate or is anonymous
  * @param keyStores an alternative to {@code certificates}; if both are empty, connections are not encrypted
+ * @param nearest empty if no member is preferred
  */
 public record ClientSettings(
         List<String> endpoints,
@@ -40,7 +41,50 @@ public record ClientSettings(
         Optional<ClientObserver> observer,
         Optional<Path> certificates,
         Optional<Login> login,
-        Optional<Supplier<KeyStores>> keyStores) {
+        Optional<Supplier<KeyStores>> keyStores,
+        Optional<String> nearest) {
+
+    /** Creates settings without a nearest member. */
+    public ClientSettings(
+            List<String> endpoints,
+            String name,
+            Optional<String> identity,
+            Optional<String> clusterId,
+            Duration deadline,
+            Consistency consistency,
+            int inFlightMax,
+            Duration connectTimeout,
+            Duration attemptTimeout,
+            Duration sessionRetention,
+            long rangeBytesMax,
+            Optional<Throttling> throttling,
+            Optional<Executor> executor,
+            Optional<Supplier<@Nullable String>> traceParent,
+            Optional<ClientObserver> observer,
+            Optional<Path> certificates,
+            Optional<Login> login,
+            Optional<Supplier<KeyStores>> keyStores) {
+        this(
+                endpoints,
+                name,
+                identity,
+                clusterId,
+                deadline,
+                consistency,
+                inFlightMax,
+                connectTimeout,
+                attemptTimeout,
+                sessionRetention,
+                rangeBytesMax,
+                throttling,
+                executor,
+                traceParent,
+                observer,
+                certificates,
+                login,
+                keyStores,
+                Optional.empty());
+    }
     /** Creates settings without key stores. */
     public ClientSettings(
             List<String> endpoints,

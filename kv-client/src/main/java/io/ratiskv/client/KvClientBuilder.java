@@ -24,6 +24,7 @@ public final class KvClientBuilder {
     static final Duration RANDOM_IDENTITY_RETENTION = Durations.DEADLINE_MAX.multipliedBy(2);
 
     private final List<String> endpoints = new ArrayList<>();
+    private @Nullable String nearest;
     private String name = "kv-client";
     private @Nullable String identity;
     private @Nullable String clusterId;
@@ -57,6 +58,17 @@ public final class KvClientBuilder {
     public KvClientBuilder endpoints(List<String> hostsAndPorts) {
         endpoints.clear();
         endpoints.addAll(hostsAndPorts);
+        return this;
+    }
+
+    /**
+     * Sets the member, as {@code host:port}, that serves this client's watches and its reads of keys, of every
+     * consistency. Other members serve them while it is unusable. A read then never returns an older state than an earlier
+     * read of this client did, unless it names a revision. By default the leader serves linearizable reads, and the
+     * rest is spread over all members.
+     */
+    public KvClientBuilder nearest(String hostAndPort) {
+        nearest = requireNonNull(hostAndPort);
         return this;
     }
 
@@ -313,7 +325,8 @@ public final class KvClientBuilder {
                 Optional.ofNullable(observer),
                 Optional.ofNullable(certificates),
                 Optional.ofNullable(login),
-                Optional.ofNullable(keyStores));
+                Optional.ofNullable(keyStores),
+                Optional.ofNullable(nearest));
     }
 
     private static void check(boolean holds, String field, String message) {

@@ -16,6 +16,9 @@ public interface Leases {
     /** The longest time to live of a lease. */
     Duration TTL_MAX = Duration.ofHours(24);
 
+    /** The longest time to live of a lease from {@link #grantDetached}: 9,000,000,000 seconds, as in etcd. */
+    Duration DETACHED_TTL_MAX = Duration.ofHours(2_500_000);
+
     /**
      * Grants a lease and keeps it alive in the background until it is closed.
      *
@@ -39,6 +42,17 @@ public interface Leases {
 
     /** Like {@link #grantOnce(Duration)}, with an id that the caller chooses. */
     long grantOnce(Duration ttl, long id);
+
+    /**
+     * Like {@link #grantOnce}, for a program that grants leases for many other processes, such as a gateway. The lease
+     * does not count against the limit for one client, and may last up to {@link #DETACHED_TTL_MAX}. It needs log format 5.
+     *
+     * @param id a positive id, or 0 to let the cluster choose
+     */
+    default long grantDetached(Duration ttl, long id) {
+        throw new UnsupportedOperationException(
+                "detached leases are not supported by " + getClass().getName());
+    }
 
     /**
      * Renews a lease for its whole time to live.

@@ -2,6 +2,7 @@ package io.ratiskv.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * The status of one member.
@@ -18,6 +19,8 @@ import java.util.List;
  * @param members the cluster's configuration
  * @param alarms the reasons why the member is not serving requests, if any
  * @param space the member's storage use
+ * @param epoch a number that changes when the cluster is restored or a standby is promoted, and once more with the
+ *     first log entry after that; 0 if the cluster was never restored. Empty if the member has no state at present, or is of an earlier version
  */
 public record MemberStatus(
         String clusterId,
@@ -40,4 +43,54 @@ public record MemberStatus(
         Duration snapshotPause,
         List<Member> members,
         List<String> alarms,
-        MemberSpace space) {}
+        MemberSpace space,
+        OptionalLong epoch) {
+
+    /** Creates a status without an epoch. */
+    public MemberStatus(
+            String clusterId,
+            String memberId,
+            String version,
+            MemberRole role,
+            long term,
+            String leaderId,
+            long commitIndex,
+            long appliedIndex,
+            long revision,
+            long compactRevision,
+            long storeBytes,
+            long snapshotIndex,
+            long sessions,
+            long keysEstimate,
+            Duration logTime,
+            Duration uptime,
+            Duration snapshotTime,
+            Duration snapshotPause,
+            List<Member> members,
+            List<String> alarms,
+            MemberSpace space) {
+        this(
+                clusterId,
+                memberId,
+                version,
+                role,
+                term,
+                leaderId,
+                commitIndex,
+                appliedIndex,
+                revision,
+                compactRevision,
+                storeBytes,
+                snapshotIndex,
+                sessions,
+                keysEstimate,
+                logTime,
+                uptime,
+                snapshotTime,
+                snapshotPause,
+                members,
+                alarms,
+                space,
+                OptionalLong.empty());
+    }
+}

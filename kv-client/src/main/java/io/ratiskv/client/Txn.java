@@ -13,13 +13,20 @@ import java.util.List;
  *         .then(Put.of("stock/7", "2"), Put.of("order/99", "7"))
  *         .otherwise(Range.key("stock/7")));
  * }</pre>
+ *
+ * @param etcdCompares see {@link #withEtcdCompares}
  */
-public record Txn(List<Compare> compares, List<Op> success, List<Op> failure) implements Op {
+public record Txn(List<Compare> compares, List<Op> success, List<Op> failure, boolean etcdCompares) implements Op {
 
     public Txn {
         compares = List.copyOf(compares);
         success = List.copyOf(success);
         failure = List.copyOf(failure);
+    }
+
+    /** Creates a transaction whose comparisons see the writes that precede them. */
+    public Txn(List<Compare> compares, List<Op> success, List<Op> failure) {
+        this(compares, success, failure, false);
     }
 
     /**
@@ -39,17 +46,26 @@ public record Txn(List<Compare> compares, List<Op> success, List<Op> failure) im
     public Txn and(Compare compare) {
         List<Compare> all = new ArrayList<>(compares);
         all.add(compare);
-        return new Txn(all, success, failure);
+        return new Txn(all, success, failure, etcdCompares);
     }
 
     /** Appends operations to the success branch. */
     public Txn then(Op... operations) {
-        return new Txn(compares, joined(success, operations), failure);
+        return new Txn(compares, joined(success, operations), failure, etcdCompares);
     }
 
     /** Appends operations to the failure branch. */
     public Txn otherwise(Op... operations) {
-        return new Txn(compares, success, joined(failure, operations));
+        return new Txn(compares, success, joined(failure, operations), etcdCompares);
+    }
+
+    /**
+     * Evaluates comparisons as etcd does: all of them, those of nested transactions too, see the state before the
+     * transaction, and a range without keys counts as one absent key. Call this on the outermost transaction. It needs
+     * log format 5.
+     */
+    public Txn withEtcdCompares() {
+        return new Txn(compares, success, failure, true);
     }
 
     private static List<Op> joined(List<Op> list, Op... more) {

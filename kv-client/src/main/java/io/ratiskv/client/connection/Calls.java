@@ -122,15 +122,27 @@ final class Calls {
                 null);
     }
 
-    /** Like {@link #ask} for a range, and throttled while members reject reads. */
-    Call<RangeResult> range(Consumer<Request.Builder> body, Route route, CallOptions options) {
+    /**
+     * Like {@link #ask} for a range, and throttled while members reject reads.
+     *
+     * @param first receives the result before the caller does
+     */
+    Call<RangeResult> range(
+            Consumer<Request.Builder> body, Route route, Consumer<RangeResult> first, CallOptions options) {
+        Function<List<Response>, RangeResult> decode = frames -> {
+            RangeResult result = Responses.range(frames);
+            first.accept(result);
+            return result;
+        };
         Begin<RangeResult> reading = (call, deadlineNanos) -> asking(
                 body,
                 route,
-                new Answering<>(Responses::range, call) {
+                new Answering<>(decode, call) {
                     @Override
                     public void found(DecodedRange answer) {
-                        call.complete(answer.result());
+                        RangeResult result = answer.result();
+                        first.accept(result);
+                        call.complete(result);
                     }
                 },
                 call,

@@ -97,6 +97,9 @@ public interface Cluster {
     /** Grants a lease. With an id of 0, the cluster chooses the id. */
     Call<GrantResult> grantLease(Duration ttl, long id, CallOptions options);
 
+    /** Like {@link #grantLease}, without counting the lease against the session. */
+    Call<GrantResult> grantDetachedLease(Duration ttl, long id, CallOptions options);
+
     /**
      * Renews up to 1,000 leases, and returns the time to live of each in the same order; zero for one that does not
      * exist. Ignores the limit on calls in flight.

@@ -110,6 +110,7 @@ final class ConnectedCluster implements Cluster {
     private final UnknownOutcomeResolver resolver;
     private final Watches watches;
     private final Calls calls;
+    private final ReadFloor floor = new ReadFloor();
     private final AtomicBoolean closing = new AtomicBoolean();
 
     ConnectedCluster(ClientSettings settings) {
@@ -119,6 +120,7 @@ final class ConnectedCluster implements Cluster {
     ConnectedCluster(ClientSettings settings, Dialer.HostNames names, Duration certificatesReadEvery) {
         List<Endpoint> endpoints =
                 settings.endpoints().stream().map(Endpoint::parse).distinct().toList();
+        @Nullable Endpoint nearest = settings.nearest().map(Endpoint::parse).orElse(null);
         // Before any thread is started, because this may throw.
         @Nullable Tls tls = Tls.of(settings);
         this.settings = settings;
@@ -132,7 +134,7 @@ final class ConnectedCluster implements Cluster {
         }
         this.network = new LiveNetwork(
                 threads.loop(),
-                new Members(endpoints, dialer),
+                new Members(endpoints, nearest, dialer),
                 new RetryPolicy(settings.attemptTimeout(), new SplittableRandom()),
                 Throttles.of(settings.throttling()),
                 settings.rangeBytesMax());
@@ -183,9 +185,29 @@ final class ConnectedCluster implements Cluster {
     @Override
     public Call<RangeResult> range(Range range, CallOptions options) {
         boolean linearizable = Requests.consistencyOf(range, options).equals(Consistency.LINEARIZABLE);
+        if (settings.nearest().isPresent()) {
+            return rangeAtNearest(range, linearizable, options);
+        }
         return calls.range(
                 builder -> builder.setRange(withProgress(Requests.range(range, options))),
                 linearizable ? Route.LEADER : Route.ANY,
+                result -> {},
+                options);
+    }
+
+    private Call<RangeResult> rangeAtNearest(Range range, boolean linearizable, CallOptions options) {
+        long before = floor.revision();
+        RangeRequest plain = withProgress(Requests.range(range, options));
+        RangeRequest request = linearizable
+                ? plain
+                : plain.toBuilder()
+                        .setMinRevision(Math.max(plain.getMinRevision(), before))
+                        .build();
+        boolean readsNewest = linearizable && range.revision() == 0;
+        return calls.range(
+                builder -> builder.setRange(request),
+                Route.NEAREST,
+                result -> floor.read(result.revision(), readsNewest ? before : 0),
                 options);
     }
 
@@ -298,6 +320,17 @@ final class ConnectedCluster implements Cluster {
         return calls.write(
                 request -> request.setLeaseGrant(
                         LeaseGrantRequest.newBuilder().setId(id).setTtlMs(ttl.toMillis())),
+                GrantResult.class,
+                options);
+    }
+
+    @Override
+    public Call<GrantResult> grantDetachedLease(Duration ttl, long id, CallOptions options) {
+        return calls.write(
+                request -> request.setLeaseGrant(LeaseGrantRequest.newBuilder()
+                        .setId(id)
+                        .setTtlMs(ttl.toMillis())
+                        .setDetached(true)),
                 GrantResult.class,
                 options);
     }

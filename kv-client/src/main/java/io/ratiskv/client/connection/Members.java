@@ -54,6 +54,7 @@ final class Members implements Connection.Observer {
     }
 
     private final Map<Endpoint, Remote> known = new LinkedHashMap<>();
+    private final @Nullable Endpoint nearest;
     private final Dialer dialer;
     private final LeaderTracker leader = new LeaderTracker();
     private int turn;
@@ -61,8 +62,16 @@ final class Members implements Connection.Observer {
     private String clusterId = "";
 
     Members(List<Endpoint> configured, Dialer dialer) {
+        this(configured, null, dialer);
+    }
+
+    Members(List<Endpoint> configured, @Nullable Endpoint nearest, Dialer dialer) {
+        this.nearest = nearest;
         this.dialer = dialer;
         configured.forEach(endpoint -> known.put(endpoint, new Remote()));
+        if (nearest != null) {
+            known.putIfAbsent(nearest, new Remote());
+        }
     }
 
     LeaderTracker leader() {
@@ -93,6 +102,9 @@ final class Members implements Connection.Observer {
             giveUpIfGone(known.get(route.only()));
             return route.only();
         }
+        if (route.nearestFirst() && mayAskNearest(asked)) {
+            return nearest;
+        }
         Endpoint leading = leader.leader();
         if (route.leaderFirst() && leading != null && !asked.contains(leading) && isUsable(leading)) {
             return leading;
@@ -103,11 +115,14 @@ final class Members implements Connection.Observer {
     }
 
     /**
-     * Returns a random endpoint that was not tried yet, which spreads watches over the members; null if none is known
+     * Returns the nearest member, or else a random endpoint that was not tried yet, which spreads watches over the members; null if none is known
      * to be healthy.
      */
     @Nullable
     Endpoint draw(Set<Endpoint> asked) {
+        if (mayAskNearest(asked)) {
+            return nearest;
+        }
         List<Endpoint> well = new ArrayList<>();
         for (Endpoint endpoint : List.copyOf(known.keySet())) {
             if (!asked.contains(endpoint) && isWell(endpoint)) {
@@ -115,6 +130,10 @@ final class Members implements Connection.Observer {
             }
         }
         return well.isEmpty() ? null : well.get(ThreadLocalRandom.current().nextInt(well.size()));
+    }
+
+    private boolean mayAskNearest(Set<Endpoint> asked) {
+        return nearest != null && !asked.contains(nearest) && isWell(nearest);
     }
 
     /** Returns the number of known endpoints. */

@@ -93,7 +93,7 @@ final class Requests {
     }
 
     static TxnRequest txn(Txn txn) {
-        TxnRequest.Builder request = TxnRequest.newBuilder();
+        TxnRequest.Builder request = TxnRequest.newBuilder().setEtcdCompares(txn.etcdCompares());
         txn.compares().forEach(compare -> request.addCompare(compare(compare)));
         txn.success().forEach(op -> request.addSuccess(operation(op)));
         txn.failure().forEach(op -> request.addFailure(operation(op)));

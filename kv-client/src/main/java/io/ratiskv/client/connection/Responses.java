@@ -170,7 +170,8 @@ final class Responses {
                 Duration.ofNanos(status.getSnapshotPauseMicros() * 1_000),
                 members(status),
                 List.copyOf(status.getAlarmsList()),
-                space(status.getSpace()));
+                space(status.getSpace()),
+                status.hasEpoch() ? OptionalLong.of(status.getEpoch()) : OptionalLong.empty());
     }
 
     private static MemberSpace space(Space space) {

@@ -112,12 +112,12 @@ final class ResumingWatch implements WatchAttempt.Observer, WatchCall.Source {
         }
         Endpoint endpoint = starting ? network.members().draw(askedThisRound) : null;
         if (endpoint == null) {
-            endpoint = network.members().choose(Route.ANY, askedThisRound);
+            endpoint = network.members().choose(Route.NEAREST, askedThisRound);
         }
         if (endpoint == null && starting) {
             // No untried member is left, so all are eligible again, including the one that was lost.
             askedThisRound.clear();
-            endpoint = network.members().choose(Route.ANY, askedThisRound);
+            endpoint = network.members().choose(Route.NEAREST, askedThisRound);
         }
         starting = false;
         if (endpoint == null) {

@@ -249,6 +249,12 @@ final class AsyncClient implements AsyncKvClient {
         }
 
         @Override
+        public CompletableFuture<Long> grantDetached(Duration ttl, long id) {
+            return handedOver(cluster.grantDetachedLease(ClientLeases.checkedDetachedTtl(ttl), id, options))
+                    .thenApply(GrantResult::id);
+        }
+
+        @Override
         public CompletableFuture<Duration> keepAlive(long id) {
             return handedOver(cluster.keepLeasesAlive(List.of(LeaseRef.any(ClientLeases.checkedId(id))), options))
                     .thenApply(ttls -> ClientLeases.found(id, ttls));

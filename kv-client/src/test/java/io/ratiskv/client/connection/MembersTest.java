@@ -64,4 +64,16 @@ class MembersTest {
 
         assertThat(members.choose(Route.ANY, Set.of(TWO))).isEqualTo(THREE);
     }
+
+    @Test
+    void a_watch_starts_at_the_nearest_member_unless_that_is_unresponsive() {
+        Members near = new Members(List.of(ONE, TWO), THREE, dialer);
+        for (int i = 0; i < 30; i++) {
+            assertThat(near.draw(Set.of())).isEqualTo(THREE);
+        }
+
+        near.connection(THREE).close("no greeting within 2000 ms", null);
+
+        assertThat(near.draw(Set.of())).isIn(ONE, TWO);
+    }
 }

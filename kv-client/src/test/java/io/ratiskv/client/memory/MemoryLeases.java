@@ -58,4 +58,9 @@ record MemoryLeases(MemoryStore store, MemoryProcess process) implements Leases 
     public List<LeaseInfo> list() {
         return store.leases().stream().map(id -> store.leaseInfo(id, false)).toList();
     }
+
+    @Override
+    public long grantDetached(Duration ttl, long id) {
+        return grantOnce(ttl, id);
+    }
 }

@@ -43,6 +43,7 @@ import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory store with revisions, transactions, leases, protected ranges and a history for watches. Reads always see
@@ -171,16 +172,19 @@ public final class MemoryStore {
 
     synchronized long grant(Duration ttl, long id) {
         long chosen = id == 0 ? ++lastLease : id;
-        if (leases.putIfAbsent(chosen, new Granted(ttl, nanos + ttl.toNanos())) != null) {
+        if (leases.putIfAbsent(chosen, new Granted(ttl, endAfter(ttl))) != null) {
             throw new LeaseExistsException("lease " + chosen + " exists", null);
         }
         return chosen;
     }
 
+    private long endAfter(Duration ttl) {
+        return nanos + Math.min(ttl.toNanos(), Long.MAX_VALUE - nanos);
+    }
+
     /** Renews a lease and returns its time to live; zero if it does not exist. */
     synchronized Duration keepAlive(long id) {
-        Granted lease = leases.computeIfPresent(
-                id, (same, old) -> new Granted(old.ttl(), nanos + old.ttl().toNanos()));
+        Granted lease = leases.computeIfPresent(id, (same, old) -> new Granted(old.ttl(), endAfter(old.ttl())));
         return lease == null ? Duration.ZERO : lease.ttl();
     }
 
@@ -244,7 +248,7 @@ public final class MemoryStore {
     }
 
     synchronized TxnResult txn(Txn txn, List<Fence> fences) {
-        return apply(fences, command -> txn(command, txn));
+        return apply(fences, command -> txn(command, txn, txn.etcdCompares() ? List.copyOf(entries.values()) : null));
     }
 
     /** Runs the body under the store's lock, so it never conflicts. */
@@ -278,8 +282,9 @@ public final class MemoryStore {
         return result;
     }
 
-    private TxnResult txn(Command command, Txn txn) {
-        boolean succeeded = txn.compares().stream().allMatch(this::holds);
+    /** @param before the state that etcd's comparisons see; null for ordinary ones */
+    private TxnResult txn(Command command, Txn txn, @Nullable List<KeyValue> before) {
+        boolean succeeded = txn.compares().stream().allMatch(compare -> holds(compare, before));
         List<OpResult> results = new ArrayList<>();
         for (Op op : succeeded ? txn.success() : txn.failure()) {
             if (op instanceof Put put) {
@@ -289,7 +294,7 @@ public final class MemoryStore {
             } else if (op instanceof Range range) {
                 results.add(range(range, command.revision()));
             } else if (op instanceof Txn nested) {
-                results.add(txn(command, nested));
+                results.add(txn(command, nested, before));
             } else {
                 throw new UnsupportedOperationException("queue operations in transactions");
             }
@@ -360,11 +365,10 @@ public final class MemoryStore {
         return new RangeResult(at, List.copyOf(shown), more, next, counted, Duration.ZERO);
     }
 
-    private boolean holds(Compare compare) {
-        List<KeyValue> found = entries.values().stream()
-                .filter(entry -> compare.keys().contains(entry.key()))
-                .toList();
-        if (found.isEmpty() && compare.keys().isSingleKey()) {
+    private boolean holds(Compare compare, @Nullable List<KeyValue> before) {
+        List<KeyValue> found = (before == null ? entries.values() : before)
+                .stream().filter(entry -> compare.keys().contains(entry.key())).toList();
+        if (found.isEmpty() && (before != null || compare.keys().isSingleKey())) {
             return compare.target() != Compare.Target.VALUE
                     && compares(compare.relation(), Long.compare(0, compare.number()));
         }

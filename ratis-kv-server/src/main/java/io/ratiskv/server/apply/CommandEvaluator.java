@@ -25,8 +25,10 @@ import io.ratiskv.server.mvcc.KeyInterval;
 import io.ratiskv.server.mvcc.KeyVersion;
 import io.ratiskv.server.mvcc.WriteTxn;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,8 @@ final class CommandEvaluator {
     private final WriteTxn txn;
     private final LongPredicate leaseExists;
     private final QueueCommands queues;
+    /** With etcd's comparisons: the results of the transactions that are still to run, in that order. */
+    private final Queue<Boolean> decided = new ArrayDeque<>();
 
     CommandEvaluator(WriteTxn txn, LongPredicate leaseExists, QueueCommands queues) {
         this.txn = txn;
@@ -51,7 +55,7 @@ final class CommandEvaluator {
             case PUT -> ResponseBytes.of(Response.PUT_FIELD_NUMBER, put(command.getPut()));
             case DELETE_RANGE ->
                 ResponseBytes.of(Response.DELETE_RANGE_FIELD_NUMBER, deleteRange(command.getDeleteRange()));
-            case TXN -> ResponseBytes.of(Response.TXN_FIELD_NUMBER, txn(command.getTxn()));
+            case TXN -> ResponseBytes.of(Response.TXN_FIELD_NUMBER, outermost(command.getTxn()));
             case COMMIT -> ResponseBytes.of(Response.COMMIT_FIELD_NUMBER, commit(command.getCommit()));
             case COMPACT -> ResponseBytes.of(Response.COMPACT_FIELD_NUMBER, compact(command.getCompact()));
             case OPEN_SESSION,
@@ -113,8 +117,41 @@ final class CommandEvaluator {
                 .build();
     }
 
+    private TxnResponse outermost(TxnRequest request) {
+        if (request.getEtcdCompares()) {
+            decide(request);
+        }
+        return txn(request);
+    }
+
+    /** Evaluates the comparisons of all transactions that will run. As in etcd, a put's error precedes a range's. */
+    private void decide(TxnRequest request) {
+        boolean succeeded =
+                request.getCompareList().stream().allMatch(compare -> Comparison.holdsAsInEtcd(compare, txn));
+        decided.add(succeeded);
+        for (Operation operation : succeeded ? request.getSuccessList() : request.getFailureList()) {
+            if (operation.hasTxn()) {
+                decide(operation.getTxn());
+            } else if (operation.hasPut()) {
+                requireKeyAndLease(operation.getPut());
+            }
+        }
+    }
+
+    private void requireKeyAndLease(PutRequest put) {
+        if ((put.getIgnoreValue() || put.getIgnoreLease())
+                && txn.get(put.getKey().toByteArray()) == null) {
+            throw new Rejection(Rejections.keyNotFound(put.getKey().toByteArray()));
+        }
+        if (put.getLease() != 0 && !leaseExists.test(put.getLease())) {
+            throw new Rejection(Rejections.leaseNotFound(put.getLease()));
+        }
+    }
+
     private TxnResponse txn(TxnRequest request) {
-        boolean succeeded = request.getCompareList().stream().allMatch(compare -> Comparison.holds(compare, txn));
+        boolean succeeded = !decided.isEmpty()
+                ? decided.remove()
+                : request.getCompareList().stream().allMatch(compare -> Comparison.holds(compare, txn));
         List<Operation> operations = succeeded ? request.getSuccessList() : request.getFailureList();
         TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(succeeded);
         for (Operation operation : operations) {

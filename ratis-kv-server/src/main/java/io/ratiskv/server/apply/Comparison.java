@@ -22,6 +22,16 @@ final class Comparison {
         return kv == null ? holdsForAbsent(compare) : holds(compare, value, kv);
     }
 
+    /** Like {@link #holds(Compare, WriteTxn)}, but a range without keys counts as one absent key. */
+    static boolean holdsAsInEtcd(Compare compare, WriteTxn txn) {
+        KeyInterval interval = RangeMessages.interval(compare.getKey(), compare.getRangeEnd());
+        if (interval.isSingle() || holdsForAbsent(compare)) {
+            return holds(compare, txn);
+        }
+        // The second scan stops at the first key.
+        return holds(compare, txn) && !txn.allMatch(interval, any -> false);
+    }
+
     static boolean holds(Compare compare, byte[] value, KeyVersion kv) {
         return switch (compare.getTarget()) {
             case VERSION -> number(compare, kv.version());

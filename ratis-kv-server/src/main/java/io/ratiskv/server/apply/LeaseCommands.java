@@ -48,7 +48,8 @@ final class LeaseCommands {
     LeaseGrantResponse grant(LeaseGrantRequest request, long session, RollingHash hash, long nowMillis) {
         leases.requireShare(access.user());
         boolean numbered = storeFormat.getAsInt() >= NUMBERED_SINCE;
-        LeaseFacts lease = leases.grant(request.getId(), request.getTtlMs(), session, numbered, nowMillis);
+        long counted = request.getDetached() ? LeaseTable.DETACHED : session;
+        LeaseFacts lease = leases.grant(request.getId(), request.getTtlMs(), counted, numbered, nowMillis);
         hash.add(lease.deadlineMillis());
         access.adoptLease(lease.id(), hash);
         return LeaseGrantResponse.newBuilder()

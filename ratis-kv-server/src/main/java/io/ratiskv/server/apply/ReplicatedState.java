@@ -46,6 +46,7 @@ public final class ReplicatedState implements AutoCloseable {
     private final Retention retention;
     private final StateLimits limits;
     private final StateFormat format;
+    private final Epoch epoch;
     // Fair, or the thread that frees history in slices would reacquire it before the apply thread has woken up.
     private final ReentrantLock writer = new ReentrantLock(true);
     private volatile StateSummary summary;
@@ -63,6 +64,7 @@ public final class ReplicatedState implements AutoCloseable {
         byte[] row = store.get(Family.META, Applied.ROW);
         this.applied = row == null ? Applied.NOTHING : Applied.decode(row);
         this.format = new StateFormat(store);
+        this.epoch = new Epoch(store, applied);
         this.mvcc = MvccStore.load(store, limits.sortBytesMax(), limits.newestBytesMax());
         this.space = new StateSpace(store.space(), mvcc);
         this.retention = new Retention(mvcc, writer, this::summary);
@@ -133,6 +135,7 @@ public final class ReplicatedState implements AutoCloseable {
             WriteTxn txn = mvcc.begin(layout, readBound);
             format.raise(txn.batch(), index, batch.getFormat());
             format.begin(txn.batch(), isEmpty(), batch.getWriterReads());
+            epoch.begin(txn.batch(), batch);
             if (done == 0) {
                 // These changes are written only with the first command, because an entry's progress is counted in
                 // commands.
@@ -228,6 +231,11 @@ public final class ReplicatedState implements AutoCloseable {
     /** The newest format of the build that created this state. Using formats up to it rules out no downgrade. */
     public int beganWith() {
         return format.beganWith();
+    }
+
+    /** A number that changes with every restore; 0 if there was none. Never waits. */
+    public long epoch() {
+        return epoch.value();
     }
 
     /** Newest format that this build reads. */

@@ -28,7 +28,7 @@ public final class RestoredStateInit {
     public static final LogPosition POSITION = new LogPosition(0, 0);
 
     /** How far ids of sessions and leases go forward: more than any cluster gives out. */
-    private static final long IDS_FORWARD = 1L << 40;
+    static final long IDS_FORWARD = 1L << 40;
 
     private static final byte[] FIRST_ROW = {};
     private static final byte[] BEYOND_ROWS = {(byte) 0xFF};
@@ -73,6 +73,7 @@ public final class RestoredStateInit {
                 AccessTable.load(opened).reset(batch);
                 ByteCounters.reset(batch);
             }
+            Epoch.end(batch);
             batch.deleteRange(Family.SESSIONS, FIRST_ROW, BEYOND_ROWS);
             RollingHash hash = new RollingHash(old.hash());
             hash.add(revision);

@@ -39,6 +39,9 @@ public final class CommandValidator {
     public static final long TTL_MILLIS_MIN = 100;
     public static final long TTL_MILLIS_MAX = TimeUnit.HOURS.toMillis(24);
 
+    /** The same limit as in etcd. */
+    public static final long DETACHED_TTL_MILLIS_MAX = TimeUnit.SECONDS.toMillis(9_000_000_000L);
+
     /** Leases that one command may keep alive. */
     public static final int KEEP_ALIVES_MAX = 1_000;
 
@@ -199,10 +202,10 @@ public final class CommandValidator {
 
     private static @Nullable Error leaseGrant(LeaseGrantRequest grant) {
         Error problem = Problem.ifNegative("id", grant.getId());
-        if (problem == null && (grant.getTtlMs() < TTL_MILLIS_MIN || grant.getTtlMs() > TTL_MILLIS_MAX)) {
+        long max = grant.getDetached() ? DETACHED_TTL_MILLIS_MAX : TTL_MILLIS_MAX;
+        if (problem == null && (grant.getTtlMs() < TTL_MILLIS_MIN || grant.getTtlMs() > max)) {
             problem = Problem.invalid(
-                    "ttl_ms",
-                    "must be between " + TTL_MILLIS_MIN + " and " + TTL_MILLIS_MAX + ", is " + grant.getTtlMs());
+                    "ttl_ms", "must be between " + TTL_MILLIS_MIN + " and " + max + ", is " + grant.getTtlMs());
         }
         return problem;
     }

@@ -28,7 +28,7 @@ public final class LogFormat {
      * lease grants, so that a keep-alive or revocation can name its grant. Clients learn the number from the response,
      * so none sends one before the format is in use.
      *
-     * <p>For format 5, see {@link #BOUNDED_APPLY} and {@link #OWNED_GRANTS}.
+     * <p>For format 5, see {@link #BOUNDED_APPLY}, {@link #OWNED_GRANTS} and {@link #GATEWAY}.
      */
     public static final int VERSION = 5;
 
@@ -46,6 +46,9 @@ public final class LogFormat {
      */
     public static final int OWNED_GRANTS = 5;
 
+    /** The first format with what a gateway needs: etcd's comparisons, detached leases, tokens and the epoch. */
+    public static final int GATEWAY = 5;
+
     /** The first with queues. */
     private static final int QUEUES = 4;
 
@@ -61,7 +64,8 @@ public final class LogFormat {
 
     private static int neededByBody(Command command) {
         return switch (command.getBodyCase()) {
-            case PUT, DELETE_RANGE, COMPACT, OPEN_SESSION, CLOSE_SESSION, LEASE_GRANT, PROTECT, BODY_NOT_SET -> 2;
+            case PUT, DELETE_RANGE, COMPACT, OPEN_SESSION, CLOSE_SESSION, PROTECT, BODY_NOT_SET -> 2;
+            case LEASE_GRANT -> command.getLeaseGrant().getDetached() ? GATEWAY : 2;
             case LEASE_KEEP_ALIVE -> command.getLeaseKeepAlive().getGrantsCount() == 0 ? 2 : 4;
             case LEASE_REVOKE -> command.getLeaseRevoke().getGrant() == 0 ? 2 : 4;
             case TXN -> neededBy(command.getTxn());
@@ -83,7 +87,8 @@ public final class LogFormat {
     }
 
     private static int neededBy(TxnRequest txn) {
-        return Math.max(neededBy(txn.getSuccessList()), neededBy(txn.getFailureList()));
+        int operations = Math.max(neededBy(txn.getSuccessList()), neededBy(txn.getFailureList()));
+        return Math.max(txn.getEtcdCompares() ? GATEWAY : OLDEST, operations);
     }
 
     private static int neededBy(List<Operation> operations) {

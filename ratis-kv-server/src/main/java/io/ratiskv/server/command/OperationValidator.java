@@ -94,7 +94,23 @@ final class OperationValidator {
 
     @Nullable
     Error txn(TxnRequest txn) {
-        return txn(txn, limits.txnOperationsMax(), 1);
+        Error problem = txn(txn, limits.txnOperationsMax(), 1);
+        return problem == null && !txn.getEtcdCompares() && hasEtcdCompares(txn)
+                ? Problem.invalid("etcd_compares", "is set on a nested transaction, but not on the outermost one")
+                : problem;
+    }
+
+    private static boolean hasEtcdCompares(TxnRequest txn) {
+        return txn.getEtcdCompares() || hasEtcdCompares(txn.getSuccessList()) || hasEtcdCompares(txn.getFailureList());
+    }
+
+    private static boolean hasEtcdCompares(List<Operation> operations) {
+        for (Operation operation : operations) {
+            if (operation.hasTxn() && hasEtcdCompares(operation.getTxn())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private @Nullable Error txn(TxnRequest txn, int operationsLeft, int depth) {

@@ -29,6 +29,9 @@ public final class LeaseTable {
     /** Leases granted by the writes of one session; those granted without a session share one such number. */
     public static final int LEASES_PER_SESSION_MAX = 10_000;
 
+    /** Stands for the session of detached leases, to which {@link #LEASES_PER_SESSION_MAX} does not apply. */
+    public static final long DETACHED = -1;
+
     public static final int KEYS_PER_LEASE_MAX = 10_000;
 
     /** The keys attached to all leases together. Each costs about 150 bytes of memory, plus its own bytes. */
@@ -106,7 +109,7 @@ public final class LeaseTable {
      * grants, and comes from the same sequence as the ids that the table assigns.
      *
      * @param id 0 to let the table choose
-     * @param session the session against whose share the lease counts
+     * @param session the session against whose share the lease counts, or {@link #DETACHED}
      * @param numbered whether the grant gets a number
      * @throws DeniedException {@code LEASE_EXISTS} or {@code TOO_MANY_LEASES}
      */
@@ -117,7 +120,7 @@ public final class LeaseTable {
         if (leases.size() >= LEASES_MAX) {
             throw DeniedException.limit(Reason.TOO_MANY_LEASES, "the cluster has too many leases", LEASES_MAX);
         }
-        if (perSession.getOrDefault(session, 0) >= LEASES_PER_SESSION_MAX) {
+        if (session != DETACHED && perSession.getOrDefault(session, 0) >= LEASES_PER_SESSION_MAX) {
             throw DeniedException.limit(
                     Reason.TOO_MANY_LEASES,
                     session == 0 ? "writes without a session hold too many leases" : "the session has too many leases",

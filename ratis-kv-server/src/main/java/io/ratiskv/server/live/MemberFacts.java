@@ -190,6 +190,7 @@ public final class MemberFacts implements MemberAdmin {
                 .setCompactRevision(summary.compactRevision())
                 .setLogTimeMs(summary.logTimeMillis())
                 .setLogFormat(state.format())
+                .setEpoch(state.epoch())
                 .setStoreBytes(figures.storeBytes())
                 .setKeysEstimate(figures.keysEstimate())
                 .setSessions(figures.sessions())

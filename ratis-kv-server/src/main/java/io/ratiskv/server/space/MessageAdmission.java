@@ -286,6 +286,10 @@ public final class MessageAdmission {
         String what;
         if (command.getAccess().hasSetQuota()) {
             what = "a quota";
+        } else if (command.hasLeaseGrant()) {
+            what = "a detached lease";
+        } else if (command.getTxn().getEtcdCompares()) {
+            what = "a transaction with etcd's comparisons";
         } else if (!command.hasQueue()) {
             what = "a routing key";
         } else if (!request.hasDefine()) {

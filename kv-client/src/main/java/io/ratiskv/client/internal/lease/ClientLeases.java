@@ -51,6 +51,10 @@ public final class ClientLeases implements Leases {
         return Durations.within("lease_grant.ttl_ms", ttl, TTL_MIN, TTL_MAX);
     }
 
+    public static Duration checkedDetachedTtl(Duration ttl) {
+        return Durations.within("lease_grant.ttl_ms", ttl, TTL_MIN, DETACHED_TTL_MAX);
+    }
+
     public static long checkedId(long id) {
         if (id < 1) {
             throw new InvalidArgumentException("lease.id", "must be above 0, is " + id);
@@ -125,6 +129,12 @@ public final class ClientLeases implements Leases {
     @Override
     public long grantOnce(Duration ttl, long id) {
         return BlockingCalls.await(cluster.grantLease(checkedTtl(ttl), checkedId(id), options))
+                .id();
+    }
+
+    @Override
+    public long grantDetached(Duration ttl, long id) {
+        return BlockingCalls.await(cluster.grantDetachedLease(checkedDetachedTtl(ttl), id, options))
                 .id();
     }
 

@@ -1,0 +1,47 @@
+package io.ratiskv.client;
+
+import static io.ratiskv.protocol.Request.BodyCase.RANGE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ratiskv.client.fake.FakeMember.Action;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class NearestMemberTest extends LeaderAndFollower {
+    private static final Range LOCAL = Range.key("a").consistency(Consistency.LOCAL);
+
+    @Test
+    void the_nearest_member_serves_reads_until_it_is_gone() {
+        try (KvClient db = TwoMembers.builder(leader)
+                .attemptTimeout(Duration.ofSeconds(10))
+                .nearest(follower.address())
+                .build()) {
+            for (int i = 0; i < 3; i++) {
+                db.get("a");
+                db.range(LOCAL);
+            }
+            assertThat(follower.seen(RANGE)).hasSize(6);
+
+            follower.close();
+            db.range(LOCAL);
+            assertThat(leader.seen(RANGE)).hasSize(1);
+        }
+    }
+
+    @Test
+    void a_local_read_waits_for_the_revision_that_another_member_has_returned() {
+        try (KvClient db = builder(leader).nearest(follower.address()).build()) {
+            db.put("a", "1");
+            follower.next(RANGE, Action.BREAK);
+            long read = db.range(LOCAL).revision();
+
+            follower.close();
+            db.range(LOCAL);
+
+            assertThat(leader.seen(RANGE))
+                    .last()
+                    .extracting(request -> request.getRange().getMinRevision())
+                    .isEqualTo(read);
+        }
+    }
+}
