@@ -87,6 +87,21 @@ public interface AsyncKv {
     /** See {@link Kv#txn}. */
     CompletableFuture<TxnResult> txn(Txn txn);
 
+    /**
+     * Runs a transaction at most once for an idempotency key, whichever clients of the same user send it. It is for
+     * proxies whose callers repeat requests; the client's own retries are idempotent without a key.
+     *
+     * <p>For 10 minutes after the transaction has run, an equal transaction with this key returns the first result, and
+     * a different one fails with an {@link InvalidArgumentException} for the field {@code txn.idempotency_key}. A
+     * transaction that fails with an exception and is not applied does not use up the key. The result may have at most
+     * 16 KiB. Needs log format 5.
+     *
+     * @param idempotencyKey 1 to 255 bytes
+     */
+    default CompletableFuture<TxnResult> txn(Txn txn, String idempotencyKey) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support idempotency keys");
+    }
+
     /** See {@link Kv#compareAndSet(Bytes, long, Bytes)}. */
     default CompletableFuture<CasResult> compareAndSet(Bytes key, long modRevision, Bytes value) {
         return txn(CompareAndSet.byRevision(key, modRevision, value)).thenApply(CompareAndSet::result);

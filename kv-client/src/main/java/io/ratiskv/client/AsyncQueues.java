@@ -1,5 +1,6 @@
 package io.ratiskv.client;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,4 +79,29 @@ public interface AsyncQueues {
 
     /** See {@link Queues#send}. */
     CompletableFuture<Long> send(Message message);
+
+    /**
+     * Takes the messages that are deliverable now, without registering a consumer; the result is empty if there are
+     * none. It is for proxies whose callers keep no connection. The deliveries do not end with this client: any client
+     * can settle them with a {@link Settlement} of their token, which cannot be guessed. Needs log format 5.
+     *
+     * <p>If the call fails or is cancelled, the client tries to release the messages. Registered consumers that have
+     * capacity are served first.
+     *
+     * @param max 1 to 100. The messages have at most 2 MiB together
+     * @param timeout after which an unsettled message fails; zero for the queue's handler time
+     */
+    default CompletableFuture<List<ReceivedMessage>> receive(String queue, int max, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support receive");
+    }
+
+    /**
+     * Waits until a queue has messages to {@link #receive}, and returns their number; 0 if there are none in time. It
+     * is a linearizable read that reserves nothing, and it does not count as a call in flight.
+     *
+     * @param wait up to 5 seconds; zero to return immediately
+     */
+    default CompletableFuture<Integer> awaitMessages(String queue, Duration wait) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support receive");
+    }
 }

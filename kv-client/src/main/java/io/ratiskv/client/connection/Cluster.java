@@ -54,6 +54,8 @@ public interface Cluster {
 
     Call<TxnResult> txn(Txn txn, CallOptions options);
 
+    Call<TxnResult> txn(Txn txn, String idempotencyKey, CallOptions options);
+
     Call<CommitResult> commit(Commit commit, CallOptions options);
 
     /** Reads a range, and assembles the whole result. */
@@ -144,6 +146,15 @@ public interface Cluster {
      * @param tokens the deliveries that the consumer believes it holds
      */
     Call<Taken> take(long consumer, long afterToken, Collection<Long> tokens, CallOptions options);
+
+    /** Delivers up to one message for each token, without a consumer. */
+    Call<QueueChangeResult> receive(String queue, List<Long> tokens, Duration timeout, CallOptions options);
+
+    /** Reads the messages that were received with these tokens and are still held. Ignores the limit on calls. */
+    Call<Taken> received(String queue, List<Long> tokens, CallOptions options);
+
+    /** Long-polls for the number of messages that can be received. Does not count as a call in flight. */
+    Call<Integer> awaitMessages(String queue, Duration wait, CallOptions options);
 
     Call<WatchList> watches(String endpoint, CallOptions options);
 

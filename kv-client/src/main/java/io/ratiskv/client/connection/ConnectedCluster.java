@@ -170,6 +170,14 @@ final class ConnectedCluster implements Cluster {
     }
 
     @Override
+    public Call<TxnResult> txn(Txn txn, String idempotencyKey, CallOptions options) {
+        return calls.write(
+                builder -> builder.setTxn(Requests.txn(txn).toBuilder().setIdempotencyKey(idempotencyKey)),
+                TxnResult.class,
+                options);
+    }
+
+    @Override
     public Call<CommitResult> commit(Commit commit, CallOptions options) {
         return calls.write(builder -> builder.setCommit(Requests.commit(commit)), CommitResult.class, options);
     }
@@ -506,6 +514,35 @@ final class ConnectedCluster implements Cluster {
                 frames -> QueueMessages.taken(
                         Calls.only(frames, Response::hasTake).getTake()),
                 options.withDeadline(options.deadline().plus(TAKE_WAIT)));
+    }
+
+    @Override
+    public Call<QueueChangeResult> receive(String queue, List<Long> tokens, Duration timeout, CallOptions options) {
+        return calls.write(
+                request -> request.setQueue(QueueMessages.receive(queue, tokens, timeout)),
+                QueueChangeResult.class,
+                options);
+    }
+
+    @Override
+    public Call<Taken> received(String queue, List<Long> tokens, CallOptions options) {
+        return calls.askUnlimited(
+                request ->
+                        request.setTake(TakeRequest.newBuilder().setQueue(queue).addAllTokens(tokens)),
+                Route.LEADER,
+                frames -> QueueMessages.taken(
+                        Calls.only(frames, Response::hasTake).getTake()),
+                options);
+    }
+
+    @Override
+    public Call<Integer> awaitMessages(String queue, Duration wait, CallOptions options) {
+        return calls.askUnlimited(
+                request ->
+                        request.setTake(TakeRequest.newBuilder().setQueue(queue).setWaitMs(wait.toMillis())),
+                Route.LEADER,
+                frames -> Calls.only(frames, Response::hasTake).getTake().getDeliverable(),
+                options.withDeadline(options.deadline().plus(wait)));
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.ratiskv.protocol.QueueRequest;
 import io.ratiskv.protocol.QueueSpec.Overflow;
 import io.ratiskv.protocol.QueueStatus;
 import io.ratiskv.protocol.QueueStatusResponse;
+import io.ratiskv.protocol.ReceiveRequest;
 import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.TakeResponse;
@@ -93,6 +94,15 @@ final class QueueMessages {
             case BIND -> request.setBind(binding(change)).build();
             case UNBIND -> request.setUnbind(binding(change)).build();
         };
+    }
+
+    static QueueRequest receive(String queue, List<Long> tokens, Duration timeout) {
+        return QueueRequest.newBuilder()
+                .setReceive(ReceiveRequest.newBuilder()
+                        .setQueue(queue)
+                        .addAllTokens(tokens)
+                        .setTimeoutMs(millis(timeout)))
+                .build();
     }
 
     private static TopicBinding.Builder binding(QueueChange change) {

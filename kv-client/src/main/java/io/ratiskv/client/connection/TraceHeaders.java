@@ -15,14 +15,17 @@ final class TraceHeaders {
 
     private TraceHeaders() {}
 
-    /** Skips messages that already have the header, or have no space for it. */
+    /**
+     * Skips messages that already have the header, or have no space for it. It also skips a transaction with an
+     * idempotency key, whose repetitions must be equal.
+     */
     static void add(Request.Builder request, String trace) {
         MessageHeader header =
                 MessageHeader.newBuilder().setName(NAME).setValue(trace).build();
         if (request.hasCommit() && sends(request.getCommit().getWritesList())) {
             CommitRequest.Builder commit = request.getCommitBuilder();
             commit.getWritesBuilderList().forEach(write -> add(write, header));
-        } else if (request.hasTxn() && sends(request.getTxn())) {
+        } else if (request.getTxn().getIdempotencyKey().isEmpty() && sends(request.getTxn())) {
             add(request.getTxnBuilder(), header);
         }
     }

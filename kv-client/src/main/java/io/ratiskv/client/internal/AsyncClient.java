@@ -41,6 +41,7 @@ import io.ratiskv.client.internal.kv.TransactionRunner;
 import io.ratiskv.client.internal.lease.ClientLeases;
 import io.ratiskv.client.internal.lease.KeptLease;
 import io.ratiskv.client.internal.queue.ClientAsyncQueues;
+import io.ratiskv.client.internal.queue.QueueBounds;
 import io.ratiskv.client.internal.support.AsyncCalls;
 import io.ratiskv.client.internal.support.Durations;
 import java.time.Duration;
@@ -124,6 +125,11 @@ final class AsyncClient implements AsyncKvClient {
     @Override
     public CompletableFuture<TxnResult> txn(Txn txn) {
         return handedOver(cluster.txn(txn, options));
+    }
+
+    @Override
+    public CompletableFuture<TxnResult> txn(Txn txn, String idempotencyKey) {
+        return handedOver(cluster.txn(txn, QueueBounds.name("idempotency_key", idempotencyKey), options));
     }
 
     @Override

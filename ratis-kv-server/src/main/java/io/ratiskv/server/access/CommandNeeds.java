@@ -146,6 +146,7 @@ public final class CommandNeeds {
                 named(Verb.RECEIVE, queue.getBind().getTopic());
             }
             case UNBIND -> named(Verb.MANAGE, queue.getUnbind().getQueue());
+            case RECEIVE -> named(Verb.RECEIVE, queue.getReceive().getQueue());
             case CHANGE_NOT_SET -> {}
         }
     }

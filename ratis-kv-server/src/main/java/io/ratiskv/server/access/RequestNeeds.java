@@ -29,6 +29,9 @@ public final class RequestNeeds {
             case LEASE_TIME_TO_LIVE -> keysOf(request.getLeaseTimeToLive(), facts);
             case PEEK -> receive(request.getPeek().getQueue());
             case TAKE -> {
+                if (!request.getTake().getQueue().isEmpty()) {
+                    yield receive(request.getTake().getQueue());
+                }
                 String queue = facts.queueOfConsumer(request.getTake().getConsumer());
                 yield queue == null ? LOGIN : new Needs(From.USERS, List.of(Need.receiveFrom(queue)));
             }

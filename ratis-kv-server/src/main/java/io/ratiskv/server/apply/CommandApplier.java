@@ -20,6 +20,7 @@ import io.ratiskv.server.queue.QueueRefusedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies one command: checks in the session table whether it is new, executes it or rolls it back, and stores the
@@ -34,12 +35,14 @@ final class CommandApplier {
     private final QueueCommands queues;
     private final AccessCommands access;
     private final ReserveCheck reserve;
+    private final IdempotencyKeys idempotencyKeys;
     private long rejected;
 
     /** @param storeFormat includes the entry being applied, so that old entries keep their original effects */
     CommandApplier(Tables tables, IntSupplier storeFormat) {
         this.sessions = tables.sessions();
         this.leaseTable = tables.leases();
+        this.idempotencyKeys = tables.idempotencyKeys();
         this.reserve = new ReserveCheck(tables, storeFormat);
         this.access = new AccessCommands(tables, storeFormat);
         this.queues = new QueueCommands(tables.queues(), this::leaseExists, storeFormat, access::user);
@@ -50,6 +53,7 @@ final class CommandApplier {
     /** Advances log time: ends sessions and leases that are due. Called before the first command of each entry. */
     void expire(WriteTxn txn, EntryEvents events, long nowMillis) {
         sessions.expire(nowMillis).forEach(events.hash()::add);
+        idempotencyKeys.expire(nowMillis);
         queues.beginEntry(nowMillis);
         leases.expire(nowMillis, txn, events);
         queues.expire();
@@ -105,6 +109,12 @@ final class CommandApplier {
     }
 
     private byte[] execute(Command command, WriteTxn txn, EntryEvents events, long nowMillis) {
+        // Before the permissions, as for a retry within a session: a refusal would deny what has happened.
+        IdempotencyKeys.Use use = idempotencyKeys.useBy(command, nowMillis);
+        byte[] stored = use == null ? null : use.storedAnswer();
+        if (stored != null) {
+            return stored;
+        }
         txn.beginCommand();
         Error refusal = access.refusal(command);
         if (refusal != null) {
@@ -139,7 +149,7 @@ final class CommandApplier {
                             queues.queue(command.getQueue(), access.owner(), events.hash()));
                 case ACCESS -> ResponseBytes.of(Response.ACCESS_FIELD_NUMBER, administer(command, events, nowMillis));
                 case DENIED -> throw new Rejection(command.getDenied());
-                default -> changeKeys(command, txn, events);
+                default -> changeKeys(command, use, txn, events);
             };
         } catch (Rejection e) {
             return undone(txn, e.error());
@@ -165,7 +175,7 @@ final class CommandApplier {
         return answer;
     }
 
-    private byte[] changeKeys(Command command, WriteTxn txn, EntryEvents events) {
+    private byte[] changeKeys(Command command, IdempotencyKeys.@Nullable Use use, WriteTxn txn, EntryEvents events) {
         fences.requireIssued(command, txn.revision());
         byte[] answer = new CommandEvaluator(txn, this::leaseExists, queues).evaluate(command);
         List<ProtectedRange> seen = List.of();
@@ -175,6 +185,10 @@ final class CommandApplier {
             leases.requireCapacity(changes);
         }
         queues.requireSpace();
+        if (use != null) {
+            // The last check: nothing refuses the command after it.
+            use.store(answer);
+        }
         txn.commitCommand(change -> {
             events.changed(change);
             leases.follow(change);

@@ -28,4 +28,7 @@ public interface EntryListener {
 
     /** These consumers have got or lost messages. After {@link #written}. */
     default void delivered(@SuppressWarnings("unused") Set<Long> consumers) {} // not all listen to queues
+
+    /** These queues have messages that no consumer has taken. After {@link #written}. */
+    default void deliverable(@SuppressWarnings("unused") Set<String> queues) {} // not all listen to queues
 }

@@ -41,5 +41,9 @@ final class Notifications {
         if (!woken.isEmpty()) {
             listener.delivered(woken);
         }
+        Set<String> offering = tables.queues().takeOffering();
+        if (!offering.isEmpty()) {
+            listener.deliverable(offering);
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.ratiskv.protocol.ConsumerResponse;
 import io.ratiskv.protocol.QueueRequest;
 import io.ratiskv.protocol.QueueResponse;
 import io.ratiskv.protocol.QueueSpec;
+import io.ratiskv.protocol.ReceiveRequest;
 import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.SendResponse;
 import io.ratiskv.protocol.SettleRequest;
@@ -169,9 +170,15 @@ final class QueueCommands {
                         request.getUnbind().getTopic(),
                         request.getUnbind().getQueue(),
                         request.getUnbind().getPattern());
+            case RECEIVE -> response.setMessages(receive(request.getReceive(), hash));
             case CHANGE_NOT_SET -> throw new IllegalStateException("an empty change is not valid");
         }
         return response.build();
+    }
+
+    private int receive(ReceiveRequest request, RollingHash hash) {
+        return queues.receive(
+                request.getQueue(), request.getTokensList(), request.getTimeoutMs(), nowMillis, hash::add);
     }
 
     private boolean bind(TopicBinding binding, long owner, RollingHash hash) {

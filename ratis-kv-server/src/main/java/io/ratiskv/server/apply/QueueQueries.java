@@ -28,6 +28,7 @@ import io.ratiskv.server.queue.StoredBody;
 import io.ratiskv.server.queue.StoredReason;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -82,6 +83,9 @@ public final class QueueQueries {
 
     /** What a consumer has that its client does not know, and what the client believes it to have. */
     public TakeResponse take(TakeRequest request) {
+        if (!request.getQueue().isEmpty()) {
+            return received(request.getQueue(), request.getTokensList());
+        }
         TakeResponse.Builder response = TakeResponse.newBuilder();
         Set<Long> gone = new TreeSet<>(request.getTokensList());
         List<MessageInfo> held = underLock(() -> {
@@ -93,6 +97,24 @@ public final class QueueQueries {
             return unseen;
         });
         gone.forEach(response::addGone);
+        return withMessages(response, held);
+    }
+
+    /** The deliveries without a consumer that have these tokens, and how many messages can be received. */
+    private TakeResponse received(String queue, List<Long> tokens) {
+        TakeResponse.Builder response = TakeResponse.newBuilder();
+        List<MessageInfo> held = underLock(() -> {
+            queues.receivable(queue).ifPresentOrElse(response::setDeliverable, () -> response.setUnknown(true));
+            List<MessageInfo> found = new ArrayList<>();
+            for (long token : tokens) {
+                queues.received(queue, token).ifPresentOrElse(found::add, () -> response.addGone(token));
+            }
+            return found;
+        });
+        return withMessages(response, held);
+    }
+
+    private TakeResponse withMessages(TakeResponse.Builder response, List<MessageInfo> held) {
         int bytes = 0;
         for (MessageInfo message : held) {
             StoredBody body = body(message);

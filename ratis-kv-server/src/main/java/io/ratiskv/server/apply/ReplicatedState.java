@@ -257,7 +257,7 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /**
-     * Log time at which the next session or remembered message id expires; {@link LeaseTable#NEVER} if there is none.
+     * Log time at which the next session, message id or idempotency key expires; {@link LeaseTable#NEVER} if there is none.
      * The first entry at or after that time removes it. Never waits.
      */
     public long nextCleanupMillis() {
@@ -457,8 +457,9 @@ public final class ReplicatedState implements AutoCloseable {
         queuedMessages = tables.queues().view().messages();
         knownMessageIds = tables.queues().view().knownIds();
         nextLeaseDeadlineMillis = nextDeadline();
-        nextCleanupMillis =
-                Math.min(tables.sessions().nextDeadlineMillis(), tables.queues().nextIdExpiryMillis());
+        nextCleanupMillis = Math.min(
+                Math.min(tables.sessions().nextDeadlineMillis(), tables.queues().nextIdExpiryMillis()),
+                tables.idempotencyKeys().nextExpiryMillis());
     }
 
     private long nextDeadline() {

@@ -7,13 +7,14 @@ import io.ratiskv.server.queue.QueueTable;
 import io.ratiskv.server.storage.RocksStore;
 import io.ratiskv.server.storage.StoreBatch;
 
-/** The replicated tables other than the keys. They are kept in memory and mirrored in the store. */
+/** The replicated tables other than the keys. Most are kept in memory and mirrored in the store. */
 record Tables(
         SessionTable sessions,
         LeaseTable leases,
         FenceTable fences,
         QueueTable queues,
         AccessTable access,
+        IdempotencyKeys idempotencyKeys,
         ByteCounters byteCounters) {
     /** @param opened sessions ever opened */
     static Tables load(RocksStore store, long opened) {
@@ -24,6 +25,7 @@ record Tables(
                 FenceTable.load(store),
                 QueueTable.load(store),
                 access,
+                IdempotencyKeys.load(store),
                 ByteCounters.load(store, access.permissions().quotas()));
     }
 
@@ -34,6 +36,7 @@ record Tables(
         fences.save(batch);
         queues.save(batch, store);
         access.save(batch);
+        idempotencyKeys.save(batch);
         byteCounters.save(batch);
     }
 }

@@ -107,6 +107,7 @@ final class AuditedActions {
             case DELETE -> about(change, queue.getDelete(), "");
             case BIND ->
                 about(change, queue.getBind().getQueue(), queue.getBind().getTopic());
+            case RECEIVE -> about(change, queue.getReceive().getQueue(), "");
             case UNBIND ->
                 about(change, queue.getUnbind().getQueue(), queue.getUnbind().getTopic());
             case CHANGE_NOT_SET -> about(change, "", "");

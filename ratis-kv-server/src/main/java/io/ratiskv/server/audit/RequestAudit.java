@@ -39,7 +39,9 @@ public final class RequestAudit {
      */
     public boolean wants(Request request) {
         return switch (request.getBodyCase()) {
-            case PUT, DELETE_RANGE, TXN, COMMIT, PROTECT, QUEUE, LEASE_REVOKE -> log.covers(AuditLevel.WRITES);
+            case PUT, DELETE_RANGE, TXN, COMMIT, PROTECT, LEASE_REVOKE -> log.covers(AuditLevel.WRITES);
+            // Deliveries are not audited, with or without a consumer.
+            case QUEUE -> !request.getQueue().hasReceive() && log.covers(AuditLevel.WRITES);
             case COMPACT, SNAPSHOT, MEMBERSHIP, ACCESS -> log.covers(AuditLevel.CHANGES);
             // Requests for the chunks of a backup are not audited.
             case BACKUP -> request.getBackup().hasOpen() && log.covers(AuditLevel.CHANGES);

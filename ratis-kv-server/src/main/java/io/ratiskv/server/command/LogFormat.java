@@ -68,7 +68,10 @@ public final class LogFormat {
             case LEASE_GRANT -> command.getLeaseGrant().getDetached() ? GATEWAY : 2;
             case LEASE_KEEP_ALIVE -> command.getLeaseKeepAlive().getGrantsCount() == 0 ? 2 : 4;
             case LEASE_REVOKE -> command.getLeaseRevoke().getGrant() == 0 ? 2 : 4;
-            case TXN -> neededBy(command.getTxn());
+            case TXN ->
+                Math.max(
+                        neededBy(command.getTxn()),
+                        command.getTxn().getIdempotencyKey().isEmpty() ? OLDEST : GATEWAY);
             case COMMIT -> neededBy(command.getCommit().getWritesList());
             case CONSUMER -> QUEUES;
             case QUEUE -> neededBy(command.getQueue());
@@ -79,6 +82,7 @@ public final class LogFormat {
 
     private static int neededBy(QueueRequest request) {
         boolean isNew = request.getIfAbsent()
+                || request.hasReceive()
                 || request.getDefine().hasBackoff()
                 || request.getDefine().hasTimeToLiveMs()
                 || !request.getBind().getPattern().isEmpty()

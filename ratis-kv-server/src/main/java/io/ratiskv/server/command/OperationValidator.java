@@ -25,6 +25,8 @@ final class OperationValidator {
      */
     private static final int TXN_DEPTH_MAX = 16;
 
+    private static final int IDEMPOTENCY_KEY_BYTES_MAX = 255;
+
     private final CommandLimits limits;
     private final KeyRules keys;
 
@@ -117,7 +119,10 @@ final class OperationValidator {
         if (depth > TXN_DEPTH_MAX) {
             return Problem.tooLarge("success", "transactions around it", TXN_DEPTH_MAX - 1, depth - 1);
         }
-        Error problem = count("compare", txn.getCompareCount(), operationsLeft);
+        Error problem = idempotencyKey(txn, depth);
+        if (problem == null) {
+            problem = count("compare", txn.getCompareCount(), operationsLeft);
+        }
         if (problem == null) {
             problem = count("success", txn.getSuccessCount(), operationsLeft);
         }
@@ -136,6 +141,16 @@ final class OperationValidator {
             problem = operations("failure", txn.getFailureList(), left, depth);
         }
         return problem == null && depth == 1 ? duplicates(txn) : problem;
+    }
+
+    private static @Nullable Error idempotencyKey(TxnRequest txn, int depth) {
+        int bytes = txn.getIdempotencyKeyBytes().size();
+        if (bytes > 0 && depth > 1) {
+            return Problem.invalid("idempotency_key", "is not allowed in a nested transaction");
+        }
+        return bytes > IDEMPOTENCY_KEY_BYTES_MAX
+                ? Problem.tooLarge("idempotency_key", "bytes", IDEMPOTENCY_KEY_BYTES_MAX, bytes)
+                : null;
     }
 
     private @Nullable Error operations(String list, List<Operation> operations, int left, int depth) {

@@ -8,6 +8,7 @@ import io.ratiskv.protocol.PeekRequest;
 import io.ratiskv.protocol.QueueListRequest;
 import io.ratiskv.protocol.QueueRequest;
 import io.ratiskv.protocol.QueueSpec;
+import io.ratiskv.protocol.ReceiveRequest;
 import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.protocol.TakeRequest;
@@ -28,6 +29,12 @@ final class QueueValidator {
 
     /** What a client may believe to have: its prefetch, and what it has settled meanwhile. */
     static final int TOKENS_MAX = 10_000;
+
+    /** The messages that one command receives; one transaction can settle them all. */
+    private static final int RECEIVED_MAX = 100;
+
+    /** The tokens of consumers' deliveries never reach it. */
+    private static final long RECEIVED_TOKEN_MIN = 1L << 62;
 
     /** Of delays, times to live and times for handlers. */
     static final long MILLIS_MAX = TimeUnit.DAYS.toMillis(365);
@@ -124,6 +131,7 @@ final class QueueValidator {
             case DELETE -> name("delete", queue.getDelete());
             case BIND -> Problem.in("bind", binding(queue.getBind()));
             case UNBIND -> Problem.in("unbind", binding(queue.getUnbind()));
+            case RECEIVE -> Problem.in("receive", receive(queue.getReceive()));
             case CHANGE_NOT_SET -> Problem.invalid("change", "is empty");
         };
         if (problem == null && queue.getIfAbsent() && !queue.hasDefine()) {
@@ -133,6 +141,17 @@ final class QueueValidator {
             problem = Problem.ifNegative("first_id", queue.getFirstId());
         }
         return problem != null ? problem : Problem.ifNegative("last_id", queue.getLastId());
+    }
+
+    private static @Nullable Error receive(ReceiveRequest receive) {
+        Error problem = name("queue", receive.getQueue());
+        if (problem == null) {
+            problem = within("tokens", receive.getTokensCount(), 1, RECEIVED_MAX);
+        }
+        for (int i = 0; problem == null && i < receive.getTokensCount(); i++) {
+            problem = within("tokens[" + i + "]", receive.getTokens(i), RECEIVED_TOKEN_MIN, Long.MAX_VALUE);
+        }
+        return problem != null ? problem : time("timeout_ms", receive.getTimeoutMs());
     }
 
     private static @Nullable Error binding(TopicBinding binding) {
@@ -172,7 +191,14 @@ final class QueueValidator {
     }
 
     static @Nullable Error take(TakeRequest request) {
-        Error problem = Problem.unlessPositive("consumer", request.getConsumer());
+        Error problem;
+        if (request.getQueue().isEmpty()) {
+            problem = Problem.unlessPositive("consumer", request.getConsumer());
+        } else {
+            problem = request.getConsumer() == 0
+                    ? name("queue", request.getQueue())
+                    : Problem.invalid("queue", "and consumer exclude each other");
+        }
         if (problem == null && request.getTokensCount() > TOKENS_MAX) {
             problem = Problem.tooLarge("tokens", "tokens", TOKENS_MAX, request.getTokensCount());
         }

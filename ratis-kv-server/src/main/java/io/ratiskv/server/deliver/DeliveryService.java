@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves the long-poll requests of consumers. Each request waits until there is something to deliver or its deadline
- * expires. A consumer has at most one waiting request; a newer one replaces it.
+ * expires. A consumer has at most one waiting request; a newer one replaces it. A request that names a queue instead
+ * of a consumer waits until the queue has a message to receive.
  *
  * <p>Thread: any; never blocks. The state is read on the pool.
  */
@@ -42,7 +45,13 @@ public final class DeliveryService {
     private final Executor pool;
     private final LongSupplier nanoTime;
     private final Alarm alarm;
+    /** By consumer. A request that names a queue has a negative number of its own. */
     private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
+
+    /** The waiting requests that name a queue. No set is empty. */
+    private final Map<String, Set<Waiting>> byQueue = new ConcurrentHashMap<>();
+
+    private final AtomicLong lastNumber = new AtomicLong();
     /** Why requests are refused instead of waiting; null while they may wait. */
     private volatile @Nullable Refusal shutDown;
 
@@ -68,7 +77,18 @@ public final class DeliveryService {
             return;
         }
         Waiting next = new Waiting(request, deadlineNanos, reply);
-        Waiting before = waiting.put(request.getConsumer(), next);
+        if (next.namesQueue()) {
+            byQueue.compute(request.getQueue(), (queue, others) -> {
+                Set<Waiting> all = others == null ? ConcurrentHashMap.newKeySet() : others;
+                all.add(next);
+                return all;
+            });
+        }
+        Waiting before = waiting.put(next.key, next);
+        if (next.answered.get()) {
+            // A change of its queue answered it before it was in the map.
+            waiting.remove(next.key, next);
+        }
         if (before != null) {
             before.answer(TakeResponse.getDefaultInstance());
         }
@@ -87,6 +107,13 @@ public final class DeliveryService {
             if (request != null) {
                 request.poll();
             }
+        }
+    }
+
+    /** These queues have messages to receive. */
+    public void deliverable(Collection<String> names) {
+        for (String queue : names) {
+            byQueue.getOrDefault(queue, Set.of()).forEach(Waiting::poll);
         }
     }
 
@@ -113,7 +140,7 @@ public final class DeliveryService {
         for (Waiting request : waiting.values()) {
             if (request.deadlineNanos - now <= 0) {
                 request.reply.woken(now);
-                request.answer(TakeResponse.getDefaultInstance());
+                request.timeOut();
             } else {
                 due.add(request.deadlineNanos);
             }
@@ -123,6 +150,7 @@ public final class DeliveryService {
 
     private final class Waiting {
         private final TakeRequest request;
+        private final long key;
         private final long deadlineNanos;
         private final ReadReply<TakeResponse> reply;
         private final AtomicBoolean answered = new AtomicBoolean();
@@ -135,6 +163,24 @@ public final class DeliveryService {
             this.request = request;
             this.deadlineNanos = deadlineNanos;
             this.reply = reply;
+            this.key = namesQueue() ? lastNumber.decrementAndGet() : request.getConsumer();
+        }
+
+        boolean namesQueue() {
+            return !request.getQueue().isEmpty();
+        }
+
+        /** Whether an empty response would be mistaken for the state of the queue. */
+        private boolean isImmediate() {
+            return namesQueue() && (request.getTokensCount() > 0 || request.getWaitMs() == 0);
+        }
+
+        void timeOut() {
+            if (isImmediate()) {
+                refuse(Refusal.of(ErrorCode.DEADLINE_EXCEEDED, "the queue was not read before the deadline"));
+            } else {
+                answer(TakeResponse.getDefaultInstance());
+            }
         }
 
         void poll() {
@@ -154,10 +200,13 @@ public final class DeliveryService {
             try {
                 int seen = changes.get();
                 while (!answered.get() && seen > 0) {
+                    boolean wasFresh = fresh;
                     TakeResponse response = queues.take(request);
                     Refusal forbidden = reply.forbidden();
                     if (forbidden != null) {
                         refuse(forbidden);
+                    } else if (namesQueue()) {
+                        answerAboutQueue(response, wasFresh);
                     } else if (response.getUnknown() && !fresh) {
                         // It may have been opened a moment ago, at a member that is ahead of this one.
                         barrier.whenFresh(deadlineNanos, this::pollAgain, this::refuse);
@@ -173,6 +222,18 @@ public final class DeliveryService {
             } catch (RuntimeException | Error e) {
                 LOG.error("Could not read a consumer's messages", e);
                 refuse(Refusal.of(ErrorCode.INTERNAL, "the read failed on this member: " + e));
+            }
+        }
+
+        private void answerAboutQueue(TakeResponse response, boolean wasFresh) {
+            // A state that has all the deliveries has applied the command that made them.
+            boolean hasAll = request.getTokensCount() > 0 && response.getMessagesCount() == request.getTokensCount();
+            if (!wasFresh && !hasAll) {
+                barrier.whenFresh(deadlineNanos, this::pollAgain, this::refuse);
+            } else if (response.getUnknown()) {
+                refuse(Refusal.queueNotFound(request.getQueue()));
+            } else if (isImmediate() || response.getDeliverable() > 0) {
+                answer(response);
             }
         }
 
@@ -194,7 +255,11 @@ public final class DeliveryService {
         }
 
         private boolean ends() {
-            waiting.remove(request.getConsumer(), this);
+            waiting.remove(key, this);
+            byQueue.computeIfPresent(request.getQueue(), (queue, all) -> {
+                all.remove(this);
+                return all.isEmpty() ? null : all;
+            });
             return answered.compareAndSet(false, true);
         }
     }

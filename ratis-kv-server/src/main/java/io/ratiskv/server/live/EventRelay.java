@@ -95,6 +95,13 @@ public final class EventRelay implements EntryListener {
         }
     }
 
+    @Override
+    public synchronized void deliverable(Set<String> queues) {
+        if (deliveries != null) {
+            deliveries.deliverable(queues);
+        }
+    }
+
     /** Starts notifying queue consumers. */
     public synchronized void relayTo(DeliveryService service) {
         deliveries = service;

@@ -289,9 +289,17 @@ final class MessageQueue {
     /** What is handed out next, possibly cold; null if there is nothing to hand out, or no consumer has capacity. */
     @Nullable
     QueuedMessage next() {
-        if (withCapacity.isEmpty()) {
-            return null;
-        }
+        return withCapacity.isEmpty() ? null : firstDeliverable();
+    }
+
+    /** The number of messages that can be delivered now. */
+    int receivable() {
+        return paused ? 0 : ready() - blocked();
+    }
+
+    /** The next message in delivery order, possibly cold; null if none is deliverable. */
+    @Nullable
+    QueuedMessage firstDeliverable() {
         QueuedMessage inMemory = deliverable.isEmpty() ? null : deliverable.first();
         int lowest = inMemory == null ? 0 : inMemory.priority;
         for (int priority = PRIORITY_MAX; priority >= lowest && cold.hasDeliverable(); priority--) {

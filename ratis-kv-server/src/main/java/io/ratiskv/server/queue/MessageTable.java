@@ -37,7 +37,15 @@ final class MessageTable {
     /** Consumers that have got or lost messages. */
     private Set<Long> woken = new TreeSet<>();
 
+    /** Changed queues that have deliverable messages left after their consumers were served. */
+    private Set<String> offering = new TreeSet<>();
+
     private int size;
+    /** The messages in {@link #out} that have no consumer. */
+    private int received;
+
+    /** Tests lower it. */
+    int receivedMax = QueueBounds.RECEIVED_MAX;
 
     MessageTable(QueueDirectory queues, QueueRows rows, LastNumbers last, EntryBudget budget, LeakedHolds leakedHolds) {
         this.budget = budget;
@@ -99,6 +107,16 @@ final class MessageTable {
         }
         Set<Long> taken = woken;
         woken = new TreeSet<>();
+        return taken;
+    }
+
+    /** See {@link QueueTable#takeOffering}. */
+    Set<String> takeOffering() {
+        if (offering.isEmpty()) {
+            return Set.of();
+        }
+        Set<String> taken = offering;
+        offering = new TreeSet<>();
         return taken;
     }
 
@@ -167,6 +185,9 @@ final class MessageTable {
             out.put(message.token, message);
             consumer.add(message);
             consumer.queue.updateCapacity(consumer);
+        } else if (message.state == MessageState.OUT) {
+            out.put(message.token, message);
+            received++;
         }
     }
 
@@ -229,6 +250,7 @@ final class MessageTable {
         message.consumer = null;
         queues.changed(message.queue);
         if (consumer == null) {
+            received--;
             return null;
         }
         QueuedMessage started = consumer.remove(message);
@@ -358,6 +380,8 @@ final class MessageTable {
         if (message.consumer != null) {
             woken.add(message.consumer.id);
             takeBack(message);
+        } else if (message.state == MessageState.OUT && out.get(message.token) == message) {
+            takeBack(message);
         }
         size--;
         senders.deleted(message);
@@ -406,6 +430,8 @@ final class MessageTable {
                 i += takeBackAll(slow, nowMillis);
             } else if (slow != null) {
                 i += overdue(slow, nowMillis);
+            } else if (message.state == MessageState.OUT) {
+                settle(message, Settlement.retry(0, "its receiver took too long"), nowMillis);
             } else if (message.hasEnded(nowMillis)) {
                 expired(message, nowMillis);
             } else {
@@ -492,6 +518,9 @@ final class MessageTable {
         for (MessageQueue queue : changed) {
             handOut(queue, Integer.MAX_VALUE, nowMillis, effects);
             queues.updateBacklog(queue);
+            if (queue.receivable() > 0) {
+                offering.add(queue.id.name());
+            }
             effects.accept(queue.ready());
             effects.accept(queue.delayed());
             effects.accept(queue.bytes());
@@ -518,23 +547,67 @@ final class MessageTable {
     private void give(QueuedMessage message, Consumer consumer, long nowMillis) {
         MessageQueue queue = message.queue;
         last.token++;
-        queue.counters.delivered++;
-        queue.counters.waitedMillis += nowMillis - message.sinceMillis;
-        message.token = last.token;
         message.consumer = consumer;
-        if (message.deliveries < Short.MAX_VALUE || !budget.isBounded()) {
-            message.deliveries++;
-        }
-        out.put(message.token, message);
+        deliver(message, last.token, queue.settings.handlerMillis(), nowMillis);
         consumer.add(message);
         woken.add(consumer.id);
-        queue.change(message, MessageState.OUT);
-        message.sinceMillis = nowMillis;
-        tiers.wakeAt(message, later(nowMillis, queue.settings.handlerMillis()));
         queue.updateCapacity(consumer);
         queue.lastServed = consumer.id;
         rows.changed(queue);
+    }
+
+    private void deliver(QueuedMessage message, long token, long timeoutMillis, long nowMillis) {
+        MessageQueue queue = message.queue;
+        queue.counters.delivered++;
+        queue.counters.waitedMillis += nowMillis - message.sinceMillis;
+        message.token = token;
+        if (message.deliveries < Short.MAX_VALUE || !budget.isBounded()) {
+            message.deliveries++;
+        }
+        out.put(token, message);
+        queue.change(message, MessageState.OUT);
+        message.sinceMillis = nowMillis;
+        tiers.wakeAt(message, later(nowMillis, timeoutMillis));
         rows.changed(message);
+    }
+
+    /** See {@link QueueTable#receive}. */
+    int receive(MessageQueue queue, List<Long> tokens, long timeoutMillis, long nowMillis, LongConsumer effects) {
+        // As with a prefetch, other queues cannot starve this one.
+        int allowed = Math.max(receivedMax - received, QueueBounds.PREFETCH_ALWAYS_ALLOWED - queue.out());
+        if (allowed <= 0) {
+            throw QueueRefusedException.tooMany("messages that were received and not settled", receivedMax);
+        }
+        int wanted = queue.paused ? 0 : Math.min(Math.min(tokens.size(), allowed), budget.handOutsLeft());
+        int count = 0;
+        long bytes = 0;
+        boolean isolated = false;
+        while (count < wanted && !isolated && !out.containsKey(tokens.get(count))) {
+            QueuedMessage message = queue.firstDeliverable();
+            if (message == null || message.hasEnded(nowMillis)) {
+                break;
+            }
+            bytes += message.bytes;
+            isolated = message.isIsolated();
+            if (count > 0 && (isolated || bytes > QueueBounds.RECEIVED_BYTES_MAX)) {
+                break;
+            }
+            deliver(tiers.warm(message), tokens.get(count++), timeoutMillis, nowMillis);
+            received++;
+            budget.countHandOut();
+            queues.changed(queue);
+            effects.accept(message.id);
+        }
+        return count;
+    }
+
+    /** Takes back the messages that are held without a consumer, and counts no failure. */
+    void releaseReceived(long nowMillis) {
+        out.values().stream()
+                .filter(message -> message.consumer == null)
+                .sorted(QueuedMessage.BY_ID)
+                .toList()
+                .forEach(message -> settle(message, Settlement.RELEASE, nowMillis));
     }
 
     private static long later(long nowMillis, long millis) {

@@ -24,6 +24,12 @@ public final class QueueBounds {
     /** What a consumer gets beyond {@link #TOTAL_PREFETCH_MAX}, so that no others can starve it. */
     static final int PREFETCH_ALWAYS_ALLOWED = 16;
 
+    /** Messages that are held without a consumer, over all queues. They are always on the heap. */
+    static final int RECEIVED_MAX = 100_000;
+
+    /** The bytes of the messages that one command receives, unless the first is larger. They fit one response. */
+    static final int RECEIVED_BYTES_MAX = 2 * 1024 * 1024;
+
     /**
      * Message ids that are remembered over all queues below log format 5; members with little memory take fewer. Each costs about 220
      * bytes.

@@ -232,6 +232,21 @@ public final class QueueTable {
         }
     }
 
+    /**
+     * Delivers the next messages without a consumer, and returns their number. Each delivery lasts until it is settled
+     * or times out. Delivery stops at a token that is in use.
+     *
+     * @param tokens one for each wanted message; greater than any that a consumer gets
+     * @param timeoutMillis 0 for the queue's handler time
+     * @param effects receives the ids of the messages, for the hash
+     * @throws QueueRefusedException {@code QUEUE_NOT_FOUND} or {@code TOO_MANY}
+     */
+    public int receive(String name, List<Long> tokens, long timeoutMillis, long nowMillis, LongConsumer effects) {
+        MessageQueue queue = queues.require(name);
+        long millis = timeoutMillis == 0 ? queue.settings.handlerMillis() : timeoutMillis;
+        return messages.receive(queue, tokens, millis, nowMillis, effects);
+    }
+
     /** Takes back what a consumer has; nothing of it counts as failed. Nothing to do if there is none. */
     public void close(long id, long nowMillis) {
         Consumer consumer = consumers.find(id);
@@ -319,6 +334,11 @@ public final class QueueTable {
         return messages.takeWoken();
     }
 
+    /** The queues that have changed since the last call, and had messages to {@link #receive} afterwards. */
+    public Set<String> takeOffering() {
+        return messages.takeOffering();
+    }
+
     /**
      * Continues with ids and tokens greater than any that the old cluster can have issued, and takes back all
      * deliveries.
@@ -334,6 +354,7 @@ public final class QueueTable {
             messages.takeBackAll(consumer, 0, nowMillis);
             end(consumer);
         }
+        messages.releaseReceived(nowMillis);
         last.message += ids;
         last.token += ids;
         queues.after("").forEach(rows::changed);

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -194,6 +195,20 @@ public final class QueueView {
     public @Nullable String queueOfDelivery(long token) {
         QueuedMessage message = messages.delivered(token);
         return message == null ? null : message.queue.id.name();
+    }
+
+    /** The number of messages that can be received from a queue now; empty if there is no such queue. */
+    public OptionalInt receivable(String name) {
+        MessageQueue queue = queues.find(name);
+        return queue == null ? OptionalInt.empty() : OptionalInt.of(queue.receivable());
+    }
+
+    /** The message that was received from this queue with this token, and is still held. */
+    public Optional<MessageInfo> received(String queue, long token) {
+        return Optional.ofNullable(messages.delivered(token))
+                .filter(message ->
+                        message.consumer == null && message.queue.id.name().equals(queue))
+                .map(MessageInfo::of);
     }
 
     /** From which queue a consumer takes; null if there is no such consumer. */

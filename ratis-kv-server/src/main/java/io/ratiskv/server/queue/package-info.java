@@ -11,6 +11,8 @@
  * <p>Invariant: a message is delivered to one consumer at a time, each time with a new token, and only the newest token
  * can settle it. The messages of a group are delivered one at a time, in the order in which they were sent.
  *
+ * <p>A message is either assigned to a registered consumer, or {@linkplain QueueTable#receive received} without one.
+ *
  * <p>Invariant: between two commands, everything in memory that affects an entry is a function of the stored rows.
  *
  * <p>Not here: the other effects of a command ({@code apply}); sending messages to consumers; clocks.

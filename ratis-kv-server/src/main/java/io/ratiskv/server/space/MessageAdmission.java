@@ -290,6 +290,10 @@ public final class MessageAdmission {
             what = "a detached lease";
         } else if (command.getTxn().getEtcdCompares()) {
             what = "a transaction with etcd's comparisons";
+        } else if (!command.getTxn().getIdempotencyKey().isEmpty()) {
+            what = "an idempotency key";
+        } else if (request.hasReceive()) {
+            what = "receiving without a consumer";
         } else if (!command.hasQueue()) {
             what = "a routing key";
         } else if (!request.hasDefine()) {

@@ -7,9 +7,11 @@ import io.ratiskv.protocol.LeaseRevokeRequest;
 import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.QueueRequest;
 import io.ratiskv.protocol.QueueSpec;
+import io.ratiskv.protocol.ReceiveRequest;
 import io.ratiskv.protocol.SendRequest;
 import io.ratiskv.protocol.SettleRequest;
 import io.ratiskv.server.command.Command;
+import java.util.Arrays;
 import java.util.List;
 
 /** Short ways to write queue commands in tests. */
@@ -54,6 +56,13 @@ final class QueueRequests {
                         .setPrefetch(prefetch)
                         .setWorkers(workers))
                 .build();
+    }
+
+    static Command receive(String queue, long timeoutMillis, long... tokens) {
+        ReceiveRequest.Builder receive =
+                ReceiveRequest.newBuilder().setQueue(queue).setTimeoutMs(timeoutMillis);
+        Arrays.stream(tokens).forEach(receive::addTokens);
+        return change(QueueRequest.newBuilder().setReceive(receive));
     }
 
     static SendRequest.Builder to(String queue) {

@@ -2,13 +2,17 @@ package io.ratiskv.server.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.TextFormat;
 import io.ratiskv.protocol.DeliveredMessage;
+import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.PeekRequest;
 import io.ratiskv.protocol.PeekedMessage;
 import io.ratiskv.protocol.QueueStatus;
 import io.ratiskv.protocol.QueueStatusRequest;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.TakeRequest;
+import io.ratiskv.server.access.Caller;
+import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandBatch;
 import io.ratiskv.server.command.LogFormat;
@@ -61,6 +65,21 @@ abstract class QueueScenario {
     void pass(long millis) {
         nowMillis += millis;
         run();
+    }
+
+    /** Changes users, roles or the mode, given in the text format. */
+    void access(String change) throws TextFormat.ParseException {
+        run(TextFormat.parse("access { " + change + " } user: " + Permissions.MEMBER, Command.class));
+    }
+
+    Command as(String user, Command command) {
+        return command.toBuilder()
+                .setUser(state.access().permissions().idOf(Caller.certificate(user)))
+                .build();
+    }
+
+    ErrorCode refusalOf(Command command) {
+        return answers(command).get(0).getError().getCode();
     }
 
     /** Of the consumer's oldest delivery. */

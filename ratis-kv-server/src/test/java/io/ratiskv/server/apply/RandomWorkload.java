@@ -5,6 +5,7 @@ import static io.ratiskv.server.apply.QueueRequests.commit;
 import static io.ratiskv.server.apply.QueueRequests.consumer;
 import static io.ratiskv.server.apply.QueueRequests.grant;
 import static io.ratiskv.server.apply.QueueRequests.later;
+import static io.ratiskv.server.apply.QueueRequests.receive;
 import static io.ratiskv.server.apply.QueueRequests.revoke;
 import static io.ratiskv.server.apply.QueueRequests.send;
 import static io.ratiskv.server.apply.QueueRequests.settle;
@@ -33,6 +34,7 @@ import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.queue.MessageInfo;
 import io.ratiskv.server.queue.QueueView;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import net.jqwik.api.RandomGenerator;
@@ -52,6 +54,7 @@ final class RandomWorkload {
     private final Random random;
     private final int depth;
     private final RandomGenerator<Command> others = RandomCommands.command().generator(1_000);
+    private final List<Long> receipts = new ArrayList<>();
     private long nowMillis;
     private boolean isFormat5;
 
@@ -81,6 +84,12 @@ final class RandomWorkload {
 
     private Command command(ReplicatedState state) {
         int percent = random.nextInt(100);
+        if (percent < 6 && isFormat5) {
+            long[] tokens = random.longs(1L + random.nextInt(3), 1L << 62, Long.MAX_VALUE)
+                    .toArray();
+            Arrays.stream(tokens).forEach(receipts::add);
+            return receive(oneOf(QUEUES), random.nextInt(3_000), tokens);
+        }
         if (percent < 50) {
             return messages(state.tables().queues().view());
         }
@@ -105,13 +114,18 @@ final class RandomWorkload {
     private Command messages(QueueView view) {
         List<MessageInfo> out = new ArrayList<>();
         view.consumers().forEach(consumer -> out.addAll(view.heldBy(consumer, 0)));
+        receipts.removeIf(token -> view.queueOfDelivery(token) == null && chance(4));
+        receipts.forEach(
+                token -> QUEUES.forEach(queue -> view.received(queue, token).ifPresent(out::add)));
         List<Operation> operations = new ArrayList<>();
         for (int left = 1 + random.nextInt(3); left > 0; left--) {
             operations.add(out.isEmpty() || chance(3) ? message() : settlement(out, view.lastToken()));
         }
         return chance(6)
                 ? Command.newBuilder()
-                        .setTxn(TxnRequest.newBuilder().addAllSuccess(operations))
+                        .setTxn(TxnRequest.newBuilder()
+                                .addAllSuccess(operations)
+                                .setIdempotencyKey(isFormat5 && chance(2) ? "key " + random.nextInt(30) : ""))
                         .build()
                 : commit(operations);
     }

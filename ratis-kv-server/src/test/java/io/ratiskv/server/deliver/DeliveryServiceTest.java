@@ -114,6 +114,47 @@ class DeliveryServiceTest {
         assertThat(empty.wokenNanos).isEqualTo(clock.getAsLong());
     }
 
+    @Test
+    void all_polls_of_a_queue_are_answered_when_it_has_messages_to_receive() {
+        List<Answer> polls = List.of(poll(1_000), poll(1_000));
+        passBarriers();
+        queues.offer(2);
+        service.deliverable(List.of("other"));
+        pool.runAll();
+        assertThat(polls).allMatch(poll -> poll.parts.isEmpty());
+
+        service.deliverable(List.of("jobs"));
+        pool.runAll();
+        assertThat(polls).allMatch(poll -> poll.parts.get(0).getDeliverable() == 2);
+    }
+
+    @Test
+    void a_member_that_may_be_behind_does_not_report_a_queue_as_empty() {
+        Answer answered = poll(0);
+        assertThat(answered.parts).isEmpty();
+        passBarriers();
+        assertThat(answered.parts).containsExactly(TakeResponse.getDefaultInstance());
+
+        Answer late = poll(0);
+        clock.advance(WAIT);
+        service.tick();
+        assertThat(late.refused).extracting(Refusal::code).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
+    }
+
+    private void passBarriers() {
+        barriers.forEach(Runnable::run);
+        barriers.clear();
+        pool.runAll();
+    }
+
+    private Answer poll(long waitMillis) {
+        Answer answer = new Answer();
+        service.take(
+                TakeRequest.newBuilder().setQueue("jobs").setWaitMs(waitMillis).build(), clock.in(WAIT), answer);
+        pool.runAll();
+        return answer;
+    }
+
     private Answer take(long afterToken) {
         Answer answer = new Answer();
         service.take(

@@ -20,6 +20,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class FakeQueues implements QueueReader {
     private final List<Long> tokens = new CopyOnWriteArrayList<>();
     private volatile boolean unknown;
+    private volatile int deliverable;
+
+    /** So many messages can be received without a consumer. */
+    public void offer(int messages) {
+        deliverable = messages;
+    }
 
     /** The consumer has one more message. */
     public void handOut(long token) {
@@ -33,7 +39,8 @@ public final class FakeQueues implements QueueReader {
 
     @Override
     public TakeResponse take(TakeRequest request) {
-        TakeResponse.Builder response = TakeResponse.newBuilder().setUnknown(unknown);
+        TakeResponse.Builder response =
+                TakeResponse.newBuilder().setUnknown(unknown).setDeliverable(deliverable);
         tokens.stream()
                 .filter(token -> token > request.getAfterToken())
                 .forEach(token ->

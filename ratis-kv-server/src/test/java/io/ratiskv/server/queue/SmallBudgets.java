@@ -8,4 +8,8 @@ public final class SmallBudgets {
         queues.budget.handedOutMax = messages;
         queues.budget.takenBackMax = messages;
     }
+
+    public static void setReceived(QueueTable queues, int messages) {
+        queues.messages.receivedMax = messages;
+    }
 }

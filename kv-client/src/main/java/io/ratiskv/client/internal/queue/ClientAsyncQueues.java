@@ -9,6 +9,7 @@ import io.ratiskv.client.QueueInfo;
 import io.ratiskv.client.QueueNotFoundException;
 import io.ratiskv.client.QueueSpec;
 import io.ratiskv.client.QueuedMessage;
+import io.ratiskv.client.ReceivedMessage;
 import io.ratiskv.client.Txn;
 import io.ratiskv.client.connection.Call;
 import io.ratiskv.client.connection.CallOptions;
@@ -18,6 +19,8 @@ import io.ratiskv.client.connection.QueueChange;
 import io.ratiskv.client.connection.QueueChange.Kind;
 import io.ratiskv.client.connection.Topic;
 import io.ratiskv.client.internal.support.AsyncCalls;
+import io.ratiskv.client.internal.support.Durations;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +31,9 @@ import java.util.stream.Stream;
 
 /** Implements {@link AsyncQueues}. */
 public final class ClientAsyncQueues implements AsyncQueues {
+    /** A member that has stopped responding is noticed only after the wait. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(5);
+
     private final Cluster cluster;
     private final CallOptions options;
 
@@ -183,5 +189,16 @@ public final class ClientAsyncQueues implements AsyncQueues {
     @Override
     public CompletableFuture<Long> send(Message message) {
         return later(cluster.txn(Txn.of(message), options), sent -> sent.send(0).id());
+    }
+
+    @Override
+    public CompletableFuture<List<ReceivedMessage>> receive(String queue, int max, Duration timeout) {
+        return new Receive(cluster, options, queue).start(max, timeout);
+    }
+
+    @Override
+    public CompletableFuture<Integer> awaitMessages(String queue, Duration wait) {
+        Durations.within("wait", wait, Duration.ZERO, WAIT_MAX);
+        return later(cluster.awaitMessages(QueueBounds.name("queue", queue), wait, options), count -> count);
     }
 }
