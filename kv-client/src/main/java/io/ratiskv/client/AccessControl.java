@@ -122,4 +122,9 @@ public interface AccessControl {
     default List<QuotaUsage> quotas() {
         throw new UnsupportedOperationException("quotas");
     }
+
+    /** Returns the API that identifies the callers of a gateway. Keep the object: it caches password hashes. */
+    default Credentials credentials() {
+        throw new UnsupportedOperationException("credentials");
+    }
 }

@@ -1,5 +1,6 @@
 package io.ratiskv.server;
 
+import io.ratiskv.protocol.CredentialIdentity;
 import io.ratiskv.server.consensus.Leadership.Voters;
 import io.ratiskv.server.consensus.MemberId;
 import io.ratiskv.server.consensus.Refusal;
@@ -44,7 +45,10 @@ record ReadServices(
                 () -> security == null
                         ? List.of(on.preGroup().join().self().name())
                         : withoutTls(
-                                on.member().leadership().voters(), on.preGroup().peers()));
+                                on.member().leadership().voters(), on.preGroup().peers()),
+                chain -> security == null
+                        ? CredentialIdentity.newBuilder().setRefused(true).build()
+                        : security.tls().identify(chain));
     }
 
     private static List<String> withoutTls(Voters voters, MemberConnections peers) {

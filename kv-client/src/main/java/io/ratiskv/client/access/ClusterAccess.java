@@ -5,6 +5,7 @@ import io.ratiskv.client.AccessControl;
 import io.ratiskv.client.AccessException;
 import io.ratiskv.client.AccessStatus;
 import io.ratiskv.client.AccessVerdict;
+import io.ratiskv.client.Credentials;
 import io.ratiskv.client.DeniedRequests;
 import io.ratiskv.client.Grant;
 import io.ratiskv.client.InvalidArgumentException;
@@ -245,6 +246,11 @@ public final class ClusterAccess implements AccessControl {
     public List<QuotaUsage> quotas() {
         return QuotaMessages.usages(ask(AccessQueryRequest.newBuilder().setQuotas(QuotaQuestion.getDefaultInstance()))
                 .getQuotasList());
+    }
+
+    @Override
+    public Credentials credentials() {
+        return new ClusterCredentials(cluster, options, waiting);
     }
 
     /** Reads all pages of a list. */

@@ -36,6 +36,7 @@ import io.ratiskv.client.WatchList;
 import io.ratiskv.protocol.AccessQueryRequest;
 import io.ratiskv.protocol.AccessQueryResponse;
 import io.ratiskv.protocol.AccessRequest;
+import io.ratiskv.protocol.AccessResponse;
 import io.ratiskv.protocol.BackupRequest;
 import io.ratiskv.protocol.BackupResponse;
 import java.time.Duration;
@@ -88,6 +89,9 @@ public interface Cluster {
 
     /** Changes users, roles or the enforcement mode. */
     Call<AccessResult> changeAccess(AccessRequest change, CallOptions options);
+
+    /** Issues or renews tokens. This is idempotent, and so needs no session. */
+    Call<AccessResponse> changeTokens(AccessRequest change, CallOptions options);
 
     /**
      * Queries users, roles or quotas.

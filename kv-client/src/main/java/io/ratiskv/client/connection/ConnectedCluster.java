@@ -47,6 +47,7 @@ import io.ratiskv.client.WatchList;
 import io.ratiskv.protocol.AccessQueryRequest;
 import io.ratiskv.protocol.AccessQueryResponse;
 import io.ratiskv.protocol.AccessRequest;
+import io.ratiskv.protocol.AccessResponse;
 import io.ratiskv.protocol.BackupRequest;
 import io.ratiskv.protocol.BackupResponse;
 import io.ratiskv.protocol.CompactRequest;
@@ -312,6 +313,15 @@ final class ConnectedCluster implements Cluster {
     @Override
     public Call<AccessResult> changeAccess(AccessRequest change, CallOptions options) {
         return calls.write(request -> request.setAccess(change), AccessResult.class, options);
+    }
+
+    @Override
+    public Call<AccessResponse> changeTokens(AccessRequest change, CallOptions options) {
+        return calls.ask(
+                request -> request.setAccess(change),
+                Route.LEADER,
+                frames -> Calls.only(frames, Response::hasAccess).getAccess(),
+                options);
     }
 
     @Override

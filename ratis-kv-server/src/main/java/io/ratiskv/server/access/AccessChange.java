@@ -90,7 +90,8 @@ final class AccessChange {
             case SET_QUOTA -> setQuota(request.getSetQuota());
             case MODE -> row.setMode(request.getMode());
             case BEGIN -> begin();
-            case CHANGE_NOT_SET -> throw new IllegalStateException("an empty change is not valid");
+            case ISSUE_TOKEN, RENEW_TOKENS, CHANGE_NOT_SET ->
+                throw new IllegalStateException("not a change of permissions: " + request.getChangeCase());
         }
     }
 

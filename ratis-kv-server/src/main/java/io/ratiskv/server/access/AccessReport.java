@@ -52,7 +52,8 @@ public final class AccessReport {
                         Function.identity(),
                         report.response::addCertificates);
             case TEST -> report.test(request.getTest());
-            case QUOTAS -> throw new IllegalArgumentException("the usage of quotas is not part of the permissions");
+            case QUOTAS, SALT_OF, IDENTITIES ->
+                throw new IllegalArgumentException("not a query about the permissions: " + request.getQuestionCase());
             case QUESTION_NOT_SET -> throw new IllegalStateException("no question is not valid");
         }
         return report.response.build();

@@ -14,14 +14,20 @@ import java.util.function.Consumer;
  */
 public final class AccessTable {
     private final AccessRows rows = new AccessRows();
+    private final TokenTable tokens;
     private volatile Permissions permissions;
 
-    private AccessTable(Permissions permissions) {
+    private AccessTable(Permissions permissions, TokenTable tokens) {
+        this.tokens = tokens;
         this.permissions = permissions;
     }
 
     public static AccessTable load(RocksStore store) {
-        return new AccessTable(AccessRows.load(store));
+        return new AccessTable(AccessRows.load(store), TokenTable.load(store));
+    }
+
+    public TokenTable tokens() {
+        return tokens;
     }
 
     /** The permissions after the last change. They are at least as new as anything that readers find in the store. */
@@ -42,6 +48,7 @@ public final class AccessTable {
         Permissions before = permissions;
         Permissions after = AccessChange.make(before, request, loginSecret);
         rows.changed(before, after, effects);
+        tokens.usersChanged(before, after, effects);
         permissions = after;
         return after.revision();
     }
@@ -49,6 +56,7 @@ public final class AccessTable {
     /** Puts everything that changed since the last call into the batch. */
     public void save(StoreBatch batch) {
         rows.save(batch);
+        tokens.save(batch);
     }
 
     /**

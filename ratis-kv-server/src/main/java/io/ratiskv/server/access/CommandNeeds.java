@@ -59,7 +59,9 @@ public final class CommandNeeds {
             case COMPACT -> all.add(Need.cluster(Verb.OPERATE));
             case ACCESS -> {
                 all.add(Need.cluster(Verb.ADMIN));
-                from = command.getAccess().hasBegin() ? From.MEMBERS : From.USERS;
+                from = command.getAccess().hasBegin() || TokenTable.handles(command.getAccess())
+                        ? From.MEMBERS
+                        : From.USERS;
             }
             // Leases and sessions belong to their creator, which their tables enforce.
             case OPEN_SESSION, CLOSE_SESSION, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE -> {}

@@ -153,6 +153,11 @@ public final class Permissions {
         return users.get(name);
     }
 
+    @Nullable
+    User user(long id) {
+        return byId.get(id);
+    }
+
     /**
      * Whether this certificate is revoked.
      *

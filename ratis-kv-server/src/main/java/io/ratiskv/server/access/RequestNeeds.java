@@ -19,6 +19,9 @@ public final class RequestNeeds {
     private static final Needs LOGIN = new Needs(From.USERS, List.of());
     private static final Needs MEMBER = new Needs(From.MEMBERS, List.of());
 
+    /** With {@code admin}, because only that is enforced while permissions are not required. */
+    private static final Needs MEMBER_IN_EVERY_MODE = new Needs(From.MEMBERS, List.of(Need.cluster(Verb.ADMIN)));
+
     private RequestNeeds() {}
 
     /** @param request valid by itself, and no write */
@@ -108,6 +111,7 @@ public final class RequestNeeds {
         return switch (query.getQuestionCase()) {
             case STATUS, QUOTAS, QUESTION_NOT_SET -> LOGIN;
             case USERS_AFTER, ROLES_AFTER, CERTIFICATES_AFTER, TEST -> cluster(Verb.ADMIN);
+            case SALT_OF, IDENTITIES -> MEMBER_IN_EVERY_MODE;
         };
     }
 }

@@ -1,12 +1,16 @@
 package io.ratiskv.server.apply;
 
+import io.ratiskv.protocol.AccessRequest;
 import io.ratiskv.protocol.AccessResponse;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.Grant.Verb;
+import io.ratiskv.protocol.NewToken;
 import io.ratiskv.server.access.AccessTable;
+import io.ratiskv.server.access.Caller;
 import io.ratiskv.server.access.CommandNeeds;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.StateFacts;
+import io.ratiskv.server.access.TokenTable;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.lease.LeaseTable;
@@ -107,6 +111,23 @@ final class AccessCommands implements StateFacts {
             endForbiddenBindings(before, hash);
         }
         return AccessResponse.newBuilder().setAccessRevision(revision).build();
+    }
+
+    /** Issues or renews tokens. The password is checked here, so a token cannot outlive a concurrent change of it. */
+    AccessResponse changeTokens(AccessRequest request, RollingHash hash, long nowMillis) {
+        Permissions now = access.permissions();
+        if (request.hasIssueToken()) {
+            NewToken token = request.getIssueToken();
+            Error refusal = TokenTable.refusal(now, token);
+            if (refusal != null) {
+                throw new Rejection(refusal);
+            }
+            access.tokens().issue(token.getDigest(), now.idOf(Caller.password(token.getUser())), nowMillis, hash::add);
+        }
+        request.getRenewTokens()
+                .getDigestsList()
+                .forEach(digest -> access.tokens().renew(digest, nowMillis, hash::add));
+        return AccessResponse.newBuilder().setAccessRevision(now.revision()).build();
     }
 
     /** Removes the bindings whose owner may no longer receive from the topic. */

@@ -1,5 +1,7 @@
 package io.ratiskv.server.apply;
 
+import com.google.protobuf.ByteString;
+import io.ratiskv.protocol.CredentialIdentity;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Request;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Authorizes reads of the state, and exposes the current permissions. Thread: any. Only checks that involve leases,
- * sessions or consumers wait while an entry is being applied.
+ * sessions, tokens or consumers wait while an entry is being applied.
  */
 public final class AccessQueries implements StateFacts {
     private final Tables tables;
@@ -56,6 +58,11 @@ public final class AccessQueries implements StateFacts {
         // First: what a request needs may be the keys of a lease, and a refusal names them.
         Error notOwned = user == Permissions.NOBODY ? null : notOwned(now, user, request);
         return notOwned != null ? notOwned : now.refusal(caller, RequestNeeds.of(request, this));
+    }
+
+    /** Returns the user of a token at this log time, or that it is refused. */
+    public CredentialIdentity identify(ByteString tokenDigest, long nowMillis) {
+        return underLock(() -> tables.access().tokens().identify(tokenDigest, permissions(), nowMillis));
     }
 
     /** Other users' leases and sessions are reported as not found. */

@@ -5,6 +5,7 @@ import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.protocol.WriteId;
 import io.ratiskv.server.access.AccessRefusedException;
+import io.ratiskv.server.access.TokenTable;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.CommandLimits;
 import io.ratiskv.server.command.CommandValidator;
@@ -169,6 +170,9 @@ final class CommandApplier {
     }
 
     private AccessResponse administer(Command command, EntryEvents events, long nowMillis) {
+        if (TokenTable.handles(command.getAccess())) {
+            return access.changeTokens(command.getAccess(), events.hash(), nowMillis);
+        }
         AccessResponse answer = access.change(command, events.hash(), nowMillis);
         sessions.endOfUsers(access::isGone, command.getWriteId().getSessionId()).forEach(events.hash()::add);
         // Their leases last until they expire, as guaranteed, but can no longer be renewed.

@@ -1,6 +1,7 @@
 package io.ratiskv.server.apply;
 
 import io.ratiskv.server.access.AccessTable;
+import io.ratiskv.server.access.TokenTable;
 import io.ratiskv.server.command.LogPosition;
 import io.ratiskv.server.lease.FenceTable;
 import io.ratiskv.server.lease.LeaseTable;
@@ -74,6 +75,7 @@ public final class RestoredStateInit {
                 ByteCounters.reset(batch);
             }
             Epoch.end(batch);
+            TokenTable.removeAll(batch);
             batch.deleteRange(Family.SESSIONS, FIRST_ROW, BEYOND_ROWS);
             RollingHash hash = new RollingHash(old.hash());
             hash.add(revision);

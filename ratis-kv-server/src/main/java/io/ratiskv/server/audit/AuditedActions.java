@@ -169,7 +169,8 @@ final class AuditedActions {
                         RequestAudit.word(access.getSetQuota().getResource()) + "="
                                 + access.getSetQuota().getLimit());
             case MODE -> about(change, "", RequestAudit.word(access.getMode()));
-            case BEGIN, CHANGE_NOT_SET -> about(change, "", "");
+            case ISSUE_TOKEN -> about(change, access.getIssueToken().getUser(), "");
+            case BEGIN, RENEW_TOKENS, CHANGE_NOT_SET -> about(change, "", "");
         }
     }
 

@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.NewToken;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.protocol.Response;
 import io.ratiskv.server.audit.AuditEvent.Action;
@@ -42,7 +43,8 @@ public final class RequestAudit {
             case PUT, DELETE_RANGE, TXN, COMMIT, PROTECT, LEASE_REVOKE -> log.covers(AuditLevel.WRITES);
             // Deliveries are not audited, with or without a consumer.
             case QUEUE -> !request.getQueue().hasReceive() && log.covers(AuditLevel.WRITES);
-            case COMPACT, SNAPSHOT, MEMBERSHIP, ACCESS -> log.covers(AuditLevel.CHANGES);
+            case COMPACT, SNAPSHOT, MEMBERSHIP -> log.covers(AuditLevel.CHANGES);
+            case ACCESS -> !request.getAccess().hasRenewTokens() && log.covers(AuditLevel.CHANGES);
             // Requests for the chunks of a backup are not audited.
             case BACKUP -> request.getBackup().hasOpen() && log.covers(AuditLevel.CHANGES);
             case HELLO,
@@ -116,12 +118,29 @@ public final class RequestAudit {
         if (REFUSALS.contains(error.getCodeValue())) {
             Action action = new Action(word(body), "", error.getField(), error.getKey(), ByteString.EMPTY);
             log.record(new AuditEvent(who.get(), action, word(error.getCode())), 0);
+        } else if (wanted != null
+                && wanted.getAccess().hasIssueToken()
+                && who.get().isMember()) {
+            tokenRequested(who.get(), wanted.getAccess().getIssueToken(), answer);
         } else if (wanted != null) {
             String outcome = answer.hasError() ? word(error.getCode()) : AuditEvent.OK;
             Actor actor = who.get();
             for (Action action : AuditedActions.of(wanted, answer)) {
                 log.record(new AuditEvent(actor, action, outcome), revision(answer));
             }
+        }
+    }
+
+    /** Records a gateway's request for a token as the login of its caller. */
+    private void tokenRequested(Actor gateway, NewToken token, Response answer) {
+        if (!answer.hasError()) {
+            loggedIn(new Actor(false, token.getUser(), token.getClientAddress(), gateway.name()));
+        } else if (answer.getError().getCode() == ErrorCode.ACCESS_REFUSED) {
+            notLoggedIn(
+                    token.getClientAddress(),
+                    token.getUser(),
+                    !answer.getError().getKey().isEmpty(),
+                    ErrorCode.UNAUTHENTICATED);
         }
     }
 

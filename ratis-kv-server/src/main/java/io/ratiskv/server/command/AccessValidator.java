@@ -8,6 +8,7 @@ import io.ratiskv.protocol.AccessTest;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.Grant;
 import io.ratiskv.protocol.NewPassword;
+import io.ratiskv.protocol.NewToken;
 import io.ratiskv.protocol.NewUser;
 import io.ratiskv.protocol.PasswordVerifier;
 import io.ratiskv.protocol.Quota;
@@ -26,6 +27,8 @@ final class AccessValidator {
 
     private static final int ITERATIONS_MAX = 10_000_000;
     private static final int SHA_256_BYTES = 32;
+    /** In one request; checking a certificate takes about a millisecond. */
+    private static final int CREDENTIALS_MAX = 100;
 
     private final KeyRules keys;
 
@@ -49,6 +52,9 @@ final class AccessValidator {
             case REVOKE_CERTIFICATE -> Problem.in("revoke_certificate", certificate(request.getRevokeCertificate()));
             case FORGET_CERTIFICATE -> sha256("forget_certificate", request.getForgetCertificate());
             case SET_QUOTA -> Problem.in("set_quota", quota(request.getSetQuota()));
+            case ISSUE_TOKEN -> Problem.in("issue_token", token(request.getIssueToken()));
+            case RENEW_TOKENS ->
+                count("renew_tokens.digests", request.getRenewTokens().getDigestsCount());
             case MODE ->
                 request.getMode() == AccessMode.UNRECOGNIZED
                         ? Problem.invalid("mode", "is not known: " + request.getModeValue())
@@ -64,8 +70,26 @@ final class AccessValidator {
             case STATUS, QUOTAS, USERS_AFTER, ROLES_AFTER, CERTIFICATES_AFTER ->
                 Problem.ifNegative("limit", request.getLimit());
             case TEST -> Problem.in("test", test(request.getTest()));
+            case SALT_OF -> QueueValidator.name("salt_of", request.getSaltOf());
+            case IDENTITIES ->
+                count("identities.credentials", request.getIdentities().getCredentialsCount());
             case QUESTION_NOT_SET -> Problem.invalid("question", "is missing");
         };
+    }
+
+    private static @Nullable Error token(NewToken token) {
+        Error problem = QueueValidator.name("user", token.getUser());
+        if (problem == null && !token.getClientAddress().isEmpty()) {
+            problem = QueueValidator.name("client_address", token.getClientAddress());
+        }
+        if (problem == null) {
+            problem = sha256("stored_key", token.getStoredKey());
+        }
+        return problem != null ? problem : sha256("digest", token.getDigest());
+    }
+
+    private static @Nullable Error count(String field, int count) {
+        return count > CREDENTIALS_MAX ? Problem.tooLarge(field, "credentials", CREDENTIALS_MAX, count) : null;
     }
 
     private static @Nullable Error user(NewUser user) {

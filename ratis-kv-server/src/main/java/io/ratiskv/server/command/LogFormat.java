@@ -1,5 +1,6 @@
 package io.ratiskv.server.command;
 
+import io.ratiskv.protocol.AccessRequest;
 import io.ratiskv.protocol.Operation;
 import io.ratiskv.protocol.QueueRequest;
 import io.ratiskv.protocol.TxnRequest;
@@ -75,9 +76,16 @@ public final class LogFormat {
             case COMMIT -> neededBy(command.getCommit().getWritesList());
             case CONSUMER -> QUEUES;
             case QUEUE -> neededBy(command.getQueue());
-            case ACCESS -> command.getAccess().hasSetQuota() ? BOUNDED_APPLY : ACCESS;
+            case ACCESS -> neededBy(command.getAccess());
             case DENIED -> ACCESS;
         };
+    }
+
+    private static int neededBy(AccessRequest request) {
+        if (request.hasIssueToken() || request.hasRenewTokens()) {
+            return GATEWAY;
+        }
+        return request.hasSetQuota() ? BOUNDED_APPLY : ACCESS;
     }
 
     private static int neededBy(QueueRequest request) {

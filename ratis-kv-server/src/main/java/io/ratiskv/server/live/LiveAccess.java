@@ -1,7 +1,10 @@
 package io.ratiskv.server.live;
 
+import com.google.protobuf.ByteString;
 import io.ratiskv.protocol.AccessQueryRequest;
 import io.ratiskv.protocol.AccessQueryResponse;
+import io.ratiskv.protocol.Credential;
+import io.ratiskv.protocol.CredentialIdentity;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.Request;
 import io.ratiskv.server.access.AccessReport;
@@ -17,6 +20,7 @@ import io.ratiskv.server.quota.RateLimiter;
 import io.ratiskv.server.raft.LiveState;
 import io.ratiskv.server.transport.AccessCheck;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +34,7 @@ public final class LiveAccess implements AccessCheck {
     private final boolean secured;
     private final Predicate<byte[]> own;
     private final Supplier<List<String>> withoutTls;
+    private final Function<List<ByteString>, CredentialIdentity> certificates;
     private final RateLimiter rates = new RateLimiter(System::nanoTime);
     private volatile Permissions last = Permissions.UNUSED;
 
@@ -37,8 +42,15 @@ public final class LiveAccess implements AccessCheck {
      * @param secured whether clients must authenticate, in which case a new cluster starts by creating its first user
      * @param own see {@link #isOwnCertificate}
      * @param withoutTls see {@link #membersWithoutTls}
+     * @param certificates identifies a chain in DER by this member's rules, whether or not it names a known user
      */
-    public LiveAccess(LiveState live, boolean secured, Predicate<byte[]> own, Supplier<List<String>> withoutTls) {
+    public LiveAccess(
+            LiveState live,
+            boolean secured,
+            Predicate<byte[]> own,
+            Supplier<List<String>> withoutTls,
+            Function<List<ByteString>, CredentialIdentity> certificates) {
+        this.certificates = certificates;
         this.live = live;
         this.secured = secured;
         this.own = own;
@@ -92,7 +104,24 @@ public final class LiveAccess implements AccessCheck {
                     .addAllQuotas(live.get().quotas().visibleTo(caller))
                     .build();
         }
+        if (request.hasIdentities()) {
+            AccessQueryResponse.Builder response = AccessQueryResponse.newBuilder();
+            if (caller.isMember()) { // Others are refused afterwards, and must not cause the work.
+                request.getIdentities().getCredentialsList().forEach(one -> response.addIdentities(identify(one)));
+            }
+            return response.build();
+        }
         return AccessReport.of(permissions(), request, caller);
+    }
+
+    private CredentialIdentity identify(Credential credential) {
+        ReplicatedState state = live.get();
+        if (credential.getCertificatesCount() == 0) {
+            return state.access().identify(credential.getTokenDigest(), state.logTimeMillis());
+        }
+        CredentialIdentity named = certificates.apply(credential.getCertificatesList());
+        boolean isShutOut = !named.getUser().isEmpty() && permissions().shutOut(Caller.certificate(named.getUser()));
+        return isShutOut ? CredentialIdentity.getDefaultInstance() : named;
     }
 
     @Override

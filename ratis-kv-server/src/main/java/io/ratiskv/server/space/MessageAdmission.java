@@ -286,6 +286,8 @@ public final class MessageAdmission {
         String what;
         if (command.getAccess().hasSetQuota()) {
             what = "a quota";
+        } else if (command.hasAccess()) {
+            what = "a token";
         } else if (command.hasLeaseGrant()) {
             what = "a detached lease";
         } else if (command.getTxn().getEtcdCompares()) {

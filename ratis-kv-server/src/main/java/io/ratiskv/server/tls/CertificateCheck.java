@@ -101,6 +101,13 @@ public final class CertificateCheck {
         }
     }
 
+    /** Like {@link #admit}, for a chain that was presented to another process. Nothing is monitored. */
+    Optional<Authority> signerOf(List<X509Certificate> shown) {
+        return judge(current.get(), new Peer(shown, false))
+                .filter(found -> !found.isRevoked(revoked))
+                .map(Verdict::signer);
+    }
+
     private static Optional<Verdict> judge(CertificateSet set, Peer peer) {
         Instant now = Instant.now();
         Optional<Authority> signer = peer.dialed ? asMember(set, peer) : set.signerOf(peer.chain());

@@ -1,5 +1,8 @@
 package io.ratiskv.server.tls;
 
+import com.google.protobuf.ByteString;
+import io.ratiskv.protocol.CredentialIdentity;
+import io.ratiskv.protocol.tls.Authority;
 import io.ratiskv.protocol.tls.BadCertificatesException;
 import io.ratiskv.protocol.tls.CertificateFile;
 import io.ratiskv.protocol.tls.CertificateFingerprint;
@@ -8,11 +11,16 @@ import io.ratiskv.protocol.tls.LiveCertificates;
 import io.ratiskv.protocol.tls.MemberNames;
 import io.ratiskv.protocol.tls.UserNames;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -168,6 +176,25 @@ public final class MemberTls {
     public boolean isOwn(byte[] fingerprint) {
         return certificates.current().ownPath().stream()
                 .anyMatch(own -> Arrays.equals(CertificateFingerprint.of(own), fingerprint));
+    }
+
+    /** Judges a chain in DER that a caller has presented to a gateway. A member's certificate names no user. */
+    public CredentialIdentity identify(List<ByteString> encoded) {
+        CredentialIdentity.Builder identity = CredentialIdentity.newBuilder();
+        List<X509Certificate> chain = new ArrayList<>();
+        try {
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            for (ByteString one : encoded) {
+                chain.add((X509Certificate) factory.generateCertificate(one.newInput()));
+            }
+        } catch (CertificateException malformed) {
+            return identity.setRefused(true).build();
+        }
+        Optional<Authority> signer = check.signerOf(chain);
+        signer.filter(Authority.USERS::equals)
+                .flatMap(users -> userNames.of(chain.get(0)))
+                .ifPresent(identity::setUser);
+        return identity.setRefused(signer.isEmpty()).build();
     }
 
     public CertificateCheck check() {

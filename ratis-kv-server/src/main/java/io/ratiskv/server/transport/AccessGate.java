@@ -15,6 +15,7 @@ import io.ratiskv.server.access.FenceRules;
 import io.ratiskv.server.access.Permissions;
 import io.ratiskv.server.access.RequestNeeds;
 import io.ratiskv.server.access.StateFacts;
+import io.ratiskv.server.access.TokenTable;
 import io.ratiskv.server.command.Command;
 import io.ratiskv.server.command.LogFormat;
 import io.ratiskv.server.consensus.LogStatus;
@@ -206,6 +207,10 @@ final class AccessGate {
             return null;
         }
         Error denied = now.refusal(caller, CommandNeeds.of(command, StateFacts.UNKNOWN));
+        if (denied == null && command.getAccess().hasIssueToken()) {
+            return TokenTable.refusal(
+                    now, command.getAccess().getIssueToken()); // Keeps wrong passwords out of the log.
+        }
         return denied != null ? denied : notReady(command.getAccess(), now, reply);
     }
 

@@ -2,6 +2,8 @@ package io.ratiskv.server.transport;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.ratiskv.protocol.AccessQueryRequest;
+import io.ratiskv.protocol.AccessQueryResponse;
 import io.ratiskv.protocol.Error;
 import io.ratiskv.protocol.ErrorCode;
 import io.ratiskv.protocol.Hello;
@@ -173,7 +175,7 @@ final class RequestDispatcher implements Dispatcher {
                 case ACCESS_QUERY ->
                     ask(
                             services.validator().check(request.getAccessQuery()),
-                            state -> access.answer(request.getAccessQuery(), reply),
+                            state -> answer(request.getAccessQuery(), reply),
                             request,
                             reply,
                             Response.Builder::setAccessQuery);
@@ -187,6 +189,14 @@ final class RequestDispatcher implements Dispatcher {
                             Refusal.of(ErrorCode.INVALID_ARGUMENT, "the request has no body that this member knows"));
             }
         });
+    }
+
+    private AccessQueryResponse answer(AccessQueryRequest query, PendingReply reply) {
+        return query.hasSaltOf()
+                ? AccessQueryResponse.newBuilder()
+                        .setSalt(passwords.saltOf(query.getSaltOf()))
+                        .build()
+                : access.answer(query, reply);
     }
 
     /** A write that is only redirected to the leader does not count here. */

@@ -58,6 +58,11 @@ public final class UserPasswords {
         return known == null ? unmatched(now.loginSecret(), name) : known;
     }
 
+    /** Returns the user's verifier, or the fake one, without its keys. */
+    public PasswordVerifier saltOf(String name) {
+        return of(name).toBuilder().clearStoredKey().clearServerKey().build();
+    }
+
     /** Whether there is such a user, with a password or not. */
     boolean isUser(String name) {
         return permissions.get().user(name) != null;

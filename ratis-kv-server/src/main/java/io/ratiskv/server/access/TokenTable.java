@@ -1,0 +1,199 @@
+package io.ratiskv.server.access;
+
+import com.google.protobuf.ByteString;
+import io.ratiskv.protocol.AccessRequest;
+import io.ratiskv.protocol.CredentialIdentity;
+import io.ratiskv.protocol.Error;
+import io.ratiskv.protocol.ErrorCode;
+import io.ratiskv.protocol.NewToken;
+import io.ratiskv.protocol.PasswordVerifier;
+import io.ratiskv.server.storage.Family;
+import io.ratiskv.server.storage.RocksStore;
+import io.ratiskv.server.storage.StoreBatch;
+import io.ratiskv.server.storage.StoreCursor;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the SHA-256 digests of the tokens that gateways have issued to users who presented a password. It is
+ * replicated. A token ends when it expires, when its user changes in any way, or when the cluster is restored.
+ *
+ * <p>A full table never refuses a token. It drops the oldest token of the user who has the most, so a user who
+ * authenticates for every request displaces only its own. Expired tokens are removed when the next one is issued.
+ *
+ * <p>Thread: the writer, or a holder of its lock.
+ */
+public final class TokenTable {
+    public static final int TOKENS_MAX = 10_000;
+
+    /** Five minutes as in etcd, and two more, so that a gateway renews a token in use only every two minutes. */
+    public static final Duration LIFETIME = Duration.ofMinutes(7);
+
+    /** Sorts before the rows of queues, where no other table reads. */
+    private static final byte ROW = '@';
+
+    private static final Comparator<ByteString> BY_BYTES = ByteString.unsignedLexicographicalComparator();
+    private static final Comparator<Token> BY_EXPIRY =
+            Comparator.comparingLong(Token::expiryMillis).thenComparing(Token::digest, BY_BYTES);
+
+    private record Token(ByteString digest, long user, long expiryMillis) {
+        byte[] row() {
+            return ByteBuffer.allocate(2 * Long.BYTES)
+                    .putLong(user)
+                    .putLong(expiryMillis)
+                    .array();
+        }
+    }
+
+    private final Map<ByteString, Token> byDigest = new TreeMap<>(BY_BYTES);
+    private final NavigableSet<Token> byExpiry = new TreeSet<>(BY_EXPIRY);
+    private final Map<Long, NavigableSet<Token>> byUser = new TreeMap<>();
+    private final Set<ByteString> unsaved = new LinkedHashSet<>();
+
+    private TokenTable() {}
+
+    static TokenTable load(RocksStore store) {
+        TokenTable table = new TokenTable();
+        try (StoreCursor cursor = store.cursor(Family.LEASES)) {
+            for (boolean valid = cursor.seek(new byte[] {ROW});
+                    valid && cursor.key()[0] == ROW;
+                    valid = cursor.next()) {
+                ByteBuffer row = ByteBuffer.wrap(cursor.row());
+                table.index(new Token(ByteString.copyFrom(cursor.key()).substring(1), row.getLong(), row.getLong()));
+            }
+        }
+        return table;
+    }
+
+    /** Adds the removal of all tokens to the batch of a restore: one that has ended since the backup must not return. */
+    public static void removeAll(StoreBatch batch) {
+        batch.deleteRange(Family.LEASES, new byte[] {ROW}, new byte[] {ROW + 1});
+    }
+
+    /** Whether the request concerns tokens, and so leaves the permissions as they are. */
+    public static boolean handles(AccessRequest request) {
+        return request.hasIssueToken() || request.hasRenewTokens();
+    }
+
+    /** Why this token is not issued; null if its user is enabled and has the password. */
+    public static @Nullable Error refusal(Permissions now, NewToken token) {
+        User user = now.user(token.getUser());
+        PasswordVerifier password = user == null || user.isDisabled() ? null : user.password();
+        if (password != null
+                && MessageDigest.isEqual(
+                        password.getStoredKey().toByteArray(),
+                        token.getStoredKey().toByteArray())) {
+            return null;
+        }
+        return Error.newBuilder()
+                .setCode(ErrorCode.ACCESS_REFUSED)
+                .setField(AccessRefusedException.Reason.NOT_FOUND.label())
+                .setKey(user == null ? ByteString.EMPTY : token.getUserBytes())
+                .setMessage("wrong password, or user '" + token.getUser() + "' cannot log in with one")
+                .build();
+    }
+
+    /**
+     * Stores a token, or renews it if the request is a retry.
+     *
+     * @param effects gets each token that is added or removed
+     */
+    public void issue(ByteString digest, long user, long nowMillis, Consumer<byte[]> effects) {
+        while (!byExpiry.isEmpty() && byExpiry.first().expiryMillis() <= nowMillis) {
+            remove(byExpiry.first(), effects);
+        }
+        if (byDigest.size() >= TOKENS_MAX && !byDigest.containsKey(digest)) {
+            remove(
+                    Collections.max(byUser.values(), Comparator.comparingInt(Set::size))
+                            .first(),
+                    effects);
+        }
+        put(digest, user, nowMillis, effects);
+    }
+
+    /** Renews the token for its whole lifetime, unless it has ended. */
+    public void renew(ByteString digest, long nowMillis, Consumer<byte[]> effects) {
+        Token token = byDigest.get(digest);
+        if (token != null && token.expiryMillis() > nowMillis) {
+            put(digest, token.user(), nowMillis, effects);
+        }
+    }
+
+    /** Returns the user of a token, or that it is refused. */
+    public CredentialIdentity identify(ByteString digest, Permissions now, long nowMillis) {
+        Token token = byDigest.get(digest);
+        User user = token == null ? null : now.user(token.user());
+        return token == null || user == null || token.expiryMillis() <= nowMillis
+                ? CredentialIdentity.newBuilder().setRefused(true).build()
+                : CredentialIdentity.newBuilder()
+                        .setUser(user.name())
+                        .setRemainingMs(token.expiryMillis() - nowMillis)
+                        .build();
+    }
+
+    /** Ends the tokens of the users who were changed or removed. */
+    void usersChanged(Permissions before, Permissions after, Consumer<byte[]> effects) {
+        for (Map.Entry<Long, NavigableSet<Token>> tokens : new TreeMap<>(byUser).entrySet()) {
+            User was = before.user(tokens.getKey());
+            User is = after.user(tokens.getKey());
+            if (was == null || is == null || !was.row().equals(is.row())) {
+                List.copyOf(tokens.getValue()).forEach(token -> remove(token, effects));
+            }
+        }
+    }
+
+    void save(StoreBatch batch) {
+        for (ByteString digest : unsaved) {
+            byte[] key = ByteBuffer.allocate(1 + digest.size())
+                    .put(ROW)
+                    .put(digest.toByteArray())
+                    .array();
+            Token token = byDigest.get(digest);
+            if (token == null) {
+                batch.delete(Family.LEASES, key);
+            } else {
+                batch.put(Family.LEASES, key, token.row());
+            }
+        }
+        unsaved.clear();
+    }
+
+    private void put(ByteString digest, long user, long nowMillis, Consumer<byte[]> effects) {
+        Token old = byDigest.get(digest);
+        if (old != null) {
+            remove(old, effects);
+        }
+        // Copied, so that it does not keep the whole entry in memory.
+        Token token = new Token(ByteString.copyFrom(digest.toByteArray()), user, nowMillis + LIFETIME.toMillis());
+        index(token);
+        unsaved.add(digest);
+        effects.accept(digest.toByteArray());
+        effects.accept(token.row());
+    }
+
+    private void index(Token token) {
+        byDigest.put(token.digest(), token);
+        byExpiry.add(token);
+        byUser.computeIfAbsent(token.user(), id -> new TreeSet<>(BY_EXPIRY)).add(token);
+    }
+
+    private void remove(Token token, Consumer<byte[]> effects) {
+        byDigest.remove(token.digest());
+        byExpiry.remove(token);
+        byUser.computeIfPresent(token.user(), (id, own) -> own.remove(token) && own.isEmpty() ? null : own);
+        unsaved.add(token.digest());
+        effects.accept(token.digest().toByteArray());
+    }
+}
