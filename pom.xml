@@ -45,11 +45,13 @@
         <module>kv-client/transactions</module>
         <module>kv-client/sql-sync</module>
         <module>kv-client/telemetry</module>
+        <module>kv-client/gateway</module>
         <module>kv-client/junit</module>
         <module>kv-client/spring-boot</module>
         <module>deploy</module>
         <module>jepsen-tests</module>
         <module>cli</module>
+        <module>jepsen-tests/gateway</module>
         <module>jepsen-tests/peers</module>
         <module>ratis-kv-server/benchmarks</module>
         <module>kv-client/applications/boot3</module>
@@ -76,6 +78,7 @@
         <ratis.version>3.3.0</ratis.version>
         <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
         <netty.version>4.2.18.Final</netty.version>
+        <vertx.version>5.2.3</vertx.version>
         <rocksdb.version>11.8.1</rocksdb.version>
         <protobuf.version>4.36.2</protobuf.version>
         <caffeine.version>3.3.1</caffeine.version>
@@ -158,12 +161,14 @@
             <dependency><groupId>io.ratiskv</groupId><artifactId>kv-transactions</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ratiskv</groupId><artifactId>kv-sql-sync</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ratiskv</groupId><artifactId>kv-telemetry</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ratiskv</groupId><artifactId>kv-gateway</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ratiskv</groupId><artifactId>kv-junit</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ratiskv</groupId><artifactId>kv-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ratiskv</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ratiskv</groupId><artifactId>jepsen-tests</artifactId><version>${project.version}</version></dependency>
 
             <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
+            <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
             <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
             <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
             <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server-api</artifactId><version>${ratis.version}</version></dependency>

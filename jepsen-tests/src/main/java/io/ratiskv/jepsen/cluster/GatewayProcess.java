@@ -1,0 +1,127 @@
+package io.ratiskv.jepsen.cluster;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The gateway of a member, as a process with the class path that {@code kvctl up} uses. */
+public final class GatewayProcess implements AutoCloseable {
+    private static final String MAIN = "io.ratiskv.gateway.GatewayMain";
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+
+    /** Short-lived processes on few cores do not profit from the optimizing compiler. */
+    private static final List<String> TEST_FLAGS =
+            List.of("-Xmx384m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
+
+    private final int port;
+    private final ServerProcess process;
+    private final ServerCommand command;
+
+    /** Prepares a gateway on a loopback port, without starting it. */
+    public GatewayProcess(Member member, int port, List<String> jvmFlags, List<String> settings) {
+        this.port = port;
+        this.process = new ServerProcess(
+                "gateway-" + member.id(), member.process().directory().resolve("gateway-" + port));
+        List<String> arguments =
+                new ArrayList<>(List.of("--gateway.listen=" + endpoint(), "--gateway.member=" + member.endpoint()));
+        arguments.addAll(settings);
+        this.command = new ServerCommand(MAIN, jvmFlags, arguments, classPath());
+    }
+
+    /** Starts a gateway for each member, each of which advertises the others, and waits until they listen. */
+    public static List<GatewayProcess> startAll(LocalCluster cluster, String... settings) {
+        List<Member> members = cluster.members();
+        List<Integer> ports = Ports.free(members.size());
+        List<String> urls = new ArrayList<>();
+        for (int i = 0; i < members.size(); i++) {
+            urls.add(members.get(i).id() + "=http://127.0.0.1:" + ports.get(i));
+        }
+        List<String> all = new ArrayList<>(List.of(settings));
+        all.add("--gateway.advertise=" + String.join(",", urls));
+        List<GatewayProcess> gateways = new ArrayList<>();
+        for (int i = 0; i < members.size(); i++) {
+            gateways.add(new GatewayProcess(members.get(i), ports.get(i), TEST_FLAGS, all));
+            gateways.get(i).launch();
+        }
+        gateways.forEach(GatewayProcess::awaitListening);
+        return List.copyOf(gateways);
+    }
+
+    /** Starts a gateway for one member, and waits until it listens. */
+    public static GatewayProcess start(Member member, String... settings) {
+        GatewayProcess gateway = new GatewayProcess(member, Ports.free(1).get(0), TEST_FLAGS, List.of(settings));
+        gateway.launch();
+        gateway.awaitListening();
+        return gateway;
+    }
+
+    /** Starts the process, again if it has ended, without waiting. */
+    public void launch() {
+        process.start(command);
+    }
+
+    /** Waits until the port accepts connections. */
+    public void awaitListening() {
+        Poll.until("the gateway to listen on " + endpoint(), START_TIMEOUT, () -> {
+            if (!process.isAlive()) {
+                throw new IllegalStateException("the gateway ended; its log: " + process.log());
+            }
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                return Optional.of(true);
+            } catch (IOException notYet) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    public int port() {
+        return port;
+    }
+
+    /** Returns {@code host:port}. */
+    public String endpoint() {
+        return "127.0.0.1:" + port;
+    }
+
+    /** Returns the URL of a gateway without TLS. */
+    public String url() {
+        return "http://" + endpoint();
+    }
+
+    public ServerProcess process() {
+        return process;
+    }
+
+    @Override
+    public void close() {
+        process.close();
+    }
+
+    /** Reads {@code cli/target/gateway.classpath} of the checkout that contains the working directory. */
+    private static String classPath() {
+        for (Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
+            Path jars = at.resolve("cli/target");
+            Path list = jars.resolve("gateway.classpath");
+            if (Files.exists(list)) {
+                try {
+                    return Stream.of(Files.readString(list).strip().split(":"))
+                            .map(jar -> jars.resolve(jar).toString())
+                            .collect(Collectors.joining(File.pathSeparator));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        }
+        throw new IllegalStateException("cli/target/gateway.classpath does not exist; run bin/build cli");
+    }
+}

@@ -1,0 +1,346 @@
+package io.ratiskv.gateway.call;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ratiskv.client.AsyncKvClient;
+import io.ratiskv.client.OutcomeUnknownException;
+import io.ratiskv.gateway.users.Caller;
+import io.ratiskv.gateway.users.Users;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One HTTP request or gRPC call, from its headers until its response has ended or its sender has gone. It holds the
+ * caller's client and a share of the {@link MemoryBudget}, and releases both when it ends.
+ *
+ * <p>Thread: the event loop of the connection, except {@link #execute} and {@link #resume}.
+ */
+public final class Call implements Executor {
+    /** An estimate of the objects of an open call, which also limits the number of calls. */
+    private static final int OVERHEAD_BYTES = 2048;
+
+    private final HttpServerRequest request;
+    private final Context context;
+    private final Thread loop = Thread.currentThread();
+    private final MemoryBudget budget;
+    private final Users users;
+    private final List<Runnable> whenEnded = new ArrayList<>(2);
+    private @Nullable Runnable whenStopping;
+    private @Nullable Caller caller;
+    private boolean admitted;
+    private boolean ended;
+    private long reservedBytes;
+    private long partialRequestBytes;
+    private long unsentBytes;
+    private long progressNanos = System.nanoTime();
+
+    /** Takes over the end and close handlers of the request's response. */
+    public Call(HttpServerRequest request, Context context, MemoryBudget budget, Users users) {
+        this.request = request;
+        this.context = context;
+        this.budget = budget;
+        this.users = users;
+        request.response().endHandler(done -> end()).closeHandler(gone -> end());
+    }
+
+    public HttpServerRequest request() {
+        return request;
+    }
+
+    /** Returns the context of the event loop, for timers and blocking work. */
+    public Context context() {
+        return context;
+    }
+
+    /**
+     * Identifies the caller. Completes on the event loop, and never if the call has ended by then.
+     *
+     * @see Users#authenticate
+     */
+    public CompletableFuture<Caller> authenticate() {
+        CompletableFuture<Caller> result = new CompletableFuture<>();
+        resume(users.authenticate(request)).whenComplete((found, failure) -> {
+            if (ended) {
+                if (found != null) {
+                    found.close();
+                }
+            } else if (failure != null) {
+                result.completeExceptionally(failure);
+            } else {
+                caller = found;
+                result.complete(found);
+            }
+        });
+        return result;
+    }
+
+    /** Returns the caller, once {@link #authenticate} has succeeded. */
+    public Caller caller() {
+        return requireNonNull(caller, "the call is not authenticated");
+    }
+
+    /** Returns the client that acts as the caller. */
+    public AsyncKvClient db() {
+        return caller().client().async();
+    }
+
+    /** Runs the task on the event loop: immediately if that is the current thread. */
+    @Override
+    public void execute(Runnable task) {
+        if (Thread.currentThread().equals(loop)) {
+            task.run();
+        } else {
+            context.runOnContext(ignored -> task.run());
+        }
+    }
+
+    /**
+     * Returns a future that completes on the event loop with the result of {@code work}, even if the call has ended.
+     * The gateway reports an unknown outcome and never resolves it, so the client is told to forget that write.
+     */
+    public <T> CompletableFuture<T> resume(CompletableFuture<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        work.whenComplete((value, failure) -> execute(() -> {
+            if (failure == null) {
+                result.complete(value);
+                return;
+            }
+            Throwable cause = cause(failure);
+            if (cause instanceof OutcomeUnknownException unknown && caller != null) {
+                caller.client().abandon(unknown.id());
+            }
+            result.completeExceptionally(cause);
+        }));
+        return result;
+    }
+
+    /** Returns the exception that a stage of a future threw. */
+    public static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    /** Runs the task after the delay, unless the call has ended. */
+    public void schedule(Duration delay, Runnable task) {
+        context.owner()
+                .setTimer(
+                        Math.max(1, delay.toMillis()),
+                        id -> execute(() -> {
+                            if (!ended) {
+                                task.run();
+                            }
+                        }));
+    }
+
+    /** Returns whether the response has ended or its receiver has gone. */
+    public boolean isEnded() {
+        return ended;
+    }
+
+    /** Runs the action when the call ends, before its caller is closed, or now if it has ended. */
+    public void onEnd(Runnable action) {
+        if (ended) {
+            action.run();
+        } else {
+            whenEnded.add(action);
+        }
+    }
+
+    /** Sets how a call that could last long ends early, when the gateway shuts down. */
+    public void onStop(Runnable action) {
+        whenStopping = action;
+    }
+
+    /** Tells the call that the gateway is shutting down. */
+    public void stop() {
+        if (!ended && whenStopping != null) {
+            whenStopping.run();
+        }
+    }
+
+    private void end() {
+        execute(() -> {
+            if (ended) {
+                return;
+            }
+            ended = true;
+            try {
+                whenEnded.forEach(Runnable::run);
+            } finally {
+                budget.release(reservedBytes + partialRequestBytes + (admitted ? OVERHEAD_BYTES : 0));
+                reservedBytes = 0;
+                partialRequestBytes = 0;
+                progressNanos = System.nanoTime();
+                if (caller != null) {
+                    caller.close();
+                }
+            }
+        });
+    }
+
+    /**
+     * Reserves the memory that every call needs.
+     *
+     * @throws BusyException if the budget is exhausted
+     */
+    public void admit() {
+        if (!admitted && !ended) {
+            if (!budget.tryReserve(OVERHEAD_BYTES, true)) {
+                throw busy();
+            }
+            admitted = true;
+        }
+    }
+
+    /**
+     * Reserves memory until it is released or the call ends.
+     *
+     * @throws BusyException if the budget is exhausted or the call has ended
+     */
+    public void reserve(long bytes) {
+        if (!tryReserve(bytes)) {
+            throw busy();
+        }
+    }
+
+    /** Like {@link #reserve}, but returns whether it succeeded. */
+    public boolean tryReserve(long bytes) {
+        long total = reservedBytes + partialRequestBytes + unsentBytes + bytes;
+        if (ended || !budget.tryReserve(bytes, total <= MemoryBudget.SMALL_BYTES)) {
+            return false;
+        }
+        reservedBytes += bytes;
+        return true;
+    }
+
+    /** Returns reserved memory to the budget, at most as much as the call has. */
+    public void release(long bytes) {
+        long released = Math.min(bytes, reservedBytes);
+        reservedBytes -= released;
+        budget.release(released);
+    }
+
+    /**
+     * Releases all reserved memory, and returns whether the budget has room for a response of this size. A small
+     * response always has room, so that the result of a write is not lost.
+     */
+    public boolean hasRoomForResponse(long bytes) {
+        release(reservedBytes);
+        if (bytes > MemoryBudget.SMALL_BYTES && !tryReserve(bytes)) {
+            return false;
+        }
+        release(bytes);
+        return true;
+    }
+
+    private BusyException busy() {
+        return new BusyException(
+                "the gateway's memory for requests and responses is exhausted (gateway.response-bytes is "
+                        + budget.limit() + ")");
+    }
+
+    /**
+     * Reserves memory for a part of the request that has arrived.
+     *
+     * @throws BusyException if the budget is exhausted
+     */
+    public void received(int bytes) {
+        reserve(bytes);
+        reservedBytes -= bytes;
+        if (partialRequestBytes == 0 && unsentBytes == 0) {
+            progressNanos = System.nanoTime();
+        }
+        partialRequestBytes += bytes;
+    }
+
+    /** Turns bytes that were {@link #received} into reserved memory, because their message is complete. */
+    public void completed(long bytes) {
+        long moved = Math.min(bytes, partialRequestBytes);
+        partialRequestBytes -= moved;
+        reservedBytes += moved;
+        if (unsentBytes == 0) {
+            progressNanos = System.nanoTime();
+        }
+    }
+
+    /**
+     * Reads the whole body into reserved memory. Call it before the request handler returns. Fails with
+     * {@link BodyTooLargeException} or {@link BusyException}, and then discards the rest.
+     */
+    public CompletableFuture<Buffer> readBody(int bytesMax) {
+        CompletableFuture<Buffer> result = new CompletableFuture<>();
+        Buffer body = Buffer.buffer();
+        request.handler(chunk -> {
+            if (result.isDone()) {
+                return;
+            }
+            try {
+                if (body.length() + chunk.length() > bytesMax) {
+                    throw new BodyTooLargeException(bytesMax);
+                }
+                received(chunk.length());
+                body.appendBuffer(chunk);
+            } catch (BodyTooLargeException | BusyException e) {
+                request.handler(null).endHandler(null).exceptionHandler(null);
+                result.completeExceptionally(e);
+            }
+        });
+        request.endHandler(done -> {
+            completed(body.length());
+            // The request lives as long as a stream does, and must not keep the body.
+            request.handler(null);
+            result.complete(body);
+        });
+        // A request fails only with its connection or stream, so there is nobody to respond to.
+        request.exceptionHandler(broken -> end());
+        if (declaredLength() > bytesMax) {
+            result.completeExceptionally(new BodyTooLargeException(bytesMax));
+        } else if (request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)) {
+            request.response().writeContinue();
+        }
+        return result;
+    }
+
+    private long declaredLength() {
+        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+        return length != null && length.matches("[0-9]{1,18}") ? Long.parseLong(length) : 0;
+    }
+
+    /** Counts the bytes of a write against the budget until the write has completed, and returns its future. */
+    public Future<Void> sending(long bytes, Future<Void> write) {
+        if (unsentBytes == 0) {
+            progressNanos = System.nanoTime();
+        }
+        unsentBytes += bytes;
+        budget.reserveAnyway(bytes);
+        return write.andThen(written -> {
+            unsentBytes -= bytes;
+            budget.release(bytes);
+            progressNanos = System.nanoTime();
+        });
+    }
+
+    /** Returns the bytes that were passed to {@link #sending} and have not reached the socket. */
+    public long unsentBytes() {
+        return unsentBytes;
+    }
+
+    /** Returns the bytes that the call holds until its peer sends the rest of a message or reads the response. */
+    public long stalledBytes() {
+        return partialRequestBytes + unsentBytes;
+    }
+
+    /** Returns the {@link System#nanoTime} at which the peer last completed a message in either direction. */
+    public long progressNanos() {
+        return progressNanos;
+    }
+}

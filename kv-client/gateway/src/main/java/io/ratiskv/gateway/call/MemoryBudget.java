@@ -1,0 +1,48 @@
+package io.ratiskv.gateway.call;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the bytes of all requests and responses that the gateway holds. The last eighth is kept for small calls, so
+ * that keep-alives and health checks succeed while large ones are rejected. Thread-safe.
+ */
+public final class MemoryBudget {
+    /** The size up to which a call counts as small. */
+    static final int SMALL_BYTES = 16 << 10;
+
+    private final long limit;
+    private final AtomicLong used = new AtomicLong();
+
+    public MemoryBudget(long limit) {
+        this.limit = limit;
+    }
+
+    public long limit() {
+        return limit;
+    }
+
+    public long used() {
+        return used.get();
+    }
+
+    /** Returns whether more than half of the budget is in use. */
+    public boolean isShort() {
+        return used.get() > limit / 2;
+    }
+
+    boolean tryReserve(long bytes, boolean small) {
+        if (used.addAndGet(bytes) <= (small ? limit : limit - limit / 8)) {
+            return true;
+        }
+        used.addAndGet(-bytes);
+        return false;
+    }
+
+    void reserveAnyway(long bytes) {
+        used.addAndGet(bytes);
+    }
+
+    void release(long bytes) {
+        used.addAndGet(-bytes);
+    }
+}

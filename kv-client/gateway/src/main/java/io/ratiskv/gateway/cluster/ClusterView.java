@@ -1,0 +1,245 @@
+package io.ratiskv.gateway.cluster;
+
+import io.ratiskv.client.AsyncKvClient;
+import io.ratiskv.client.Member;
+import io.ratiskv.client.MemberStatus;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
+import io.ratiskv.gateway.wire.HeaderWire.ResponseHeader;
+import io.vertx.core.Vertx;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Polls the status of the gateway's member, and of the others while that one is down or has no leader. It provides the
+ * ids and the term that every response carries. The term never decreases under one cluster id, because Patroni
+ * abandons a node that reports a lower one. Thread-safe.
+ */
+public final class ClusterView {
+    private static final long POLL_MILLIS = 250;
+    private static final long STATUS_TIMEOUT_MILLIS = 1500;
+
+    /** Longer than an election, so that a normal change of leader ends no streams. */
+    private static final long LEADERLESS_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterView.class);
+
+    /** @param status the latest status of the gateway's own member */
+    private record Known(MemberStatus status, List<Member> members, ResponseHeader header, AtomicLong revision) {}
+
+    private final Vertx vertx;
+    private final AsyncKvClient client;
+    private final String endpoint;
+    private final CompletableFuture<Boolean> first = new CompletableFuture<>();
+    private volatile @Nullable Known known;
+    private volatile long leaderSeenNanos = System.nanoTime();
+    private volatile boolean memberResponds = true;
+    private volatile boolean stopped;
+    private int nextOther;
+
+    /**
+     * @param client has the gateway's own identity
+     * @param endpoint the client address of the gateway's member
+     */
+    public ClusterView(Vertx vertx, AsyncKvClient client, String endpoint) {
+        this.vertx = vertx;
+        this.client = client;
+        this.endpoint = endpoint;
+    }
+
+    public void start() {
+        poll();
+    }
+
+    public void stop() {
+        stopped = true;
+    }
+
+    private void poll() {
+        status(endpoint)
+                .handle((status, failure) -> {
+                    if (memberResponds != (failure == null) && !stopped) {
+                        memberResponds = failure == null;
+                        if (failure == null) {
+                            LOG.info("The member at {} responds", endpoint);
+                        } else {
+                            LOG.warn("The member at {} does not respond: {}", endpoint, failure.toString());
+                        }
+                    }
+                    return failure == null && update(status, true);
+                })
+                .thenCompose(hasLeader -> hasLeader ? CompletableFuture.completedFuture(true) : askAnother())
+                .whenComplete((hasLeader, failure) -> {
+                    if (failure != null) {
+                        LOG.debug("No member reported its status", failure);
+                    }
+                    if (!stopped) {
+                        vertx.setTimer(POLL_MILLIS, id -> poll());
+                    }
+                });
+    }
+
+    private synchronized CompletableFuture<Boolean> askAnother() {
+        Known last = known;
+        List<Member> others = last == null
+                ? List.of()
+                : last.members().stream()
+                        .filter(member -> !member.id().equals(last.status().memberId())
+                                && !member.clientAddress().isEmpty())
+                        .toList();
+        if (others.isEmpty()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return status(others.get(Math.floorMod(nextOther, others.size())).clientAddress())
+                .handle((status, failure) -> {
+                    boolean hasLeader = failure == null && update(status, false);
+                    if (!hasLeader) {
+                        tryNextOther();
+                    }
+                    return hasLeader;
+                });
+    }
+
+    private synchronized void tryNextOther() {
+        nextOther++;
+    }
+
+    /** Asks one member for its status. */
+    public CompletableFuture<MemberStatus> status(String memberEndpoint) {
+        return client.admin().status(memberEndpoint).orTimeout(STATUS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Asks the gateway's own member for its status. */
+    public CompletableFuture<MemberStatus> ownStatus() {
+        return client.admin().status(endpoint).thenApply(status -> {
+            update(status, true);
+            return status;
+        });
+    }
+
+    /** Returns whether the member knows a leader. */
+    private synchronized boolean update(MemberStatus status, boolean isOwn) {
+        boolean hasLeader = !status.leaderId().isEmpty();
+        if (hasLeader) {
+            leaderSeenNanos = System.nanoTime();
+        }
+        Known last = known;
+        long clusterId = status.epoch().isEmpty() && last != null
+                ? last.header().getClusterId()
+                : hash(status.clusterId() + "/" + status.epoch().orElse(0));
+        boolean sameCluster = last != null && last.header().getClusterId() == clusterId;
+        // A member that is starting or catching up may not have applied the restored state yet.
+        if (!sameCluster && (!isOwn || (last != null && !hasLeader))) {
+            return hasLeader;
+        }
+        MemberStatus own = isOwn || last == null ? status : last.status();
+        List<Member> members = status.members().isEmpty() && last != null ? last.members() : status.members();
+        // The term of another member would hide that serializable reads of a partitioned own member are stale.
+        long term = isOwn || !memberResponds ? status.term() : 0;
+        ResponseHeader header = ResponseHeader.newBuilder()
+                .setClusterId(clusterId)
+                .setMemberId(memberId(members, own.memberId()))
+                .setRaftTerm(Math.max(
+                        term, last != null && sameCluster ? last.header().getRaftTerm() : 1))
+                .build();
+        AtomicLong revision = last != null && sameCluster ? last.revision() : new AtomicLong(1);
+        revision.accumulateAndGet(status.revision(), Math::max);
+        known = new Known(own, members, header, revision);
+        first.complete(true);
+        return hasLeader;
+    }
+
+    /** Completes when the ids are known, which the other methods require, or fails as a request to the member does. */
+    public CompletableFuture<?> known() {
+        return first.isDone() ? first : ownStatus();
+    }
+
+    private Known current() {
+        return Objects.requireNonNull(known, "the member has not responded yet");
+    }
+
+    /** Returns whether no member has reported a leader for some seconds. */
+    public boolean isLeaderless() {
+        return System.nanoTime() - leaderSeenNanos > LEADERLESS_NANOS;
+    }
+
+    /** Returns whether the gateway's own member responded to the latest request for its status. */
+    public boolean memberResponds() {
+        return memberResponds && known != null;
+    }
+
+    /** Returns the members as last reported. */
+    public List<Member> members() {
+        return current().members();
+    }
+
+    /** Returns the members as the leader has them. */
+    public CompletableFuture<List<Member>> currentMembers() {
+        return client.admin().members();
+    }
+
+    /** Returns the name of the gateway's own member. */
+    public String memberName() {
+        return current().status().memberId();
+    }
+
+    /** Returns the store's revision by a linearizable read, which fails if the cluster has no quorum. */
+    public CompletableFuture<Long> readRevision() {
+        return client.range(Range.key("health").withKeysOnly())
+                .thenApply(RangeResult::revision)
+                .thenApply(revision -> {
+                    Known last = known;
+                    if (last != null) {
+                        last.revision().accumulateAndGet(revision, Math::max);
+                    }
+                    return revision;
+                });
+    }
+
+    /** Returns the header of a response that reflects this revision. */
+    public ResponseHeader header(long revision) {
+        Known last = current();
+        if (revision > last.revision().get()) {
+            last.revision().accumulateAndGet(revision, Math::max);
+        }
+        return last.header().toBuilder().setRevision(revision).build();
+    }
+
+    /** Returns a header with the newest revision that this gateway has seen. */
+    public ResponseHeader header() {
+        return header(revision());
+    }
+
+    /** Returns the newest revision that this gateway has seen. */
+    public long revision() {
+        return current().revision().get();
+    }
+
+    /** Returns the numeric id of a member, which changes when the member loses its disk. */
+    public static long memberId(Member member) {
+        return hash(member.id() + "/" + member.incarnation());
+    }
+
+    /** Returns the numeric id of the member with this name, or 0 for an empty name. */
+    public static long memberId(List<Member> members, String name) {
+        return members.stream()
+                .filter(member -> member.id().equals(name))
+                .mapToLong(ClusterView::memberId)
+                .findFirst()
+                .orElseGet(() -> name.isEmpty() ? 0 : hash(name + "/"));
+    }
+
+    private static long hash(String text) {
+        UUID digest = UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+        return digest.getMostSignificantBits() ^ digest.getLeastSignificantBits();
+    }
+}

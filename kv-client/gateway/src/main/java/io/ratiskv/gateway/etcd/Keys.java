@@ -1,0 +1,63 @@
+package io.ratiskv.gateway.etcd;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.KeyValue;
+import io.ratiskv.gateway.rpc.EtcdError;
+import io.ratiskv.gateway.wire.Mvcc;
+import java.util.List;
+
+/** Converts keys, ranges and entries between the protocol and the client. */
+final class Keys {
+    /** An estimate of the objects that an entry needs besides its key and value, in both forms. */
+    private static final int ENTRY_OVERHEAD_BYTES = 200;
+
+    private Keys() {}
+
+    static Bytes bytes(ByteString bytes) {
+        return Bytes.of(bytes.asReadOnlyByteBuffer());
+    }
+
+    static ByteString wire(Bytes bytes) {
+        return UnsafeByteOperations.unsafeWrap(bytes.toArray());
+    }
+
+    /** Returns the key of a request, which must not be empty. */
+    static Bytes key(ByteString key) {
+        if (key.isEmpty()) {
+            throw EtcdError.EMPTY_KEY.exception();
+        }
+        return bytes(key);
+    }
+
+    static KeyRange range(ByteString key, ByteString end) {
+        return new KeyRange(key(key), bytes(end));
+    }
+
+    /** Returns whether the range ends at or before its start. etcd finds nothing there, and members reject it. */
+    static boolean isEmptyInterval(KeyRange range) {
+        return !range.isSingleKey() && !range.isOpenEnded() && range.start().compareTo(range.end()) >= 0;
+    }
+
+    static Mvcc.KeyValue wire(KeyValue entry) {
+        return Mvcc.KeyValue.newBuilder()
+                .setKey(wire(entry.key()))
+                .setValue(wire(entry.value()))
+                .setCreateRevision(entry.createRevision())
+                .setModRevision(entry.modRevision())
+                .setVersion(entry.version())
+                .setLease(entry.lease())
+                .build();
+    }
+
+    /** Returns the memory that the entries take. */
+    static long size(List<KeyValue> entries) {
+        long bytes = 0;
+        for (KeyValue entry : entries) {
+            bytes += entry.key().length() + entry.value().length() + ENTRY_OVERHEAD_BYTES;
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,80 @@
+package io.ratiskv.gateway.etcd;
+
+import io.ratiskv.client.Delete;
+import io.ratiskv.client.Op;
+import io.ratiskv.client.OpResult;
+import io.ratiskv.client.Range;
+import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.cluster.ClusterView;
+import io.ratiskv.gateway.rpc.EtcdError;
+import io.ratiskv.gateway.rpc.Methods;
+import io.ratiskv.gateway.wire.KvWire.CompactionRequest;
+import io.ratiskv.gateway.wire.KvWire.CompactionResponse;
+import io.ratiskv.gateway.wire.KvWire.DeleteRangeRequest;
+import io.ratiskv.gateway.wire.KvWire.DeleteRangeResponse;
+import io.ratiskv.gateway.wire.KvWire.PutRequest;
+import io.ratiskv.gateway.wire.KvWire.PutResponse;
+import io.ratiskv.gateway.wire.KvWire.RangeRequest;
+import io.ratiskv.gateway.wire.KvWire.RangeResponse;
+import io.ratiskv.gateway.wire.KvWire.TxnRequest;
+import io.ratiskv.gateway.wire.KvWire.TxnResponse;
+import java.util.concurrent.CompletableFuture;
+
+/** The service {@code etcdserverpb.KV}. */
+final class KvService {
+    private static final String SERVICE = "etcdserverpb.KV/";
+
+    private final ClusterView cluster;
+    private final RangeReader ranges;
+
+    KvService(ClusterView cluster, RangeReader ranges) {
+        this.cluster = cluster;
+        this.ranges = ranges;
+    }
+
+    void addTo(Methods methods) {
+        methods.unary(SERVICE + "Range", "kv/range", RangeRequest.getDefaultInstance(), this::range);
+        methods.unary(SERVICE + "Put", "kv/put", PutRequest.getDefaultInstance(), this::put);
+        methods.unary(SERVICE + "DeleteRange", "kv/deleterange", DeleteRangeRequest.getDefaultInstance(), this::delete);
+        methods.unary(SERVICE + "Txn", "kv/txn", TxnRequest.getDefaultInstance(), this::txn);
+        methods.unary(SERVICE + "Compact", "kv/compaction", CompactionRequest.getDefaultInstance(), this::compact);
+    }
+
+    private CompletableFuture<RangeResponse> range(RangeRequest request, Call call) {
+        RangeQuery query = new RangeQuery(request);
+        Range read = request.getSerializable() ? ranges.serializable(query.read()) : query.read();
+        return ranges.read(read, call).thenApply(result -> {
+            // A watch from the header's revision must miss nothing, so it is the revision that was read, if the latest.
+            long revision = read.revision() == 0 ? result.revision() : Math.max(result.revision(), cluster.revision());
+            return query.response(result, cluster.header(revision));
+        });
+    }
+
+    private CompletableFuture<PutResponse> put(PutRequest request, Call call) {
+        return call.resume(call.db().put(Operations.put(request)))
+                .thenApply(result -> Results.put(result, cluster.header(result.revision())));
+    }
+
+    private CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request, Call call) {
+        Op operation = Operations.delete(request);
+        CompletableFuture<? extends OpResult> sent = operation instanceof Delete delete
+                ? call.db().delete(delete)
+                : call.db().range((Range) operation);
+        return call.resume(sent).thenApply(result -> Results.delete(result, cluster.header(result.revision())));
+    }
+
+    private CompletableFuture<TxnResponse> txn(TxnRequest request, Call call) {
+        return call.resume(call.db().txn(Operations.txn(request)))
+                .thenApply(result -> Results.txn(request, result, cluster.header(result.revision())));
+    }
+
+    private CompletableFuture<CompactionResponse> compact(CompactionRequest request, Call call) {
+        if (request.getRevision() <= 0) {
+            throw EtcdError.COMPACTED.exception();
+        }
+        return call.resume(call.db().admin().compact(request.getRevision()))
+                .thenApply(result -> CompactionResponse.newBuilder()
+                        .setHeader(cluster.header(result.revision()))
+                        .build());
+    }
+}

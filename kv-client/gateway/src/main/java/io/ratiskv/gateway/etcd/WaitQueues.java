@@ -1,0 +1,209 @@
+package io.ratiskv.gateway.etcd;
+
+import com.google.protobuf.ByteString;
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.CompactedException;
+import io.ratiskv.client.Compare;
+import io.ratiskv.client.Delete;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.KeyValue;
+import io.ratiskv.client.Put;
+import io.ratiskv.client.Range;
+import io.ratiskv.client.RangeResult;
+import io.ratiskv.client.Txn;
+import io.ratiskv.client.Watch;
+import io.ratiskv.client.WatchItem;
+import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.rpc.EtcdError;
+import io.ratiskv.gateway.rpc.RpcException;
+import io.vertx.grpc.common.GrpcStatus;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The queues of locks and elections, in the form that etcd's client libraries use, so that both exclude each other. A
+ * waiter has the key {@code NAME/LEASE}, with its lease in hexadecimal, and the key that was created first is the
+ * holder. Futures complete on the call's event loop.
+ */
+final class WaitQueues {
+    /** The lease that etcd grants to a caller without one. */
+    private static final Duration DEFAULT_TTL = Duration.ofSeconds(60);
+
+    private static final Logger LOG = LoggerFactory.getLogger(WaitQueues.class);
+
+    /** @param revision a revision at which the key was the first of its queue */
+    record Holder(Bytes key, long lease, long createRevision, long revision) {}
+
+    private final WatchClients watches;
+
+    WaitQueues(WatchClients watches) {
+        this.watches = watches;
+    }
+
+    static KeyRange keys(ByteString name) {
+        return KeyRange.prefix(Keys.bytes(name.concat(ByteString.copyFromUtf8("/"))));
+    }
+
+    /** Reads the key that was created first, if there is one. */
+    CompletableFuture<RangeResult> first(ByteString name, Call call) {
+        Range first = Range.of(keys(name))
+                .order(Range.Order.ascending(Range.SortBy.CREATE_REVISION))
+                .limit(1);
+        return call.resume(call.db().range(first));
+    }
+
+    /** Joins the queue and waits until the caller is first. A caller that goes away before that leaves the queue. */
+    CompletableFuture<Holder> await(ByteString name, long lease, Bytes value, Call call) {
+        WatchClients.Slot slot = slot(call);
+        CompletableFuture<Long> leased = lease != 0
+                ? CompletableFuture.completedFuture(lease)
+                : call.resume(call.db().leases().grantDetached(DEFAULT_TTL, 0));
+        return leased.thenCompose(id -> new Waiter(name, id, slot, call).join(value));
+    }
+
+    /** Passes the changes after a revision to the consumer, until the returned watch is closed. */
+    static MemberWatch watch(
+            Watch watch,
+            WatchClients.Slot slot,
+            Call call,
+            Consumer<WatchItem.Changes> changes,
+            Consumer<Throwable> failures) {
+        return MemberWatch.open(
+                slot,
+                watch.named("gateway"),
+                call,
+                item -> {
+                    if (item instanceof WatchItem.Changes changed) {
+                        changes.accept(changed);
+                    }
+                },
+                failures);
+    }
+
+    /** Returns the slot for the one watch of a call. */
+    WatchClients.Slot slot(Call call) {
+        WatchClients.Slot slot = watches.acquire(call.caller());
+        call.onEnd(slot::close);
+        return slot;
+    }
+
+    private static final class Waiter {
+        private final KeyRange queue;
+        private final Bytes key;
+        private final long lease;
+        private final WatchClients.Slot slot;
+        private final Call call;
+        private final CompletableFuture<Holder> result = new CompletableFuture<>();
+        private long createRevision;
+        private long modRevision;
+        private @Nullable KeyValue predecessor;
+        private @Nullable MemberWatch watch;
+
+        Waiter(ByteString name, long lease, WatchClients.Slot slot, Call call) {
+            this.queue = keys(name);
+            this.key = Keys.bytes(name.concat(ByteString.copyFromUtf8("/" + Long.toHexString(lease))));
+            this.lease = lease;
+            this.slot = slot;
+            this.call = call;
+        }
+
+        /** Writes the key even if it exists, so that an earlier call with the same lease no longer removes it. */
+        CompletableFuture<Holder> join(Bytes value) {
+            call.onStop(() -> result.completeExceptionally(EtcdError.STOPPED.exception()));
+            call.resume(call.db().put(Put.of(key, value).withLease(lease).returningPrevious()))
+                    .thenAccept(put -> {
+                        modRevision = put.revision();
+                        createRevision =
+                                put.previous().map(KeyValue::createRevision).orElse(modRevision);
+                        call.onEnd(this::leaveUnlessHolder);
+                        check();
+                    })
+                    .exceptionally(this::failed);
+            return result;
+        }
+
+        /** Reads the last two keys up to the waiter's own: its own and its predecessor. */
+        private void check() {
+            if (call.isEnded()) {
+                return;
+            }
+            Range lastTwo = Range.of(queue)
+                    .createdBetween(0, createRevision)
+                    .order(Range.Order.descending(Range.SortBy.CREATE_REVISION))
+                    .withKeysOnly()
+                    .limit(2);
+            call.resume(call.db().range(lastTwo)).thenAccept(this::checked).exceptionally(this::failed);
+        }
+
+        private void checked(RangeResult found) {
+            if (call.isEnded()) {
+                return;
+            }
+            if (found.entries().stream().noneMatch(entry -> entry.key().equals(key))) {
+                throw new RpcException(GrpcStatus.UNKNOWN, "mutex: session is expired");
+            }
+            KeyValue before = found.entries().stream()
+                    .filter(entry -> entry.createRevision() < createRevision)
+                    .findFirst()
+                    .orElse(null);
+            predecessor = before;
+            if (before == null) {
+                result.complete(new Holder(key, lease, createRevision, found.revision()));
+                return;
+            }
+            Watch deletion = Watch.of(KeyRange.key(before.key())).onlyDeletes().from(found.revision() + 1);
+            watch = watch(deletion, slot, call, deleted -> checkAgain(), failure -> {
+                if (failure instanceof CompactedException) {
+                    checkAgain();
+                } else {
+                    failed(failure);
+                }
+            });
+        }
+
+        private void checkAgain() {
+            stopWatching();
+            check();
+        }
+
+        private void stopWatching() {
+            if (watch != null) {
+                watch.close();
+                watch = null;
+            }
+        }
+
+        private @Nullable Void failed(Throwable failure) {
+            result.completeExceptionally(failure);
+            return null;
+        }
+
+        /**
+         * Never removes a key that another call with the same lease may have reported as the holder: one that a later
+         * call has written, or one from an earlier call that has no predecessor.
+         */
+        private void leaveUnlessHolder() {
+            stopWatching();
+            boolean isNew = createRevision == modRevision;
+            KeyValue before = predecessor;
+            if ((result.isDone() && !result.isCompletedExceptionally()) || (!isNew && before == null)) {
+                return;
+            }
+            Txn leave = Txn.when(Compare.modRevision(KeyRange.key(key)).equalTo(modRevision))
+                    .then(Delete.key(key));
+            if (!isNew && before != null) {
+                leave = leave.and(
+                        Compare.createRevision(KeyRange.key(before.key())).equalTo(before.createRevision()));
+            }
+            call.resume(call.db().txn(leave)).exceptionally(failure -> {
+                LOG.warn(
+                        "The key {} of a waiter that has gone stays until its lease ends: {}", key, failure.toString());
+                return null;
+            });
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.ratiskv.gateway.etcd;
+
+import io.ratiskv.client.KvClient;
+import io.ratiskv.gateway.call.BusyException;
+import io.ratiskv.gateway.users.Caller;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits the watches of the gateway, and spreads each user's over as many clients as they need, because a member
+ * accepts 1,024 on one connection by default. Thread-safe.
+ */
+public final class WatchClients {
+    /** Leaves room for watches that were closed and that the member still counts. */
+    private static final int WATCHES_PER_CLIENT = 900;
+
+    private static final Logger LOG = LoggerFactory.getLogger(WatchClients.class);
+
+    private static final class Shard {
+        final CompletableFuture<KvClient> client;
+        final boolean isExtra;
+        int watches;
+
+        Shard(CompletableFuture<KvClient> client, boolean isExtra) {
+            this.client = client;
+            this.isExtra = isExtra;
+        }
+    }
+
+    /** The permission to have one watch open at a time, until it is closed. */
+    final class Slot implements AutoCloseable {
+        private final KvClient shared;
+        private final Shard shard;
+        private boolean closed;
+
+        private Slot(KvClient shared, Shard shard) {
+            this.shared = shared;
+            this.shard = shard;
+        }
+
+        /** Returns the client for the watch. The future may complete on any thread. */
+        CompletableFuture<KvClient> client() {
+            return shard.client;
+        }
+
+        @Override
+        public void close() {
+            if (!closed) {
+                closed = true;
+                release(shared, shard);
+            }
+        }
+    }
+
+    private final Vertx vertx;
+    private final int watchesMax;
+
+    /** By the user's shared client, which is the first shard. */
+    private final IdentityHashMap<KvClient, List<Shard>> shards = new IdentityHashMap<>();
+
+    private int count;
+
+    public WatchClients(Vertx vertx, int watchesMax) {
+        this.vertx = vertx;
+        this.watchesMax = watchesMax;
+    }
+
+    public synchronized int count() {
+        return count;
+    }
+
+    /** @throws BusyException if the gateway has its maximum number of watches */
+    synchronized Slot acquire(Caller caller) {
+        if (count >= watchesMax) {
+            throw new BusyException("the gateway has " + watchesMax + " watches (gateway.max-watches)");
+        }
+        KvClient shared = caller.client();
+        List<Shard> own = shards.computeIfAbsent(
+                shared, first -> new ArrayList<>(List.of(new Shard(CompletableFuture.completedFuture(first), false))));
+        Shard shard = own.stream()
+                .filter(candidate -> candidate.watches < WATCHES_PER_CLIENT)
+                .findFirst()
+                .orElse(null);
+        if (shard == null) {
+            shard = new Shard(
+                    vertx.executeBlocking(caller::newClient, false)
+                            .toCompletionStage()
+                            .toCompletableFuture(),
+                    true);
+            own.add(shard);
+        }
+        shard.watches++;
+        count++;
+        return new Slot(shared, shard);
+    }
+
+    private synchronized void release(KvClient shared, Shard shard) {
+        count--;
+        shard.watches--;
+        List<Shard> own = shards.getOrDefault(shared, new ArrayList<>());
+        if (shard.watches == 0 && shard.isExtra) {
+            own.remove(shard);
+            shard.client.thenAccept(this::close);
+        }
+        if (own.size() == 1 && own.get(0).watches == 0) {
+            shards.remove(shared);
+        }
+    }
+
+    private void close(KvClient client) {
+        vertx.executeBlocking(
+                        () -> {
+                            client.close();
+                            return true;
+                        },
+                        false)
+                .onFailure(e -> LOG.warn("A client for watches could not be closed", e));
+    }
+}

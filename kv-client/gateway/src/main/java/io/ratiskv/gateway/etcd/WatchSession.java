@@ -1,0 +1,338 @@
+package io.ratiskv.gateway.etcd;
+
+import io.ratiskv.client.Bytes;
+import io.ratiskv.client.CompactedException;
+import io.ratiskv.client.Event;
+import io.ratiskv.client.InvalidRequestException;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.LimitReachedException;
+import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.gateway.call.BusyException;
+import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.cluster.ClusterView;
+import io.ratiskv.gateway.rpc.EtcdError;
+import io.ratiskv.gateway.rpc.RequestListener;
+import io.ratiskv.gateway.rpc.ResponseStream;
+import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
+import io.ratiskv.gateway.wire.WatchWire.WatchRequest;
+import io.ratiskv.gateway.wire.WatchWire.WatchResponse;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One stream of the service {@code etcdserverpb.Watch}, with any number of watches. Requests are answered in order.
+ * Events are never queued for a slow reader: a watch whose events do not fit is suspended until the stream has drained.
+ *
+ * <p>Thread: the event loop of the call.
+ */
+final class WatchSession implements RequestListener<WatchRequest>, Watcher.Owner {
+    private static final long NO_WATCH = -1;
+    private static final long UNSENT_BYTES_MAX = 4 << 20;
+    private static final long UNSENT_BYTES_TO_RESUME = 256 << 10;
+
+    /** How many suspended watches reopen at a time, since each may get no further than its first revision. */
+    private static final int RESUMING_MAX = 32;
+
+    private static final Duration MEMBER_PROGRESS_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration RESUME_INTERVAL = Duration.ofMillis(500);
+    private static final Duration PROGRESS_RETRY_INTERVAL = Duration.ofMillis(100);
+
+    /** After these, a progress request goes unanswered, as it does in etcd while a watch is behind. */
+    private static final int PROGRESS_RETRIES_MAX = 20;
+
+    private final Call call;
+    private final ResponseStream out;
+    private final ClusterView cluster;
+    private final WatchClients clients;
+    private final Duration progressInterval;
+    private final Map<Long, Watcher> watchers = new HashMap<>();
+    private final Set<Watcher> suspended = new LinkedHashSet<>();
+    private final Set<Watcher> resuming = new HashSet<>();
+
+    /** When each watch that wants progress notifications last sent a response. */
+    private final Map<Watcher, Long> notifiedNanos = new HashMap<>();
+
+    private @Nullable Watcher creating;
+    private @Nullable ProgressRequest progress;
+    private CompletableFuture<Boolean> answered = new CompletableFuture<>();
+    private boolean resumeScheduled;
+    private long nextId;
+    private long newestSent;
+
+    WatchSession(Call call, ResponseStream out, ClusterView cluster, WatchClients clients, Duration progressInterval) {
+        this.call = call;
+        this.out = out;
+        this.cluster = cluster;
+        this.clients = clients;
+        this.progressInterval = progressInterval;
+        out.onSent(this::resumeSuspended);
+        call.onEnd(() -> {
+            watchers.values().forEach(Watcher::close);
+            watchers.clear();
+            suspended.clear();
+        });
+    }
+
+    @Override
+    public CompletableFuture<?> onRequest(WatchRequest request) {
+        return switch (request.getRequestUnionCase()) {
+            case CREATE_REQUEST -> create(request.getCreateRequest());
+            case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
+            case PROGRESS_REQUEST -> requestProgress();
+            case REQUESTUNION_NOT_SET -> NEXT;
+        };
+    }
+
+    private CompletableFuture<?> create(WatchCreateRequest request) {
+        Bytes key = request.getKey().isEmpty() ? KeyRange.all().start() : Keys.bytes(request.getKey());
+        KeyRange keys = new KeyRange(key, Keys.bytes(request.getRangeEnd()));
+        if (request.getStartRevision() < 0) {
+            return refuse(EtcdError.COMPACTED.text());
+        }
+        if (Keys.isEmptyInterval(keys)) {
+            return refuse("mvcc: watcher range is empty");
+        }
+        if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
+            return refuse("mvcc: duplicate watch ID provided on the WatchStream");
+        }
+        WatchClients.Slot slot;
+        try {
+            slot = clients.acquire(call.caller());
+        } catch (BusyException e) {
+            return refuse(EtcdError.TOO_MANY_REQUESTS.text() + ": " + e.getMessage());
+        }
+        long id = request.getWatchId() != 0 ? request.getWatchId() : unusedId();
+        // The client also detects a silent member by this interval, so it is never longer than the member's default.
+        boolean wantsMore = request.getProgressNotify() && progressInterval.compareTo(MEMBER_PROGRESS_INTERVAL) < 0;
+        Duration idle = wantsMore ? progressInterval : Duration.ZERO;
+        Watcher watcher = new Watcher(id, request, keys, idle, slot, call, this);
+        watchers.put(id, watcher);
+        creating = watcher;
+        answered = new CompletableFuture<>();
+        watcher.resume();
+        return answered;
+    }
+
+    private long unusedId() {
+        while (watchers.containsKey(nextId)) {
+            nextId++;
+        }
+        return nextId++;
+    }
+
+    private CompletableFuture<?> refuse(String reason) {
+        out.send(response(NO_WATCH, cluster.revision())
+                .setCreated(true)
+                .setCanceled(true)
+                .setCancelReason(reason)
+                .build());
+        return NEXT;
+    }
+
+    private CompletableFuture<?> cancel(long id) {
+        Watcher watcher = watchers.get(id);
+        if (watcher != null) {
+            remove(watcher);
+            out.send(response(id, cluster.revision()).setCanceled(true).build());
+        }
+        return NEXT;
+    }
+
+    private void remove(Watcher watcher) {
+        watcher.close();
+        watchers.remove(watcher.id);
+        suspended.remove(watcher);
+        resuming.remove(watcher);
+        notifiedNanos.remove(watcher);
+    }
+
+    private WatchResponse.Builder response(long id, long revision) {
+        return WatchResponse.newBuilder().setHeader(cluster.header(revision)).setWatchId(id);
+    }
+
+    @Override
+    public void opened(Watcher watcher) {
+        if (watcher.equals(creating)) {
+            creating = null;
+            // Clients resume a watch from now after the revision in this header.
+            long revision = watcher.request.getStartRevision() == 0 ? watcher.position() : cluster.revision();
+            out.send(response(watcher.id, revision).setCreated(true).build());
+            if (watcher.request.getStartRevision() == 0) {
+                newestSent = Math.max(newestSent, revision);
+            }
+            if (watcher.request.getProgressNotify()) {
+                notifiedNanos.put(watcher, System.nanoTime());
+            }
+            continueWithRequests();
+        } else if (resuming.remove(watcher)) {
+            call.context().runOnContext(later -> resumeSuspended());
+        }
+    }
+
+    /** In a task of its own, because the next request may cancel the watch that is being handled. */
+    private void continueWithRequests() {
+        CompletableFuture<Boolean> done = answered;
+        call.context().runOnContext(later -> done.complete(true));
+    }
+
+    @Override
+    public boolean changed(Watcher watcher, long revision, List<Event> events) {
+        long bytes = WatchResponses.size(events);
+        ProgressRequest waiting = progress;
+        long pending = call.unsentBytes() + (waiting == null ? 0 : waiting.heldBytes);
+        if (pending > UNSENT_BYTES_MAX || !call.tryReserve(bytes)) {
+            suspended.add(watcher);
+            scheduleResume();
+            return false;
+        }
+        List<WatchResponse> responses = WatchResponses.of(watcher, cluster.header(revision), events);
+        newestSent = Math.max(newestSent, revision);
+        notifiedNanos.replace(watcher, System.nanoTime());
+        if (waiting != null && revision > waiting.revision) {
+            waiting.held.addAll(responses);
+            waiting.heldBytes += bytes;
+        } else {
+            responses.forEach(out::send);
+            call.release(bytes);
+        }
+        return true;
+    }
+
+    @Override
+    public void progressed(Watcher watcher) {
+        ProgressRequest waiting = progress;
+        if (waiting != null) {
+            if (watcher.position() >= waiting.revision && waiting.behind.remove(watcher) && waiting.behind.isEmpty()) {
+                finishProgress(true);
+            }
+            return;
+        }
+        Long last = notifiedNanos.get(watcher);
+        // The member sends progress at this interval by its own clock, and at other times too.
+        if (last != null
+                && System.nanoTime() - last > progressInterval.toNanos() / 10 * 9
+                && watcher.position() >= watcher.request.getStartRevision()
+                && call.unsentBytes() < UNSENT_BYTES_MAX) {
+            notifiedNanos.put(watcher, System.nanoTime());
+            newestSent = Math.max(newestSent, watcher.position());
+            out.send(response(watcher.id, watcher.position()).build());
+        }
+    }
+
+    @Override
+    public void failed(Watcher watcher, Throwable failure) {
+        boolean isNew = watcher.equals(creating);
+        String reason = cancelReason(failure);
+        if (progress != null) {
+            // Held events must precede the cancellation.
+            finishProgress(false);
+        }
+        if (failure instanceof CompactedException compacted) {
+            if (isNew) {
+                opened(watcher);
+            }
+            out.send(response(watcher.id, 0)
+                    .setCanceled(true)
+                    .setCompactRevision(compacted.oldestRevision())
+                    .build());
+        } else if (reason == null) {
+            // Clients open the stream again, and resume all its watches.
+            out.fail(failure);
+        } else if (isNew) {
+            creating = null;
+            refuse(reason);
+            continueWithRequests();
+        } else {
+            out.send(response(watcher.id, cluster.revision())
+                    .setCanceled(true)
+                    .setCancelReason(reason)
+                    .build());
+        }
+        remove(watcher);
+    }
+
+    /** Returns null if the failure is not about this one watch. */
+    private static @Nullable String cancelReason(Throwable failure) {
+        if (failure instanceof PermissionDeniedException) {
+            return "rpc error: code = PermissionDenied desc = " + EtcdError.PERMISSION_DENIED.text();
+        } else if (failure instanceof LimitReachedException) {
+            return EtcdError.TOO_MANY_REQUESTS.text() + ": " + failure.getMessage();
+        }
+        return failure instanceof InvalidRequestException ? "ratis-kv: " + failure.getMessage() : null;
+    }
+
+    /** Memory that other calls release causes no write on this stream, so it also retries by a timer. */
+    private void scheduleResume() {
+        if (!resumeScheduled) {
+            resumeScheduled = true;
+            call.schedule(RESUME_INTERVAL, () -> {
+                resumeScheduled = false;
+                resumeSuspended();
+                if (!suspended.isEmpty()) {
+                    scheduleResume();
+                }
+            });
+        }
+    }
+
+    private void resumeSuspended() {
+        while (!suspended.isEmpty()
+                && resuming.size() < RESUMING_MAX
+                && call.unsentBytes() < UNSENT_BYTES_TO_RESUME
+                && progress == null) {
+            Watcher next = suspended.iterator().next();
+            suspended.remove(next);
+            resuming.add(next);
+            next.resume();
+        }
+    }
+
+    private CompletableFuture<?> requestProgress() {
+        // Without a quorum there is no answer, but the stream stays open.
+        return call.resume(cluster.readRevision()).exceptionally(noQuorum -> 0L).thenCompose(current -> {
+            long revision = Math.max(current, newestSent);
+            boolean startsLater =
+                    watchers.values().stream().anyMatch(watcher -> watcher.request.getStartRevision() > revision + 1);
+            if (current == 0 || startsLater || !suspended.isEmpty() || call.isEnded()) {
+                return CompletableFuture.completedFuture(true);
+            }
+            CompletableFuture<Boolean> done = new CompletableFuture<>();
+            answered = done;
+            progress = new ProgressRequest(revision, watchers.values());
+            askForProgress(progress, 0);
+            return done;
+        });
+    }
+
+    private void askForProgress(ProgressRequest waiting, int retries) {
+        if (!waiting.equals(progress)) {
+            return;
+        }
+        if (waiting.behind.isEmpty() || retries > PROGRESS_RETRIES_MAX) {
+            finishProgress(waiting.behind.isEmpty());
+            return;
+        }
+        waiting.behind.forEach(Watcher::requestProgress);
+        call.schedule(PROGRESS_RETRY_INTERVAL, () -> askForProgress(waiting, retries + 1));
+    }
+
+    private void finishProgress(boolean reached) {
+        ProgressRequest finished = Objects.requireNonNull(progress);
+        progress = null;
+        if (reached) {
+            newestSent = Math.max(newestSent, finished.revision);
+            out.send(response(NO_WATCH, finished.revision).build());
+        }
+        finished.held.forEach(out::send);
+        call.release(finished.heldBytes);
+        continueWithRequests();
+    }
+}

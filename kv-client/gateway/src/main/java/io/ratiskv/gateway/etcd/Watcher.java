@@ -1,0 +1,139 @@
+package io.ratiskv.gateway.etcd;
+
+import io.ratiskv.client.Event;
+import io.ratiskv.client.FutureRevisionException;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.Watch;
+import io.ratiskv.client.WatchItem;
+import io.ratiskv.gateway.call.Call;
+import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest;
+import io.ratiskv.gateway.wire.WatchWire.WatchCreateRequest.FilterType;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One watch of a stream, and its position. It can be suspended, which closes its watch at the member, and later resumes
+ * from the history.
+ *
+ * <p>Thread: the event loop of the call.
+ */
+final class Watcher {
+    /** Receives what a watcher gets from the member. */
+    interface Owner {
+        /** The member has accepted the watch, at first or after a suspension. */
+        void opened(Watcher watcher);
+
+        /** Returns false if the events cannot be sent now, which suspends the watcher. */
+        boolean changed(Watcher watcher, long revision, List<Event> events);
+
+        /** The watcher's position may have advanced. */
+        void progressed(Watcher watcher);
+
+        void failed(Watcher watcher, Throwable failure);
+    }
+
+    final long id;
+    final WatchCreateRequest request;
+    private final Watch watch;
+    private final boolean filtersAll;
+    private final WatchClients.Slot slot;
+    private final Call call;
+    private final Owner owner;
+    private @Nullable MemberWatch open;
+    private boolean accepted;
+
+    /** The revision up to which all events were passed on; -1 while a watch from now is not open yet. */
+    private long position;
+
+    /** The revision of the first event that the client wants. */
+    private final long start;
+
+    Watcher(
+            long id,
+            WatchCreateRequest request,
+            KeyRange keys,
+            Duration progress,
+            WatchClients.Slot slot,
+            Call call,
+            Owner owner) {
+        this.id = id;
+        this.request = request;
+        this.slot = slot;
+        this.call = call;
+        this.owner = owner;
+        boolean noPuts = request.getFiltersList().contains(FilterType.NOPUT);
+        boolean noDeletes = request.getFiltersList().contains(FilterType.NODELETE);
+        filtersAll = noPuts && noDeletes;
+        Watch base = Watch.of(keys).named("gateway").progressEvery(progress);
+        base = noPuts ? base.onlyDeletes() : noDeletes ? base.onlyPuts() : base;
+        watch = request.getPrevKv() ? base.withPrevious() : base;
+        start = request.getStartRevision();
+        position = start - 1;
+    }
+
+    long position() {
+        return position;
+    }
+
+    /** Opens the watch at the member, after the current position. */
+    void resume() {
+        openFrom(position + 1);
+    }
+
+    private void openFrom(long revision) {
+        accepted = false;
+        open = MemberWatch.open(slot, watch.from(revision), call, item -> told(item, revision), failure -> {
+            if (failure instanceof FutureRevisionException && revision > 0 && position < start) {
+                // A member does not wait for a revision, so the watch starts now and drops the earlier events.
+                openFrom(0);
+            } else {
+                open = null;
+                owner.failed(this, failure);
+            }
+        });
+    }
+
+    private void told(WatchItem item, long openedFrom) {
+        if (!accepted) {
+            if (openedFrom == 0 && start > 0 && item.revision() >= start) {
+                // The store passed the start between the two attempts.
+                suspend();
+                resume();
+                return;
+            }
+            accepted = true;
+            position = Math.max(position, item instanceof WatchItem.Progress ? item.revision() : item.revision() - 1);
+            owner.opened(this);
+        }
+        if (item instanceof WatchItem.Changes changes && changes.revision() > position && !filtersAll) {
+            if (owner.changed(this, changes.revision(), changes.events())) {
+                position = changes.revision();
+            } else {
+                position = changes.revision() - 1;
+                suspend();
+            }
+        } else {
+            position = Math.max(position, item.revision());
+        }
+        owner.progressed(this);
+    }
+
+    void requestProgress() {
+        if (open != null) {
+            open.requestProgress();
+        }
+    }
+
+    private void suspend() {
+        if (open != null) {
+            open.close();
+            open = null;
+        }
+    }
+
+    void close() {
+        suspend();
+        slot.close();
+    }
+}

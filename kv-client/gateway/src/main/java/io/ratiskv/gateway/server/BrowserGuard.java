@@ -1,0 +1,45 @@
+package io.ratiskv.gateway.server;
+
+import io.netty.util.NetUtil;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.HostAndPort;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Keeps web pages from using the gateway through a visitor's browser. Browsers add {@code Origin} to every request
+ * that can write. A page whose own host name resolves to the gateway (DNS rebinding) could still read, so a gateway
+ * that relies on listening on loopback also checks {@code Host}.
+ */
+public final class BrowserGuard {
+    private final boolean checksHost;
+    private final Set<String> ownHosts;
+
+    /** @param ownHosts the host names that are accepted, in lower case, besides localhost and IP addresses */
+    public BrowserGuard(boolean checksHost, Set<String> ownHosts) {
+        this.checksHost = checksHost;
+        this.ownHosts = Set.copyOf(ownHosts);
+    }
+
+    /** Returns why the request is rejected, if it is. */
+    Optional<String> objection(HttpServerRequest request) {
+        if (request.headers().contains(HttpHeaders.ORIGIN)) {
+            return Optional.of("the gateway does not serve web pages: the request has an Origin header");
+        }
+        HostAndPort authority = checksHost ? request.authority() : null;
+        if (authority != null && !isOwn(authority.host().toLowerCase(Locale.ROOT))) {
+            return Optional.of("a gateway on loopback accepts only localhost, an IP address or a host of "
+                    + "gateway.advertise in the Host header");
+        }
+        return Optional.empty();
+    }
+
+    private boolean isOwn(String host) {
+        return host.equals("localhost")
+                || NetUtil.isValidIpV4Address(host)
+                || NetUtil.isValidIpV6Address(host)
+                || ownHosts.contains(host);
+    }
+}
