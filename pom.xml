@@ -79,6 +79,7 @@
         <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
         <netty.version>4.2.18.Final</netty.version>
         <vertx.version>5.2.3</vertx.version>
+        <gson.version>2.15.0</gson.version>
         <rocksdb.version>11.8.1</rocksdb.version>
         <protobuf.version>4.36.2</protobuf.version>
         <caffeine.version>3.3.1</caffeine.version>
@@ -169,6 +170,7 @@
 
             <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
             <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
+            <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
             <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
             <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
             <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server-api</artifactId><version>${ratis.version}</version></dependency>

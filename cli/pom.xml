@@ -96,6 +96,11 @@
         <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>1.7.0</version></dependency>
         <!-- Started as processes by 'kvctl up', never imported. -->
         <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId><scope>runtime</scope></dependency>
+        <!-- Without its libraries, which must stay out of the other class paths. They are copied below. -->
+        <dependency>
+            <groupId>io.ratiskv</groupId><artifactId>kv-gateway</artifactId><scope>runtime</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
     </dependencies>
 
     <build>
@@ -137,6 +142,22 @@
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-resources-plugin</artifactId>
+                <executions>
+                    <!-- gateway.classpath and the libraries in it. -->
+                    <execution>
+                        <id>gateway</id>
+                        <phase>package</phase>
+                        <goals><goal>copy-resources</goal></goals>
+                        <configuration>
+                            <outputDirectory>${kvctl.directory}</outputDirectory>
+                            <resources><resource><directory>../kv-client/gateway/target/launch</directory></resource></resources>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
                     <!-- bin/kvctl runs from target/lib; 'kvctl up' starts the members from the same directory. -->
@@ -159,7 +180,7 @@
                             <includeScope>runtime</includeScope>
                             <!-- Only kvctl needs them. Netty would load all of Bouncy Castle's curves at a member's first handshake. -->
                             <excludeGroupIds>org.bouncycastle,org.postgresql,org.mariadb.jdbc,com.zaxxer,com.github.davidmoten</excludeGroupIds>
-                            <excludeArtifactIds>kv-telemetry</excludeArtifactIds>
+                            <excludeArtifactIds>kv-telemetry,kv-gateway</excludeArtifactIds>
                             <prefix>lib</prefix>
                             <pathSeparator>:</pathSeparator>
                             <fileSeparator>/</fileSeparator>

@@ -21,7 +21,7 @@ public final class GatewayProcess implements AutoCloseable {
 
     /** Short-lived processes on few cores do not profit from the optimizing compiler. */
     private static final List<String> TEST_FLAGS =
-            List.of("-Xmx384m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
+            List.of("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
 
     private final int port;
     private final ServerProcess process;

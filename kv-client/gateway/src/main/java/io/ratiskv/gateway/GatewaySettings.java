@@ -1,14 +1,19 @@
 package io.ratiskv.gateway;
 
+import io.ratiskv.gateway.config.GatewaySetting;
+import io.ratiskv.gateway.config.InvalidSettingsException;
+import io.ratiskv.gateway.config.SettingValues;
+import io.ratiskv.gateway.config.ValueParsers;
 import io.vertx.core.net.HostAndPort;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The settings of a gateway. {@link GatewayMain} describes each of them.
+ * The settings of a gateway. {@code docs/gateway-operations.md} lists them too, which a test checks.
  *
  * @param advertise the URL of each member's gateway, by member name; others are derived
  */
@@ -20,4 +25,84 @@ record GatewaySettings(
         int watchesMax,
         Duration watchProgress,
         int threads,
-        Optional<Path> certificates) {}
+        Optional<Path> certificates) {
+    private static final GatewaySetting<HostAndPort> MEMBER = GatewaySetting.required(
+            "gateway.member", ValueParsers::address, "Client address of the member beside this gateway.");
+
+    private static final GatewaySetting<HostAndPort> LISTEN = GatewaySetting.of(
+            "gateway.listen", ValueParsers::address, "127.0.0.1:2379", "Address for gRPC, JSON, probes and metrics.");
+
+    private static final GatewaySetting<Optional<Map<String, URI>>> ADVERTISE = GatewaySetting.optional(
+            "gateway.advertise",
+            ValueParsers::urls,
+            "derived",
+            "URLs of the gateways in the member list, as member=URL,member=URL.");
+
+    private static final GatewaySetting<Long> RESPONSE_BYTES = GatewaySetting.of(
+            "gateway.response-bytes",
+            ValueParsers.bytes("1MiB", "64GiB"),
+            "128MiB",
+            "Memory for all requests and responses in flight. Beyond it, calls are rejected.");
+
+    private static final GatewaySetting<Integer> MAX_WATCHES = GatewaySetting.of(
+            "gateway.max-watches",
+            ValueParsers.count("1", "1000000"),
+            "20000",
+            "Maximum number of open watches, including waits for locks and elections.");
+
+    private static final GatewaySetting<Duration> WATCH_PROGRESS = GatewaySetting.of(
+            "gateway.watch-progress",
+            ValueParsers.duration("100ms", "1h"),
+            "10m",
+            "Interval of the notifications for idle watches that have set progress_notify.");
+
+    private static final GatewaySetting<Optional<Integer>> THREADS = GatewaySetting.optional(
+            "gateway.threads",
+            ValueParsers.count("1", "256"),
+            "half the processors, 1 to 4",
+            "Number of threads that serve connections.");
+
+    private static final GatewaySetting<Optional<Path>> CERTIFICATES = GatewaySetting.optional(
+            "security.certificates",
+            ValueParsers::path,
+            "none",
+            "The member's certificate directory. Enables TLS and access control.");
+
+    static final List<GatewaySetting<?>> DECLARED =
+            List.of(MEMBER, LISTEN, ADVERTISE, RESPONSE_BYTES, MAX_WATCHES, WATCH_PROGRESS, THREADS, CERTIFICATES);
+
+    /** The heap for what {@link #responseBytes} does not count: ranges being read, watches and connections. */
+    private static final long OTHER_HEAP_BYTES = 192L << 20;
+
+    /**
+     * Reads the flags, the environment and the file that either of them names.
+     *
+     * @param heapBytes the usable heap of this process
+     * @throws InvalidSettingsException with all problems that were found
+     */
+    static GatewaySettings read(List<String> arguments, Map<String, String> environment, long heapBytes) {
+        SettingValues values = SettingValues.read(DECLARED, arguments, environment);
+        requireHeap(values.get(RESPONSE_BYTES), heapBytes);
+        int processors = Runtime.getRuntime().availableProcessors();
+        return new GatewaySettings(
+                values.get(LISTEN),
+                values.get(MEMBER),
+                values.get(ADVERTISE).orElse(Map.of()),
+                values.get(RESPONSE_BYTES),
+                values.get(MAX_WATCHES),
+                values.get(WATCH_PROGRESS),
+                values.get(THREADS).orElse(Math.max(1, Math.min(4, processors / 2))),
+                values.get(CERTIFICATES));
+    }
+
+    /** A message exists twice while it is translated. */
+    private static void requireHeap(long responseBytes, long heapBytes) {
+        long needed = 2 * responseBytes + OTHER_HEAP_BYTES;
+        if (heapBytes < needed) {
+            // A collector reserves up to an eighth of -Xmx for survivors.
+            throw new InvalidSettingsException(List.of(RESPONSE_BYTES.key() + " of " + (responseBytes >> 20)
+                    + "MiB needs " + (needed >> 20) + "MiB of Java heap, but " + (heapBytes >> 20)
+                    + "MiB is usable: start Java with -Xmx" + (needed >> 20) * 8 / 7 + "m, or lower the setting"));
+        }
+    }
+}
