@@ -130,6 +130,7 @@ final class RealKvctl {
                 .redirectError(err.toFile());
         builder.environment().putAll(environment());
         builder.environment().put("KVCTL_SERVER_JAVA_OPTS", membersJava);
+        builder.environment().put("RATISKV_GATEWAY_JAVA_OPTS", MEMBERS_JAVA);
         builder.environment().put("DEMO_BASE_PORT", Integer.toString(basePort));
         builder.environment().remove("KVCTL_ENDPOINTS");
         builder.environment().putAll(locale);

@@ -21,7 +21,8 @@ import java.util.SplittableRandom;
 
 /**
  * Manages the directory of a local cluster. It contains {@code cluster.properties}; {@code NAME/data},
- * {@code NAME/server.log} and {@code NAME/pid} for each member; unpacked libraries in {@code native-code}; and, if the
+ * {@code NAME/server.log} and {@code NAME/pid} for each member, and similar files for its gateway;
+ * unpacked libraries in {@code native-code}; and, if the
  * cluster is secured, a {@link CertificateStore} in {@code certificates}.
  */
 public final class ClusterDirectory {

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Starts, stops and kills the member processes of a local cluster. Not thread-safe. */
+/** Starts, stops and kills the processes of a local cluster. Not thread-safe. */
 public final class ClusterProcesses {
     /** A killed process exits immediately unless it is waiting for a disk. */
     private static final Duration KILL_TIME = Duration.ofSeconds(10);
@@ -15,12 +15,16 @@ public final class ClusterProcesses {
     private final ClusterDirectory directory;
     private final ClusterLayout layout;
     private final List<LocalMember> members;
+    private final List<LocalGateway> gateways;
 
     public ClusterProcesses(ClusterDirectory directory, ClusterLayout layout) {
         this.directory = directory;
         this.layout = layout;
         this.members = layout.places().stream()
                 .map(place -> new LocalMember(place, directory.member(place.id())))
+                .toList();
+        this.gateways = layout.places().stream()
+                .map(place -> new LocalGateway(place, directory.member(place.id())))
                 .toList();
     }
 
@@ -34,6 +38,11 @@ public final class ClusterProcesses {
 
     public List<LocalMember> members() {
         return members;
+    }
+
+    /** The gateway of each member, whether or not the cluster uses gateways. */
+    public List<LocalGateway> gateways() {
+        return gateways;
     }
 
     /**
@@ -96,42 +105,41 @@ public final class ClusterProcesses {
         stop(members.stream().filter(LocalMember::isStartedHere).toList(), grace);
     }
 
-    /** As {@link #stopAll}, for some of the members. */
-    public Map<LocalMember, Boolean> stop(List<LocalMember> some, Duration grace) {
+    /** As {@link #stopAll}, for some of the members or gateways. */
+    public <P extends LocalProcess> Map<P, Boolean> stop(List<P> some, Duration grace) {
         if (!Files.isDirectory(directory.path())) {
             return Map.of();
         }
         try (ClusterLock lock = ClusterLock.acquire(directory.path())) {
-            Map<LocalMember, ProcessHandle> running = new LinkedHashMap<>();
-            some.forEach(member -> member.process().ifPresent(process -> running.put(member, process)));
+            Map<P, ProcessHandle> running = new LinkedHashMap<>();
+            some.forEach(local -> local.process().ifPresent(process -> running.put(local, process)));
             running.values().forEach(ProcessHandle::destroy);
-            Map<LocalMember, Boolean> ended = new LinkedHashMap<>();
+            Map<P, Boolean> ended = new LinkedHashMap<>();
             long deadline = System.nanoTime() + grace.toNanos();
-            running.forEach((member, process) -> {
+            running.forEach((local, process) -> {
                 boolean byItself =
                         Processes.awaitExit(process, Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
                 if (!byItself) {
-                    killAndAwait(member, process);
+                    killAndAwait(local, process);
                 }
-                member.forgetProcess();
-                ended.put(member, byItself);
+                local.forgetProcess();
+                ended.put(local, byItself);
             });
             return ended;
         }
     }
 
     /**
-     * Kills one member with SIGKILL to simulate a crash.
+     * Kills a member or gateway with SIGKILL to simulate a crash.
      *
      * @return its process ID
      * @throws LocalClusterException if it is not running
      */
-    public long kill(LocalMember member) {
-        ProcessHandle process = member.process()
-                .orElseThrow(() ->
-                        new LocalClusterException("member " + member.id() + " is not running; 'kvctl up' restarts it"));
-        killAndAwait(member, process);
-        member.forgetProcess();
+    public long kill(LocalProcess local) {
+        ProcessHandle process = local.process()
+                .orElseThrow(() -> new LocalClusterException(local.name() + " is not running; 'kvctl up' restarts it"));
+        killAndAwait(local, process);
+        local.forgetProcess();
         return process.pid();
     }
 
@@ -147,10 +155,10 @@ public final class ClusterProcesses {
         directory.wipe(layout);
     }
 
-    private static void killAndAwait(LocalMember member, ProcessHandle process) {
+    private static void killAndAwait(LocalProcess local, ProcessHandle process) {
         process.destroyForcibly();
         if (!Processes.awaitExit(process, KILL_TIME)) {
-            throw new LocalClusterException("member " + member.id() + " (process " + process.pid()
+            throw new LocalClusterException(local.name() + " (process " + process.pid()
                     + ") did not exit even after SIGKILL; it may be waiting for a disk");
         }
     }

@@ -1,50 +1,26 @@
 package io.ratiskv.cli.local;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Manages the process and files of one local member. */
-public final class LocalMember {
-    /** A larger log is rotated when the member starts. */
-    private static final long LOG_BYTES_MAX = 16 * 1024 * 1024;
-
-    /**
-     * Tolerance for the pid files of earlier releases. The kernel reports a start time in hundredths of a second since
-     * boot, and the boot time is rounded to seconds.
-     */
-    private static final long START_TOLERANCE_MILLIS = 2_000;
-
-    /** The exit code of a member whose configuration is invalid. */
-    private static final int SETTINGS_REFUSED = 2;
-
+public final class LocalMember extends LocalProcess {
     /** Name of the data directory within the member's directory. */
     static final String DATA = "data";
 
     private final ClusterLayout.Place place;
     private final Path directory;
 
-    /** The process if this run of kvctl started it; otherwise null. */
-    private @Nullable Process started;
-
-    /** Size of the log before this start. */
-    private long earlierLogBytes;
-
     LocalMember(ClusterLayout.Place place, Path directory) {
+        super("member " + place.id(), directory.resolve("server.log"), directory.resolve("pid"));
         this.place = place;
         this.directory = directory;
     }
@@ -57,36 +33,23 @@ public final class LocalMember {
         return place;
     }
 
-    public Path log() {
-        return directory.resolve("server.log");
-    }
-
     Path data() {
         return directory.resolve(DATA);
     }
 
-    /**
-     * Returns the member's process if it is running. A stale pid file is ignored: it names no process, or one with a
-     * different start time.
-     */
-    public Optional<ProcessHandle> process() {
+    @Override
+    ProcessHandle start(List<String> command) {
         try {
-            String[] words = Files.readString(pidFile()).strip().split(" ");
-            long pid = Long.parseLong(words[0]);
-            long startMillis = Long.parseLong(words[1]);
-            return ProcessHandle.of(pid)
-                    .filter(Processes::isAlive)
-                    .filter(handle -> words.length > 2
-                            ? Processes.start(pid).filter(words[2]::equals).isPresent()
-                            : began(handle, startMillis));
-        } catch (NoSuchFileException neverStarted) {
-            return Optional.empty();
-        } catch (IOException | NumberFormatException | ArrayIndexOutOfBoundsException unreadable) {
-            throw new LocalClusterException(
-                    "cannot read " + pidFile() + " (" + unreadable.getMessage()
-                            + "); delete it if the member is not running",
-                    unreadable);
+            Files.createDirectories(data());
+        } catch (IOException e) {
+            throw new LocalClusterException("cannot start " + name() + ": " + e.getMessage(), e);
         }
+        return super.start(command);
+    }
+
+    @Override
+    boolean wouldReject(String variable) {
+        return variable.startsWith("RATISKV_GATEWAY_");
     }
 
     /**
@@ -105,52 +68,6 @@ public final class LocalMember {
         }
     }
 
-    /** Starts the process, which outlives kvctl. */
-    ProcessHandle start(List<String> command) {
-        try {
-            Files.createDirectories(data());
-            rotateLog();
-            earlierLogBytes = Files.exists(log()) ? Files.size(log()) : 0;
-            ProcessBuilder builder = new ProcessBuilder(command)
-                    .directory(directory.toFile())
-                    .redirectInput(
-                            ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
-            // As in the other launchers: one malloc arena per thread would use more memory than the store.
-            builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
-            Process process = builder.start();
-            started = process;
-            long startMillis =
-                    process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
-            String start =
-                    Processes.start(process.pid()).map(ticks -> " " + ticks).orElse("");
-            Files.writeString(pidFile(), process.pid() + " " + startMillis + start + "\n");
-            return process.toHandle();
-        } catch (IOException e) {
-            throw new LocalClusterException("cannot start member " + id() + ": " + e.getMessage(), e);
-        }
-    }
-
-    /** Whether this run of kvctl has started it. */
-    boolean isStartedHere() {
-        return started != null;
-    }
-
-    /** Returns whether this run started the member and it exited because of an invalid setting or heap size. */
-    public boolean hasRefusedItsSettings() {
-        return started != null && process().isEmpty() && started.onExit().join().exitValue() == SETTINGS_REFUSED;
-    }
-
-    /** Deletes the pid file of a process that has exited. */
-    void forgetProcess() {
-        try {
-            Files.deleteIfExists(pidFile());
-        } catch (IOException e) {
-            throw new LocalClusterException("cannot delete " + pidFile() + ": " + e.getMessage(), e);
-        }
-    }
-
     /** Returns whether any process has locked the data directory. */
     boolean dataIsInUse() {
         Path lock = data().resolve("lock");
@@ -163,37 +80,5 @@ public final class LocalMember {
         } catch (IOException e) {
             throw new LocalClusterException("cannot lock " + lock + ": " + e.getMessage(), e);
         }
-    }
-
-    /** The last lines of the log; if it was started here, only those that it has written since. */
-    public List<String> lastLogLines(int count) {
-        try (RandomAccessFile file = new RandomAccessFile(log().toFile(), "r")) {
-            long from = Math.max(Math.min(earlierLogBytes, file.length()), file.length() - 64L * 1024);
-            byte[] tail = new byte[(int) (file.length() - from)];
-            file.seek(from);
-            file.readFully(tail);
-            List<String> lines =
-                    new String(tail, StandardCharsets.UTF_8).lines().toList();
-            return lines.subList(Math.max(0, lines.size() - count), lines.size());
-        } catch (IOException unreadable) {
-            return List.of("(" + log() + " cannot be read: " + unreadable.getMessage() + ")");
-        }
-    }
-
-    private void rotateLog() throws IOException {
-        if (Files.exists(log()) && Files.size(log()) > LOG_BYTES_MAX) {
-            Files.move(log(), directory.resolve("server.log.1"), StandardCopyOption.REPLACE_EXISTING);
-        }
-    }
-
-    private static boolean began(ProcessHandle handle, long startMillis) {
-        return handle.info()
-                .startInstant()
-                .map(start -> Math.abs(start.toEpochMilli() - startMillis) <= START_TOLERANCE_MILLIS)
-                .orElse(startMillis == 0);
-    }
-
-    private Path pidFile() {
-        return directory.resolve("pid");
     }
 }

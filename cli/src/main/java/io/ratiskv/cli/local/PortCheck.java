@@ -23,15 +23,36 @@ final class PortCheck {
         }
     }
 
+    static void requireFreeForGateway(int port, String gateway) {
+        if (!isFree(port)) {
+            boolean isEtcds = port == LocalGateways.FIRST_PORT || port == LocalGateways.FIRST_PORT + 1;
+            throw inUse(
+                    port,
+                    "for " + gateway + (isEtcds ? "; etcd uses this port too" : ""),
+                    "choose other ports with --gateway-port, or start without gateways with --no-gateway");
+        }
+    }
+
     private static void requireFree(int port, String use) {
+        if (!isFree(port)) {
+            throw inUse(port, use, "create a cluster on other ports with --base-port and another --dir");
+        }
+    }
+
+    private static LocalClusterException inUse(int port, String use, String alternative) {
+        return new LocalClusterException("port " + port + " (" + use
+                + ") is in use by another process; stop that process ('ss -ltnp sport = :" + port + "' shows it), or "
+                + alternative);
+    }
+
+    private static boolean isFree(int port) {
         try (ServerSocket probe = new ServerSocket()) {
             // Bind as the member does, so that a port with connections in TIME_WAIT counts as free.
             probe.setReuseAddress(true);
             probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            return true;
         } catch (IOException taken) {
-            throw new LocalClusterException("port " + port + " (" + use
-                    + ") is in use by another process; stop that process ('ss -ltnp sport = :" + port
-                    + "' shows it), or create a cluster on other ports with --base-port and another --dir");
+            return false;
         }
     }
 }

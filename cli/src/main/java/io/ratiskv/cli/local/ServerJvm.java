@@ -46,13 +46,7 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
     private static final Duration TRIAL_TIME = Duration.ofSeconds(30);
 
     List<String> line(ClusterDirectory directory, ClusterLayout layout, LocalMember member, List<String> javaFlags) {
-        List<String> line = new ArrayList<>();
-        // Leave the terminal's process group, or Ctrl-C in a later kvctl would stop the members too.
-        Path setsid = Path.of("/usr/bin/setsid");
-        if (Files.isExecutable(setsid)) {
-            line.add(setsid.toString());
-        }
-        line.addAll(java(javaFlags));
+        List<String> line = detachedJava(javaFlags);
         line.add(MAIN_CLASS);
         line.add("--member.id=" + member.id());
         line.add("--member.data-directory=" + member.data());
@@ -65,6 +59,18 @@ public record ServerJvm(String classPath, String heap, List<String> javaOptions,
             line.add("--http.listen=" + member.place().http());
         }
         settings.forEach(setting -> line.add("--" + setting));
+        return line;
+    }
+
+    /** As {@link #java}, for a process that outlives kvctl. */
+    List<String> detachedJava(List<String> flags) {
+        List<String> line = new ArrayList<>();
+        // Leave the terminal's process group, or Ctrl-C in a later kvctl would stop the process too.
+        Path setsid = Path.of("/usr/bin/setsid");
+        if (Files.isExecutable(setsid)) {
+            line.add(setsid.toString());
+        }
+        line.addAll(java(flags));
         return line;
     }
 

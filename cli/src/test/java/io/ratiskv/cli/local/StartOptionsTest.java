@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +16,7 @@ final class StartOptionsTest {
 
     @Test
     void the_first_start_is_as_usual() {
-        assertThat(StartOptions.read(directory)).isEqualTo(new StartOptions("512m", Map.of()));
+        assertThat(StartOptions.read(directory)).isEqualTo(new StartOptions("512m", Map.of(), OptionalInt.empty()));
     }
 
     @Test

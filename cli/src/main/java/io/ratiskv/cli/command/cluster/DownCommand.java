@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "down",
-        description = "Stops the members of a local cluster. The data is kept, and 'kvctl up' restarts the"
+        description = "Stops the members and gateways of a local cluster. The data is kept, and 'kvctl up' restarts the"
                 + " cluster with it.",
         footerHeading = "%nExamples:%n",
         footer = {"  kvctl down", "  kvctl down --wipe                   also delete its data permanently"})
@@ -48,10 +48,11 @@ public final class DownCommand implements Callable<Integer> {
     public Integer call() {
         ClusterProcesses cluster = where.cluster(session);
         Console console = session.console();
+        // Gateways first, so that their calls in flight can finish.
+        cluster.stop(cluster.gateways(), grace)
+                .forEach((gateway, byItself) -> console.out().println(gateway.name() + outcome(byItself)));
         Map<LocalMember, Boolean> ended = cluster.stopAll(grace);
-        ended.forEach((member, byItself) -> console.out()
-                .println(member.id()
-                        + (byItself ? " stopped" : " killed: it did not stop within " + grace.toSeconds() + " s")));
+        ended.forEach((member, byItself) -> console.out().println(member.id() + outcome(byItself)));
         if (ended.isEmpty()) {
             console.out().println("no member of " + cluster.directory().path() + " is running");
         }
@@ -61,5 +62,9 @@ public final class DownCommand implements Callable<Integer> {
                     .println("deleted the cluster in " + cluster.directory().path());
         }
         return ExitCode.OK;
+    }
+
+    private String outcome(boolean byItself) {
+        return byItself ? " stopped" : " killed: it did not stop within " + grace.toSeconds() + " s";
     }
 }

@@ -5,6 +5,7 @@ import io.ratiskv.cli.health.MemberView;
 import io.ratiskv.cli.local.ClusterProcesses;
 import io.ratiskv.cli.local.LocalClusterException;
 import io.ratiskv.cli.local.LocalMember;
+import io.ratiskv.cli.local.LocalProcess;
 import io.ratiskv.cli.session.ExitCode;
 import io.ratiskv.cli.session.Session;
 import io.ratiskv.client.KvClient;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -33,6 +35,9 @@ public final class KillCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "MEMBER", description = "Name of the member, or 'leader'.")
     private String name = "";
 
+    @Option(names = "--gateway", description = "Kill the member's gateway instead of the member.")
+    private boolean gateway;
+
     public KillCommand(Session session) {
         this.session = session;
     }
@@ -42,11 +47,12 @@ public final class KillCommand implements Callable<Integer> {
         ClusterProcesses cluster = where.cluster(session);
         boolean leads = name.equals("leader");
         LocalMember member = cluster.member(leads ? leader(cluster) : name);
-        long pid = cluster.kill(member);
+        LocalProcess victim = gateway ? cluster.gateways().get(cluster.members().indexOf(member)) : member;
+        long pid = cluster.kill(victim);
         session.console()
                 .out()
-                .println("killed " + member.id() + (leads ? ", the leader" : "") + " (process " + pid
-                        + "); 'kvctl up' restarts it");
+                .println("killed " + (gateway ? victim.name() : member.id()) + (leads ? ", the leader" : "")
+                        + " (process " + pid + "); 'kvctl up' restarts it");
         return ExitCode.OK;
     }
 

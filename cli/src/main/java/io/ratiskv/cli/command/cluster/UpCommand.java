@@ -4,6 +4,10 @@ import io.ratiskv.cli.command.common.ClusterOptions;
 import io.ratiskv.cli.local.ClusterDirectory;
 import io.ratiskv.cli.local.ClusterLayout;
 import io.ratiskv.cli.local.ClusterProcesses;
+import io.ratiskv.cli.local.GatewayJvm;
+import io.ratiskv.cli.local.LocalClusterException;
+import io.ratiskv.cli.local.LocalGateway;
+import io.ratiskv.cli.local.LocalGateways;
 import io.ratiskv.cli.local.LocalMember;
 import io.ratiskv.cli.local.ServerJvm;
 import io.ratiskv.cli.local.SharedClasses;
@@ -17,8 +21,10 @@ import io.ratiskv.cli.session.Session;
 import io.ratiskv.cli.session.UsageException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -35,6 +41,7 @@ import picocli.CommandLine.Option;
             "  kvctl up --nodes 1 --dir /tmp/kv --base-port 9101",
             "  kvctl up --foreground               until Ctrl-C",
             "  kvctl up --secure                   with TLS; clients need a certificate, and kvctl" + " gets one",
+            "  kvctl up --gateway                  also for etcd's clients and HTTP, on ports 2379 and up",
             "  kvctl up --heap 2g --set snapshot.every-entries=1000000",
             "  kvctl down                          stop it and keep the data"
         })
@@ -64,7 +71,8 @@ public final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "Apply a setting to all members; see docs/configuration.md. Saved for later starts.")
+            description = "Apply a setting to all members (see docs/configuration.md) or, if it starts with 'gateway.',"
+                    + " to all gateways. Saved for later starts.")
     private List<String> settings = List.of();
 
     @Option(names = "--unset", paramLabel = "KEY", description = "Remove a setting that was saved by an earlier --set.")
@@ -76,6 +84,22 @@ public final class UpCommand implements Callable<Integer> {
                     + " then uses for this cluster. Clients without a certificate are rejected. Saved for later"
                     + " starts.")
     private boolean secure;
+
+    @Option(
+            names = "--gateway",
+            description = "Also start a gateway beside each member, for etcd's clients and the HTTP API. Saved for"
+                    + " later starts.")
+    private boolean withGateways;
+
+    @Option(
+            names = "--gateway-port",
+            paramLabel = "PORT",
+            description = "Port of the first gateway; the others use the following ports. Implies --gateway."
+                    + " Default: 2379.")
+    private @Nullable Integer gatewayPort;
+
+    @Option(names = "--no-gateway", description = "Stop the gateways, and do not start them again.")
+    private boolean withoutGateways;
 
     @Option(
             names = "--wait",
@@ -97,32 +121,71 @@ public final class UpCommand implements Callable<Integer> {
         StartOptions options = options(cluster.directory());
         ServerJvm command = ServerJvm.ofProcess(options.heap(), options.settingLines());
         Console console = session.console();
+        Optional<LocalGateways> gateways = prepareGateways(cluster, options);
+        List<LocalGateway> ourGateways = gateways.map(LocalGateways::notRunning).orElse(List.of());
         if (foreground) {
-            // Members that are already running were started by another command and must be left running.
+            // Processes that are already running were started by another command and must be left running.
             List<LocalMember> ours = cluster.notRunning();
-            Runtime.getRuntime()
-                    .addShutdownHook(new Thread(() -> cluster.stop(ours, DownCommand.GRACE), "stop-members"));
+            Runnable stop = () -> {
+                cluster.stop(ourGateways, DownCommand.GRACE);
+                cluster.stop(ours, DownCommand.GRACE);
+            };
+            Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop-members"));
         }
-        if (!cluster.notRunning().isEmpty()) {
-            cluster.directory().tryOut(options);
-        }
+        boolean startsNothing = cluster.notRunning().isEmpty() && ourGateways.isEmpty();
+        cluster.directory()
+                .tryOut(
+                        startsNothing
+                                ? cluster.directory().startOptions().withGatewayPort(options.gatewayPort())
+                                : options);
         List<LocalMember> started = cluster.startAll(command, archive(command));
         started.forEach(member -> console.note(
                 "starting " + member.id() + " at " + member.place().endpoint() + ", log in " + member.log()));
         new ReadinessCheck(session, cluster).await(wait);
+        if (gateways.isPresent()) {
+            startGateways(cluster, gateways.get(), options);
+        }
         cluster.directory().keepTried();
-        if (started.isEmpty()) {
+        if (startsNothing) {
             console.note("the cluster in " + cluster.directory().path() + " is already running"
                     + (heap != null || !settings.isEmpty() || !unset.isEmpty()
                             ? "; --heap, --set and --unset apply only at startup: run 'kvctl down', then repeat this"
                                     + " command"
                             : ""));
         }
-        show(cluster);
+        show(cluster, gateways);
         if (foreground) {
-            stay(cluster, !started.isEmpty());
+            stay(cluster, !startsNothing);
         }
         return ExitCode.OK;
+    }
+
+    /** Stops the gateways that are no longer wanted on their ports, and checks the ports of those to start. */
+    private Optional<LocalGateways> prepareGateways(ClusterProcesses cluster, StartOptions options) {
+        OptionalInt port = options.gatewayPort();
+        Optional<LocalGateways> gateways =
+                port.isPresent() ? Optional.of(new LocalGateways(cluster, port.getAsInt())) : Optional.empty();
+        if (port.isEmpty() || !port.equals(cluster.directory().startOptions().gatewayPort())) {
+            cluster.stop(cluster.gateways(), DownCommand.GRACE)
+                    .keySet()
+                    .forEach(gateway -> session.console().note("stopped " + gateway.name()));
+        }
+        gateways.ifPresent(LocalGateways::requireFreePorts);
+        return gateways;
+    }
+
+    private void startGateways(ClusterProcesses cluster, LocalGateways gateways, StartOptions options)
+            throws InterruptedException {
+        List<LocalGateway> started = gateways.startAll(GatewayJvm.ofProcess(options.gatewaySettingLines()));
+        started.forEach(gateway -> session.console()
+                .note("starting " + gateway.name() + " at " + gateways.url(gateway) + ", log in " + gateway.log()));
+        try {
+            gateways.awaitListening(wait);
+        } catch (LocalClusterException e) {
+            // Their port and settings will not be saved.
+            cluster.stop(started, DownCommand.GRACE);
+            throw e;
+        }
     }
 
     private ClusterProcesses cluster() {
@@ -169,6 +232,12 @@ public final class UpCommand implements Callable<Integer> {
         if (heap != null && !heap.matches("[0-9]{1,6}[kKmMgG]")) {
             throw new UsageException("--heap: '" + heap + "' is not a size such as 512m or 2g");
         }
+        if (withoutGateways && (withGateways || gatewayPort != null)) {
+            throw new UsageException("--no-gateway cannot be combined with --gateway or --gateway-port");
+        }
+        if (gatewayPort != null && (gatewayPort < 1_024 || gatewayPort > 65_000)) {
+            throw new UsageException("--gateway-port must be 1024 to 65000, is " + gatewayPort);
+        }
         settings.forEach(setting -> {
             if (!setting.matches("[a-z][a-z0-9.-]*=.*")) {
                 throw new UsageException("--set: '" + setting + "' is not KEY=VALUE");
@@ -178,7 +247,19 @@ public final class UpCommand implements Callable<Integer> {
 
     private StartOptions options(ClusterDirectory place) {
         StartOptions last = place.startOptions();
-        return (heap == null ? last : last.withHeap(heap)).with(settings, unset);
+        return (heap == null ? last : last.withHeap(heap))
+                .with(settings, unset)
+                .withGatewayPort(gatewayPort(last.gatewayPort()));
+    }
+
+    private OptionalInt gatewayPort(OptionalInt saved) {
+        if (gatewayPort != null) {
+            return OptionalInt.of(gatewayPort);
+        }
+        if (withGateways) {
+            return OptionalInt.of(saved.orElse(LocalGateways.FIRST_PORT));
+        }
+        return withoutGateways ? OptionalInt.empty() : saved;
     }
 
     /** Next to the members' jars, if the script that started us names their place. */
@@ -187,15 +268,18 @@ public final class UpCommand implements Callable<Integer> {
         return directory.isEmpty() ? SharedClasses.NONE : SharedClasses.in(Path.of(directory), command);
     }
 
-    private void show(ClusterProcesses cluster) {
+    private void show(ClusterProcesses cluster, Optional<LocalGateways> gateways) {
         Output output = session.output(Format.TABLE);
-        List<Row> rows = cluster.members().stream()
-                .map(member -> new Row()
-                        .text("member", member.id())
-                        .text("endpoint", member.place().endpoint())
-                        .number("pid", member.process().map(ProcessHandle::pid).orElse(0L))
-                        .text("log", member.log().toString()))
-                .toList();
+        List<Row> rows = new ArrayList<>();
+        for (LocalGateway gateway : cluster.gateways()) {
+            LocalMember member = cluster.member(gateway.member().id());
+            Row row = new Row()
+                    .text("member", member.id())
+                    .text("endpoint", member.place().endpoint())
+                    .number("pid", member.process().map(ProcessHandle::pid).orElse(0L))
+                    .text("log", member.log().toString());
+            rows.add(gateways.map(all -> row.text("gateway", all.url(gateway))).orElse(row));
+        }
         output.all("members", rows, new Row().text("cluster", cluster.layout().clusterId()));
         if (output.format() == Format.TABLE) {
             session.console().note("""
@@ -214,7 +298,22 @@ public final class UpCommand implements Callable<Integer> {
                             directory(cluster),
                             System.getProperty("kvctl.name", "kvctl")));
             cluster.directory().certificates().ifPresent(this::explain);
+            gateways.ifPresent(all -> explainGateways(cluster, all));
         }
+    }
+
+    private void explainGateways(ClusterProcesses cluster, LocalGateways gateways) {
+        List<String> urls = cluster.gateways().stream().map(gateways::url).toList();
+        String tls = cluster.directory()
+                .certificates()
+                .map(own -> " --cacert '%1$s/ca.crt' --cert '%1$s/tls.crt' --key '%1$s/tls.key'".formatted(own))
+                .orElse("");
+        session.console().note("""
+
+                The gateways serve etcd's clients and HTTP. Try:
+                  etcdctl --endpoints %2$s%1$s put greeting hello
+                  curl%1$s %3$s/v1/keys/greeting\
+                """.formatted(tls, String.join(",", urls), urls.get(0)));
     }
 
     private void explain(Path certificates) {
