@@ -39,7 +39,7 @@ final class BulkLoad {
                     .with(Metric.PER_SECOND, data.keys() / seconds)
                     .with(Metric.CPU, (cpuSeconds() - cpu) * 1e6 / data.keys());
         }
-        long resident = cluster.processes().stream()
+        long resident = cluster.allProcesses().stream()
                 .mapToLong(process -> process.residentBytes().orElse(0))
                 .max()
                 .orElse(0);

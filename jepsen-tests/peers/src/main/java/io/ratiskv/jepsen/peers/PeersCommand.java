@@ -12,6 +12,7 @@ import io.ratiskv.jepsen.peers.scaling.MemoryCommand;
 import io.ratiskv.jepsen.peers.scaling.PlanCommand;
 import io.ratiskv.jepsen.peers.scaling.ValuesCommand;
 import io.ratiskv.jepsen.peers.store.EtcdStore;
+import io.ratiskv.jepsen.peers.store.GatewayStore;
 import io.ratiskv.jepsen.peers.store.RabbitStore;
 import io.ratiskv.jepsen.peers.store.RatisKvStore;
 import io.ratiskv.jepsen.peers.store.Store;
@@ -71,7 +72,8 @@ public final class PeersCommand extends Benchmark {
             defaultValue = "ours,etcd,zookeeper",
             paramLabel = "NAME",
             description =
-                    "Stores to measure: ours (ratis-kv), etcd, zookeeper, rabbitmq (messages only) or limit (puts only;"
+                    "Stores to measure: ours (ratis-kv), gateway (ratis-kv through its gateways, with etcd's client),"
+                            + " etcd, zookeeper, rabbitmq (messages only) or limit (puts only;"
                             + " ratis-kv without a state machine, which shows the cost of the network, batching and"
                             + " Raft).")
     private List<String> stores;
@@ -212,6 +214,7 @@ public final class PeersCommand extends Benchmark {
     private Store store(String name) {
         return switch (name) {
             case "ours" -> RatisKvStore.product(heap);
+            case "gateway" -> new GatewayStore(heap);
             case "limit" -> RatisKvStore.limit(heap);
             case "etcd" ->
                 new EtcdStore(Optional.ofNullable(etcd)
@@ -224,7 +227,7 @@ public final class PeersCommand extends Benchmark {
             case "zookeeper" -> new ZooKeeperStore(zooKeeperHeap);
             default ->
                 throw new IllegalArgumentException(
-                        "--stores accepts ours, etcd, zookeeper, rabbitmq and limit, but not '" + name + "'");
+                        "--stores accepts ours, gateway, etcd, zookeeper, rabbitmq and limit, but not '" + name + "'");
         };
     }
 }

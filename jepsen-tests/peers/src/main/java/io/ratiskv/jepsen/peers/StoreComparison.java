@@ -18,8 +18,8 @@ final class StoreComparison {
     private static final String ROUND = "round";
     private static final String WORKLOAD = "workload";
 
-    /** The store that the others are compared with. */
-    private static final String OURS = "ours";
+    /** The others are compared with the first of these stores that was measured. */
+    private static final List<String> OURS = List.of("ours", "gateway");
 
     /** The table shows these metrics; the JSON output has all. */
     private static final List<Metric> SHOWN = List.of(
@@ -39,12 +39,13 @@ final class StoreComparison {
     /** Returns a row for each workload and metric, with a column for each store and for each ratio. */
     Table table(List<String> notes) {
         List<String> stores = distinct(STORE);
-        List<String> others = stores.contains(OURS)
-                ? stores.stream().filter(store -> !store.equals(OURS)).toList()
+        String ours = OURS.stream().filter(stores::contains).findFirst().orElse(OURS.get(0));
+        List<String> others = stores.contains(ours)
+                ? stores.stream().filter(store -> !store.equals(ours)).toList()
                 : List.of();
         List<String> heading = new ArrayList<>(List.of(WORKLOAD, "metric"));
         heading.addAll(stores);
-        others.forEach(other -> heading.add(OURS + ":" + other));
+        others.forEach(other -> heading.add(ours + ":" + other));
         List<List<String>> cells = new ArrayList<>(List.of(heading));
         for (String workload : distinct(WORKLOAD)) {
             for (Metric metric : SHOWN) {
@@ -55,7 +56,7 @@ final class StoreComparison {
                 List<String> row = new ArrayList<>(List.of(workload, metric.label()));
                 stores.forEach(store -> row.add(
                         cell(List.copyOf(byRound(workload, metric, store).values()), "")));
-                others.forEach(other -> row.add(cell(ratios(workload, metric, other), "x")));
+                others.forEach(other -> row.add(cell(ratios(workload, metric, ours, other), "x")));
                 cells.add(row);
             }
         }
@@ -81,10 +82,10 @@ final class StoreComparison {
     }
 
     /** Returns the value of ratis-kv divided by that of the other store, for each round in which both have one. */
-    private List<Double> ratios(String workload, Metric metric, String other) {
+    private List<Double> ratios(String workload, Metric metric, String ours, String other) {
         Map<String, Double> divisors = byRound(workload, metric, other);
         List<Double> ratios = new ArrayList<>();
-        byRound(workload, metric, OURS).forEach((round, value) -> {
+        byRound(workload, metric, ours).forEach((round, value) -> {
             double divisor = divisors.getOrDefault(round, 0.0);
             if (divisor > 0) {
                 ratios.add(value / divisor);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /** Runs three etcd processes on the loopback interface. */
 final class EtcdCluster implements StoreCluster {
@@ -88,9 +89,13 @@ final class EtcdCluster implements StoreCluster {
 
     @Override
     public boolean serves(int member) {
+        return serves(channels.get(member));
+    }
+
+    static boolean serves(ManagedChannel channel) {
         try {
             EtcdCalls.call(
-                            channels.get(member),
+                            channel,
                             EtcdCalls.RANGE,
                             EtcdApi.RangeRequest.newBuilder()
                                     .setKey(ByteString.copyFromUtf8("serving"))
@@ -101,7 +106,7 @@ final class EtcdCluster implements StoreCluster {
         } catch (CompletionException e) {
             // Not ready yet; the caller polls and reports a timeout. Reset the backoff, which would delay the next
             // attempt.
-            channels.get(member).resetConnectBackoff();
+            channel.resetConnectBackoff();
             return false;
         }
     }
@@ -133,15 +138,17 @@ final class EtcdCluster implements StoreCluster {
 
     @Override
     public Target connect(Data data, Access access) {
-        List<String> endpoints = new ArrayList<>();
-        if (access == Access.LEADER) {
-            endpoints.addAll(Collections.nCopies(Access.CONNECTIONS, endpoint(awaitLeader())));
-        } else {
-            for (int i = 0; i < MEMBERS; i++) {
-                endpoints.add(endpoint(i));
-            }
-        }
-        return new EtcdTarget(endpoints, data);
+        return connect(
+                this, IntStream.range(0, MEMBERS).mapToObj(this::endpoint).toList(), data, access);
+    }
+
+    /** Connects to a cluster whose members serve etcd's protocol at these endpoints. */
+    static Target connect(StoreCluster cluster, List<String> endpoints, Data data, Access access) {
+        return new EtcdTarget(
+                access == Access.LEADER
+                        ? Collections.nCopies(Access.CONNECTIONS, endpoints.get(cluster.awaitLeader()))
+                        : endpoints,
+                data);
     }
 
     @Override

@@ -17,6 +17,11 @@ public interface StoreCluster extends AutoCloseable {
     /** The members' processes. */
     List<ServerProcess> processes();
 
+    /** The processes whose CPU time and memory count: the members, and whatever else the store needs. */
+    default List<ServerProcess> allProcesses() {
+        return processes();
+    }
+
     /** Starts a stopped member with its existing data. Does not wait until it serves. */
     void start(int member);
 
@@ -46,9 +51,9 @@ public interface StoreCluster extends AutoCloseable {
         public static final int CONNECTIONS = 3;
     }
 
-    /** Returns the process IDs of the running members. */
+    /** Returns the process IDs of those of {@link #allProcesses} that are running. */
     default List<Long> pids() {
-        return processes().stream()
+        return allProcesses().stream()
                 .filter(ServerProcess::isAlive)
                 .map(process -> process.pid().orElseThrow())
                 .toList();

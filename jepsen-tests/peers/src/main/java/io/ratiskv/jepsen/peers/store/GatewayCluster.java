@@ -1,0 +1,85 @@
+package io.ratiskv.jepsen.peers.store;
+
+import io.grpc.ManagedChannel;
+import io.ratiskv.cli.bench.load.Data;
+import io.ratiskv.cli.bench.load.Target;
+import io.ratiskv.jepsen.cluster.GatewayProcess;
+import io.ratiskv.jepsen.cluster.LocalCluster;
+import io.ratiskv.jepsen.cluster.Member;
+import io.ratiskv.jepsen.cluster.Ports;
+import io.ratiskv.jepsen.cluster.ServerProcess;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/** Runs ratis-kv members, each with a gateway. A gateway keeps running when its member is killed. */
+final class GatewayCluster implements StoreCluster {
+    static final String HEAP = "512m";
+
+    /** Those of {@code bin/ratis-kv-gateway} that affect performance. */
+    private static final List<String> JVM_FLAGS = List.of(
+            "-Xms192m",
+            "-Xmx" + HEAP,
+            "-XX:+UseParallelGC",
+            "-XX:MaxNewSize=96m",
+            "-XX:MaxInlineLevel=6",
+            "-XX:InlineSmallCode=1000",
+            "-XX:FreqInlineSize=150");
+
+    private final RatisKvCluster members;
+    private final List<GatewayProcess> gateways = new ArrayList<>();
+    private final List<ManagedChannel> channels = new ArrayList<>();
+
+    GatewayCluster(LocalCluster cluster) {
+        members = new RatisKvCluster(cluster);
+        List<Integer> ports = Ports.free(cluster.members().size());
+        for (Member member : cluster.members()) {
+            GatewayProcess gateway = new GatewayProcess(member, ports.get(gateways.size()), JVM_FLAGS, List.of());
+            gateways.add(gateway);
+            channels.add(EtcdTarget.channel(gateway.endpoint()));
+        }
+    }
+
+    @Override
+    public List<ServerProcess> processes() {
+        return members.processes();
+    }
+
+    @Override
+    public List<ServerProcess> allProcesses() {
+        return Stream.concat(processes().stream(), gateways.stream().map(GatewayProcess::process))
+                .toList();
+    }
+
+    @Override
+    public void start(int member) {
+        members.start(member);
+        if (!gateways.get(member).process().isAlive()) {
+            gateways.get(member).launch();
+        }
+    }
+
+    @Override
+    public boolean serves(int member) {
+        return members.serves(member) && EtcdCluster.serves(channels.get(member));
+    }
+
+    @Override
+    public OptionalInt leader() {
+        return members.leader();
+    }
+
+    @Override
+    public Target connect(Data data, Access access) {
+        return EtcdCluster.connect(
+                this, gateways.stream().map(GatewayProcess::endpoint).toList(), data, access);
+    }
+
+    @Override
+    public void close() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        gateways.forEach(GatewayProcess::close);
+        members.close();
+    }
+}

@@ -1,0 +1,49 @@
+package io.ratiskv.jepsen.peers.store;
+
+import io.ratiskv.cli.bench.load.Kind;
+import io.ratiskv.jepsen.cluster.ClusterSpec;
+import io.ratiskv.jepsen.cluster.LocalCluster;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Starts ratis-kv clusters from this build with a gateway beside each member, for the client that etcd gets. */
+public final class GatewayStore implements Store {
+    private final String memberHeap;
+
+    public GatewayStore(String memberHeap) {
+        this.memberHeap = memberHeap;
+    }
+
+    @Override
+    public String name() {
+        return "gateway";
+    }
+
+    @Override
+    public String version() {
+        return "ratis-kv through its gateways, this build";
+    }
+
+    @Override
+    public List<String> settings() {
+        return List.of(
+                "defaults; members' JVM: -Xmx" + memberHeap + "; gateways' JVM: -Xmx" + GatewayCluster.HEAP,
+                "CPU time and memory include the 3 gateways",
+                "client: that of etcd, with the leader's gateway in place of the leader");
+    }
+
+    @Override
+    public boolean supports(Optional<Kind> kind) {
+        return kind.filter(Kind.QUEUE::equals).isEmpty();
+    }
+
+    @Override
+    public StoreCluster start(Path directory) {
+        GatewayCluster cluster = new GatewayCluster(
+                LocalCluster.prepare(ClusterSpec.named(directory.getFileName().toString())
+                        .root(directory.resolveSibling(""))
+                        .productionJvm(memberHeap)));
+        return ClusterStarter.started(cluster);
+    }
+}
