@@ -49,7 +49,9 @@
             <dependencies>
                 <!-- In the image for 'kubectl exec', never imported. -->
                 <dependency><groupId>io.ratiskv</groupId><artifactId>cli</artifactId><scope>runtime</scope></dependency>
-                <!-- Its runtime dependency, which the test scope above would otherwise remove. -->
+                <!-- With its libraries, for the bill of materials. ImageRoot keeps them out of the other class paths. -->
+                <dependency><groupId>io.ratiskv</groupId><artifactId>kv-gateway</artifactId><scope>runtime</scope></dependency>
+                <!-- A runtime dependency of both, which the test scope above would otherwise remove. -->
                 <dependency><groupId>io.ratiskv</groupId><artifactId>kv-client</artifactId><scope>runtime</scope></dependency>
             </dependencies>
             <build>
@@ -89,6 +91,8 @@
                                         <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
                                         <classpath/>
                                         <argument>${project.basedir}/src/image/app/kvctl</argument>
+                                        <argument>${project.basedir}/src/image/app/gateway.options</argument>
+                                        <argument>${project.basedir}/../cli/target</argument>
                                         <argument>${project.basedir}/src/image/app/member.options</argument>
                                         <argument>${project.build.directory}/sbom.json</argument>
                                     </arguments>
@@ -131,6 +135,7 @@
                                     <KVCTL_ENDPOINTS>127.0.0.1:7100</KVCTL_ENDPOINTS>
                                 </environment>
                                 <ports>
+                                    <port>2379</port>
                                     <port>7100</port>
                                     <port>7200</port>
                                     <port>7300</port>

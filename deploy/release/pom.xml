@@ -29,6 +29,7 @@
     <dependencies>
         <dependency><groupId>io.ratiskv</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
         <dependency><groupId>io.ratiskv</groupId><artifactId>ratis-kv-server</artifactId></dependency>
+        <dependency><groupId>io.ratiskv</groupId><artifactId>kv-gateway</artifactId></dependency>
         <!-- Manual pages: from kvctl's own declarations to AsciiDoc, and from there to man. -->
         <dependency><groupId>info.picocli</groupId><artifactId>picocli-codegen</artifactId><version>${picocli.version}</version></dependency>
         <dependency><groupId>org.asciidoctor</groupId><artifactId>asciidoctorj</artifactId><version>3.0.1</version></dependency>
@@ -153,6 +154,24 @@
                                     <src>${release.root}/etc/ratis-kv.service</src>
                                     <dst>/usr/lib/systemd/system/ratis-kv@.service</dst>
                                     <mapper><type>perm</type><filemode>644</filemode></mapper>
+                                </data>
+                                <data>
+                                    <type>file</type>
+                                    <src>${release.root}/etc/ratis-kv-gateway.service</src>
+                                    <dst>/usr/lib/systemd/system/ratis-kv-gateway.service</dst>
+                                    <mapper><type>perm</type><filemode>644</filemode></mapper>
+                                </data>
+                                <data>
+                                    <type>file</type>
+                                    <src>${release.root}/etc/ratis-kv-gateway.service</src>
+                                    <dst>/usr/lib/systemd/system/ratis-kv-gateway@.service</dst>
+                                    <mapper><type>perm</type><filemode>644</filemode></mapper>
+                                </data>
+                                <data>
+                                    <type>link</type>
+                                    <linkName>/usr/bin/ratis-kv-gateway</linkName>
+                                    <linkTarget>../share/ratis-kv/bin/ratis-kv-gateway</linkTarget>
+                                    <symlink>true</symlink>
                                 </data>
                                 <data>
                                     <type>link</type>

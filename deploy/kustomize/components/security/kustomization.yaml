@@ -23,3 +23,16 @@ patches:
     target:
       kind: ServiceMonitor
       name: kv
+  - path: gateway.yaml
+    target:
+      kind: StatefulSet
+      name: kv
+      labelSelector: ratis-kv/gateway=true
+  - path: gateway-network-policy.yaml
+    target:
+      kind: NetworkPolicy
+      name: kv-gateway
+  - path: gateway-monitor.yaml
+    target:
+      kind: ServiceMonitor
+      name: kv-gateway

@@ -4,3 +4,4 @@ kind: Component
 resources:
   - service-monitor.yaml
   - archiver.yaml
+  - gateway.yaml

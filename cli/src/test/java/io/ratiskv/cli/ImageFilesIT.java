@@ -1,14 +1,21 @@
 package io.ratiskv.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +43,8 @@ class ImageFilesIT {
     void lay_out() throws Exception {
         cluster = directory.resolve("cluster");
         String jars = Files.readString(TARGET.resolve("member.classpath")).strip() + ":"
-                + Files.readString(TARGET.resolve("kvctl.classpath")).strip();
+                + Files.readString(TARGET.resolve("kvctl.classpath")).strip() + ":"
+                + Files.readString(TARGET.resolve("gateway.classpath")).strip();
         String classPath = Stream.of(jars.split(":"))
                 .distinct()
                 .map(jar -> TARGET.resolve(jar).toString())
@@ -51,10 +59,13 @@ class ImageFilesIT {
                         root.toString(),
                         only(TARGET, "cli-*.jar").toString(),
                         classPath,
-                        IMAGE.resolve("app/kvctl").toString()))
+                        IMAGE.resolve("app/kvctl").toString(),
+                        IMAGE.resolve("app/gateway.options").toString(),
+                        TARGET.toString()))
                 .strip();
-        Path kvctl = root.resolve("app/kvctl");
-        Files.writeString(kvctl, Files.readString(kvctl).replace("/app/", root.resolve("app") + "/"));
+        for (Path file : List.of(root.resolve("app/kvctl"), root.resolve("app/gateway"))) {
+            Files.writeString(file, Files.readString(file).replace("/app/", root.resolve("app") + "/"));
+        }
     }
 
     @AfterEach
@@ -77,6 +88,44 @@ class ImageFilesIT {
         assertThat(kvctl("snapshot", "restore", backup, data, "--member=kv-0", "--new-cluster-id=kv-2"))
                 .contains("restored");
         assertOnlyKvctlHasBouncyCastleAndTheJdbcDrivers();
+        assertTheGatewayServes(port, port + 1);
+    }
+
+    private void assertTheGatewayServes(int memberPort, int port) throws Exception {
+        ProcessBuilder builder = new ProcessBuilder(
+                        JAVA,
+                        "--limit-modules=" + modules,
+                        "-Xmx512m",
+                        "-XX:TieredStopAtLevel=1",
+                        "@" + directory.resolve("root/app/gateway"))
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("gateway.log").toFile());
+        builder.environment().put("RATISKV_GATEWAY_MEMBER", "127.0.0.1:" + memberPort);
+        builder.environment().put("RATISKV_GATEWAY_LISTEN", "127.0.0.1:" + port);
+        HttpRequest range = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v3/kv/range"))
+                .version(HttpClient.Version.HTTP_1_1)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"YQ==\"}"))
+                .build();
+        HttpClient http = HttpClient.newHttpClient();
+        Process gateway = builder.start();
+        try {
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .untilAsserted(() -> assertThat(http.send(range, HttpResponse.BodyHandlers.ofString())
+                                    .body())
+                            .contains("\"revision\""));
+            Process second = builder.start();
+            assertThat(second.onExit().get(1, TimeUnit.MINUTES).exitValue()).isEqualTo(3);
+            assertThat(directory.resolve("gateway.log"))
+                    .content()
+                    .hasLineCount(1)
+                    .contains("Cannot listen on");
+            gateway.destroy();
+            assertThat(gateway.onExit().get(1, TimeUnit.MINUTES).exitValue()).isZero();
+        } finally {
+            gateway.destroyForcibly();
+        }
     }
 
     /** Not a separate test, because laying out the files is slow. */
@@ -88,7 +137,8 @@ class ImageFilesIT {
             assertThat(ofMembers)
                     .content()
                     .contains("ratis-kv-server", "kv-sql-sync")
-                    .doesNotContain("bcprov", "postgresql", "mariadb", "HikariCP", "kv-telemetry", "aws-lightweight");
+                    .doesNotContain("bcprov", "postgresql", "mariadb", "HikariCP", "kv-telemetry", "aws-lightweight")
+                    .doesNotContain("gateway", "vertx", "http2");
         }
     }
 

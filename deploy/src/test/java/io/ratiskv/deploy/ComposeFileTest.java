@@ -76,6 +76,22 @@ class ComposeFileTest {
     }
 
     @Test
+    void each_member_can_have_a_gateway_whose_port_is_published_on_loopback() throws IOException {
+        Object file = new Yaml().load(Files.readString(Path.of("compose/gateway.yaml")));
+        JsonNode added = new ObjectMapper().<JsonNode>valueToTree(file).get("services");
+        members.forEach((name, config) -> {
+            JsonNode gateway = added.get(name.replace("kv", "gateway"));
+            String port =
+                    gateway.at("/environment/RATISKV_GATEWAY_LISTEN").asText().replace("0.0.0.0:", "");
+            assertThat(gateway.get("image")).isEqualTo(services.get(name).get("image"));
+            assertThat(gateway.at("/environment/RATISKV_GATEWAY_MEMBER").asText())
+                    .isEqualTo(
+                            config.cluster().member(name).orElseThrow().client().toString());
+            assertThat(texts(added.at("/kv-0/ports"))).contains("127.0.0.1:" + port + ":" + port);
+        });
+    }
+
+    @Test
     void the_image_is_that_of_the_kubernetes_manifests() throws IOException {
         String image = services.get("kv-0").get("image").asText().replaceAll("^\\$\\{KV_IMAGE:-(.*)}$", "$1");
 

@@ -31,6 +31,8 @@ class ManifestReferencesTest {
                 "overlays/three",
                 "overlays/five",
                 "overlays/three components/restore",
+                "overlays/three components/gateway components/service-monitor",
+                "overlays/three components/gateway components/service-monitor components/security",
                 "overlays/three components/archive components/service-monitor components/security",
                 "overlays/three components/backup components/service-monitor",
                 "overlays/three components/backup components/service-monitor components/security components/cert-manager"

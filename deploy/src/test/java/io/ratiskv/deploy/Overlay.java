@@ -64,8 +64,9 @@ final class Overlay {
                     ? entry.at("/target/kind").asText() + "/"
                             + entry.at("/target/name").asText()
                     : id(patch);
-            List<ObjectNode> targets =
-                    objects.stream().filter(o -> id(o).equals(wanted)).toList();
+            List<ObjectNode> targets = objects.stream()
+                    .filter(o -> id(o).equals(wanted) && hasLabel(o, entry.at("/target/labelSelector")))
+                    .toList();
             if (targets.isEmpty() && !optional) {
                 throw new IllegalStateException(file + " patches " + wanted + ", which is not there");
             }
@@ -77,6 +78,13 @@ final class Overlay {
                 }
             }
         }
+    }
+
+    /** Supports selectors of the form {@code key=value}. */
+    private static boolean hasLabel(JsonNode object, JsonNode selector) {
+        String[] label = selector.asText().split("=", 2);
+        return selector.isMissingNode()
+                || object.at("/metadata/labels").path(label[0]).asText().equals(label[1]);
     }
 
     /** One operation of RFC 6902. */

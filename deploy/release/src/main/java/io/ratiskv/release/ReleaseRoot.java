@@ -1,6 +1,7 @@
 package io.ratiskv.release;
 
 import io.ratiskv.cli.Kvctl;
+import io.ratiskv.gateway.GatewayMain;
 import io.ratiskv.server.config.Startup;
 import java.io.File;
 import java.io.IOException;
@@ -30,7 +31,7 @@ import picocli.codegen.docgen.manpage.ManPageGenerator;
  * directory, the timestamp of the manual pages, and the comma-separated processor architectures to support.
  */
 public final class ReleaseRoot {
-    private static final List<String> CLASS_PATHS = List.of("kvctl", "member");
+    private static final List<String> CLASS_PATHS = List.of("kvctl", "member", "gateway");
 
     private final Path checkout;
     private final Path root;
@@ -61,6 +62,7 @@ public final class ReleaseRoot {
         copy(checkout.resolve("LICENSE"), "LICENSE");
         copy(checkout.resolve("NOTICE"), "NOTICE");
         copy(checkout.resolve("deploy/src/image/app/member.options"), "lib/member.options");
+        copy(checkout.resolve("deploy/src/image/app/gateway.options"), "lib/gateway.options");
     }
 
     /**
@@ -82,7 +84,7 @@ public final class ReleaseRoot {
         for (String name : CLASS_PATHS) {
             String file = name + ".classpath";
             List<String> names = new ArrayList<>();
-            long bytes = Files.size(own);
+            long bytes = name.equals("gateway") ? 0 : Files.size(own);
             for (String entry : Files.readString(built.resolve(file)).strip().split(":")) {
                 Path jar = built.resolve(entry);
                 names.add(jar.getFileName().toString());
@@ -105,6 +107,9 @@ public final class ReleaseRoot {
         String example =
                 Startup.read(new String[] {"--example-config"}, Map.of(), "", 0).text();
         write("etc/ratis-kv.properties", example);
+        write(
+                "etc/ratis-kv-gateway.properties",
+                GatewayMain.information(List.of("--example-config")).orElseThrow());
     }
 
     private void completion(CommandLine kvctl) throws IOException {

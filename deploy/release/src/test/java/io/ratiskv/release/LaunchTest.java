@@ -40,6 +40,7 @@ class LaunchTest {
         }
         Files.writeString(root.resolve("lib/kvctl.classpath"), "a.jar\n10\n");
         Files.writeString(root.resolve("lib/member.classpath"), "a.jar:b.jar\n10\n");
+        Files.writeString(root.resolve("lib/gateway.classpath"), "b.jar\n5\n");
         java = java("17.0.15");
     }
 
@@ -54,6 +55,17 @@ class LaunchTest {
                 .startsWith("0 ")
                 .contains(" -cp " + root + "/lib/cli-1.jar:" + root + "/lib/a.jar ")
                 .endsWith("Kvctl status\n");
+    }
+
+    @Test
+    void a_gateway_starts_with_its_own_jars_and_options() throws Exception {
+        Path gateway = root.resolve("bin/ratis-kv-gateway");
+        assertThat(run(gateway, Map.of("RATISKV_GATEWAY_JAVA_OPTS", "-Xmx1g"), "--gateway.member=a:1"))
+                .startsWith("0 @" + root + "/lib/gateway.options ")
+                .endsWith(" -Xmx512m -Xmx1g -cp " + root
+                        + "/lib/b.jar io.ratiskv.gateway.GatewayMain --gateway.member=a:1\n");
+        assertThat(run(root.resolve("bin/kvctl"), Map.of(), "up"))
+                .contains(" -Dkvctl.gateway.classpath=" + root + "/lib/b.jar ");
     }
 
     @Test

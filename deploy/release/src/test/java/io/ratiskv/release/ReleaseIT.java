@@ -55,8 +55,11 @@ class ReleaseIT {
     @Test
     void another_user_runs_a_cluster_through_a_link_on_the_path() throws Exception {
         String port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        int gatewayPort;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ServerSocket another = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = Integer.toString(free.getLocalPort());
+            gatewayPort = another.getLocalPort();
         }
         try {
             assertThat(kvctl("up", "--nodes=1", "--base-port=" + port, "--wait=120s", "--set=storage.min-free-bytes=0"))
@@ -65,6 +68,9 @@ class ReleaseIT {
             assertThat(kvctl("get", "größe", "--timeout=30s")).endsWith("42 €\n");
             assertThat(run(List.of(root.resolve("bin/ratis-kv-server").toString(), "--version")))
                     .isEqualTo("ratis-kv-server " + VERSION + "\n");
+            assertThat(kvctl("up", "--gateway-port=" + gatewayPort)).contains("etcdctl --endpoints");
+            assertThat(run(List.of(root.resolve("bin/ratis-kv-gateway").toString(), "--version")))
+                    .isEqualTo("ratis-kv-gateway " + VERSION + "\n");
         } finally {
             kvctl("down");
         }
@@ -87,6 +93,18 @@ class ReleaseIT {
                 .content()
                 .contains("kvctl snapshot save");
         assertThat(root.resolve("etc/ratis-kv.properties")).content().contains("#member.id=");
+        assertThat(root.resolve("etc/ratis-kv-gateway.properties")).content().contains("#gateway.member=");
+    }
+
+    @Test
+    void the_gateway_and_the_other_programs_do_not_get_each_others_libraries() {
+        assertThat(root.resolve("lib/gateway.classpath"))
+                .content()
+                .contains("kv-gateway", "kv-client", "vertx-core")
+                .doesNotContain("ratis-", "rocksdb", "guava", "cli-");
+        for (String other : List.of("lib/member.classpath", "lib/kvctl.classpath")) {
+            assertThat(root.resolve(other)).content().doesNotContain("gateway", "vertx", "guava", "gson", "http2");
+        }
     }
 
     @Test

@@ -34,9 +34,10 @@ import java.util.zip.ZipOutputStream;
  * C libraries that it and RocksDB need, and the jars without native code for other platforms. It needs no base image,
  * container engine or network.
  *
- * <p>Usage: {@code java ImageRoot.java ROOT JAR CLASS_PATH KVCTL EXTRA...}. The arguments are the output directory,
- * this module's jar, the class path, kvctl's options file, and additional files for {@code /app}. The output is
- * reproducible, except for the class archives.
+ * <p>Usage: {@code java ImageRoot.java ROOT JAR CLASS_PATH KVCTL GATEWAY BUILT EXTRA...}. The arguments are the output
+ * directory, this module's jar, the class path, the options files of kvctl and of the gateway, the directory
+ * {@code cli/target} with its class path files, and additional files for {@code /app}. The output is reproducible,
+ * except for the class archives.
  *
  * <p>With {@code --app-only} as the first argument, it assembles only {@code /app}, on any platform, and prints the
  * modules of the image's Java runtime. This is enough to run the image's programs in a test.
@@ -154,17 +155,51 @@ final class ImageRoot {
     }
 
     private void application(String[] args) throws IOException {
-        application(Path.of(args[1]), args[2].split(":"), Path.of(args[3]));
-        for (int i = 4; i < args.length; i++) {
+        Path built = Path.of(args[5]);
+        List<Path> ofGateway = listed(built, "gateway");
+        Set<Path> gatewayOnly =
+                new TreeSet<>(ofGateway.stream().map(Path::getFileName).toList());
+        for (String other : List.of("member", "kvctl")) {
+            listed(built, other).forEach(jar -> gatewayOnly.remove(jar.getFileName()));
+        }
+        List<Path> jars = new ArrayList<>(List.of(Path.of(args[1])));
+        // Maven's class path also contains this module's classes, as a directory.
+        Stream.of(args[2].split(":"))
+                .map(Path::of)
+                .filter(jar -> Files.isRegularFile(jar) && !gatewayOnly.contains(jar.getFileName()))
+                .forEach(jars::add);
+        membersAndKvctl(jars, Path.of(args[3]));
+        gateway(ofGateway, Path.of(args[4]));
+        for (int i = 6; i < args.length; i++) {
             Path file = Path.of(args[i]);
             Files.copy(file, root.resolve("app").resolve(file.getFileName()));
         }
     }
 
-    private void application(Path own, String[] classPathOfMaven, Path source) throws IOException {
-        List<Path> jars = new ArrayList<>(List.of(own));
-        // Maven's class path also contains this module's classes, as a directory.
-        Stream.of(classPathOfMaven).map(Path::of).filter(Files::isRegularFile).forEach(jars::add);
+    private static List<Path> listed(Path built, String program) throws IOException {
+        return Stream.of(Files.readString(built.resolve(program + ".classpath"))
+                        .strip()
+                        .split(":"))
+                .map(built::resolve)
+                .toList();
+    }
+
+    /** Writes {@code /app/gateway}, an argument file that starts a gateway, and adds the jars that are still missing. */
+    private void gateway(List<Path> jars, Path options) throws IOException {
+        List<String> classPath = new ArrayList<>();
+        for (Path jar : jars) {
+            Path to = root.resolve("app/lib").resolve(jar.getFileName());
+            if (!Files.exists(to)) {
+                slim(jar, to);
+            }
+            classPath.add("/app/lib/" + jar.getFileName());
+        }
+        Files.writeString(
+                root.resolve("app/gateway"),
+                Files.readString(options) + option(classPath) + "io.ratiskv.gateway.GatewayMain\n");
+    }
+
+    private void membersAndKvctl(List<Path> jars, Path source) throws IOException {
         List<String> classPath = new ArrayList<>();
         for (Path jar : jars) {
             String name = jar.getFileName().toString();

@@ -59,7 +59,7 @@ public final class GatewayMain {
     }
 
     /** Returns the text to print instead of starting, if the arguments ask for one. */
-    static Optional<String> information(List<String> arguments) {
+    public static Optional<String> information(List<String> arguments) {
         String program = "ratis-kv-gateway "
                 + Objects.requireNonNullElse(GatewayMain.class.getPackage().getImplementationVersion(), "development");
         if (arguments.contains("--help") || arguments.contains("-h")) {

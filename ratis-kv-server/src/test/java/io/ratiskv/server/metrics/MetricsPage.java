@@ -24,6 +24,7 @@ final class MetricsPage {
             `system_load_average_1m`.
 
             [deploy/monitoring](../deploy/monitoring) contains a dashboard and alert rules for these metrics.
+            A gateway has [metrics of its own](gateway-operations.md#probes-and-metrics).
             """;
 
     private MetricsPage() {}

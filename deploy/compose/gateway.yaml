@@ -1,0 +1,39 @@
+# Adds a gateway for each member of compose.yaml, on ports 2379 to 2381 of this machine. See docs/compose.md.
+x-gateway: &gateway
+  image: ${KV_IMAGE:-ratis-kv:0.3.0-SNAPSHOT}
+  entrypoint: [java, "@/app/gateway"]
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  read_only: true
+  # The heap is half of this limit.
+  mem_limit: 1g
+  network_mode: service:kv-0
+  depends_on:
+    kv-0:
+      condition: service_started
+      restart: true
+
+services:
+  kv-0:
+    ports:
+      - 127.0.0.1:2379:2379
+      - 127.0.0.1:2380:2380
+      - 127.0.0.1:2381:2381
+
+  gateway-0:
+    <<: *gateway
+    environment:
+      RATISKV_GATEWAY_MEMBER: 127.0.0.1:7101
+      RATISKV_GATEWAY_LISTEN: 0.0.0.0:2379
+
+  gateway-1:
+    <<: *gateway
+    environment:
+      RATISKV_GATEWAY_MEMBER: 127.0.0.1:7102
+      RATISKV_GATEWAY_LISTEN: 0.0.0.0:2380
+
+  gateway-2:
+    <<: *gateway
+    environment:
+      RATISKV_GATEWAY_MEMBER: 127.0.0.1:7103
+      RATISKV_GATEWAY_LISTEN: 0.0.0.0:2381

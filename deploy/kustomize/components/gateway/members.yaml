@@ -1,0 +1,80 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: kv
+  labels:
+    # Selects this StatefulSet for the gateway's patch in components/security.
+    ratis-kv/gateway: "true"
+spec:
+  template:
+    metadata:
+      annotations:
+        kubectl.kubernetes.io/default-container: kv
+    spec:
+      containers:
+        - name: gateway
+          image: ratis-kv:0.3.0-SNAPSHOT
+          imagePullPolicy: IfNotPresent
+          command:
+            - java
+            - "@/app/gateway"
+          env:
+            - name: RATISKV_GATEWAY_MEMBER
+              value: 127.0.0.1:7100
+            - name: RATISKV_GATEWAY_LISTEN
+              value: 0.0.0.0:2379
+            - name: MALLOC_ARENA_MAX
+              value: "2"
+          ports:
+            - name: gateway
+              containerPort: 2379
+          # There is no readiness or startup probe, because it would decide whether the member's pod is ready. This
+          # probe depends on no member, and restarts only this container.
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: gateway
+            initialDelaySeconds: 60
+            periodSeconds: 10
+            failureThreshold: 6
+            timeoutSeconds: 5
+          lifecycle:
+            # Keeps serving until the Service has stopped routing to this pod.
+            preStop:
+              sleep:
+                seconds: 5
+          # Half of the memory is heap, which fits the default gateway.response-bytes.
+          resources:
+            requests:
+              cpu: 250m
+              memory: 1Gi
+              ephemeral-storage: 64Mi
+            limits:
+              memory: 1Gi
+              ephemeral-storage: 128Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop:
+                - ALL
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: kv
+spec:
+  ports:
+    - name: gateway
+      port: 2379
+      targetPort: gateway
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: kv-headless
+spec:
+  ports:
+    - name: gateway
+      port: 2379
+      targetPort: gateway
