@@ -21,6 +21,7 @@ import io.ratiskv.gateway.rpc.RpcMetrics;
 import io.ratiskv.gateway.server.BrowserGuard;
 import io.ratiskv.gateway.server.Listener;
 import io.ratiskv.gateway.server.Routes;
+import io.ratiskv.gateway.tls.ListenerTls;
 import io.ratiskv.gateway.users.Users;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -68,7 +69,7 @@ final class Gateway implements AutoCloseable {
                         .setClassPathResolvingEnabled(false)
                         .setFileCachingEnabled(false)));
         ownClient = clientBuilder().build();
-        users = new Users(this::clientBuilder);
+        users = Users.of(ownClient, this::clientBuilder, settings.certificates());
         cluster = new ClusterView(vertx, ownClient.async(), settings.member().toString());
     }
 
@@ -113,13 +114,14 @@ final class Gateway implements AutoCloseable {
                 settings.certificates().isPresent() ? "https" : "http",
                 settings.listen().port(),
                 settings.advertise());
-        Methods methods = EtcdApi.methods(cluster, urls, slots, watches, settings.watchProgress());
+        Methods methods = EtcdApi.methods(cluster, urls, slots, watches, settings.watchProgress(), users);
         RpcMetrics metrics = new RpcMetrics(registry);
         RequestHandler json = new JsonTransport(methods, cluster, metrics);
         RequestHandler probes = new Probes(cluster, registry);
         RequestHandler rest = probes;
         HttpServerOptions options =
                 Listener.options(settings.listen().host(), settings.listen().port());
+        settings.certificates().map(ListenerTls::open).ifPresent(tls -> tls.secure(options, vertx));
         BrowserGuard browsers = browserGuard();
 
         cluster.start();

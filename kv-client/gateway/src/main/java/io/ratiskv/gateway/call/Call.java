@@ -39,6 +39,7 @@ public final class Call implements Executor {
     private @Nullable Caller caller;
     private boolean admitted;
     private boolean ended;
+    private boolean invalid;
     private long reservedBytes;
     private long partialRequestBytes;
     private long unsentBytes;
@@ -78,6 +79,7 @@ public final class Call implements Executor {
                 result.completeExceptionally(failure);
             } else {
                 caller = found;
+                found.onInvalid(() -> context.runOnContext(later -> invalidate()));
                 result.complete(found);
             }
         });
@@ -155,9 +157,22 @@ public final class Call implements Executor {
         }
     }
 
-    /** Sets how a call that could last long ends early, when the gateway shuts down. */
+    /** Sets how a call that could last long ends early, when the gateway shuts down or the caller's credential stops being valid. In both cases the client should call again. */
     public void onStop(Runnable action) {
         whenStopping = action;
+        if (invalid) {
+            context.runOnContext(later -> stop());
+        }
+    }
+
+    private void invalidate() {
+        invalid = true;
+        stop();
+    }
+
+    /** Returns why the call was stopped, for an error's detail. */
+    public String whyStopped() {
+        return invalid ? "the credential of this call is no longer valid" : "the gateway is shutting down";
     }
 
     /** Tells the call that the gateway is shutting down. */

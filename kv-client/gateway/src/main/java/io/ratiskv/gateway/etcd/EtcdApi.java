@@ -4,6 +4,7 @@ import io.ratiskv.gateway.call.RangeSlots;
 import io.ratiskv.gateway.cluster.ClientUrls;
 import io.ratiskv.gateway.cluster.ClusterView;
 import io.ratiskv.gateway.rpc.Methods;
+import io.ratiskv.gateway.users.Users;
 import io.ratiskv.gateway.wire.WatchWire.WatchRequest;
 import java.time.Duration;
 
@@ -13,7 +14,12 @@ public final class EtcdApi {
 
     /** @param watchProgress the idle time after which a watch that asked for it gets a progress notification */
     public static Methods methods(
-            ClusterView cluster, ClientUrls urls, RangeSlots slots, WatchClients watches, Duration watchProgress) {
+            ClusterView cluster,
+            ClientUrls urls,
+            RangeSlots slots,
+            WatchClients watches,
+            Duration watchProgress,
+            Users users) {
         Methods methods = new Methods();
         RangeReader ranges = new RangeReader(cluster, slots);
         WaitQueues queues = new WaitQueues(watches);
@@ -23,7 +29,7 @@ public final class EtcdApi {
         new ElectionService(cluster, queues).addTo(methods);
         new ClusterService(cluster, urls).addTo(methods);
         new MaintenanceService(cluster, ranges).addTo(methods);
-        new AuthService().addTo(methods);
+        new AuthService(cluster, users).addTo(methods);
         methods.streaming(
                 "etcdserverpb.Watch/Watch",
                 "watch",

@@ -113,7 +113,7 @@ final class WaitQueues {
 
         /** Writes the key even if it exists, so that an earlier call with the same lease no longer removes it. */
         CompletableFuture<Holder> join(Bytes value) {
-            call.onStop(() -> result.completeExceptionally(EtcdError.STOPPED.exception()));
+            call.onStop(() -> result.completeExceptionally(EtcdError.STOPPED.because(call.whyStopped())));
             call.resume(call.db().put(Put.of(key, value).withLease(lease).returningPrevious()))
                     .thenAccept(put -> {
                         modRevision = put.revision();

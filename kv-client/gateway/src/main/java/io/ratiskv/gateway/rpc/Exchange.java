@@ -73,7 +73,7 @@ abstract class Exchange implements ResponseStream {
                 requireLeader();
             }
             if (method.streaming()) {
-                call.onStop(() -> fail(EtcdError.STOPPED.exception()));
+                call.onStop(() -> fail(EtcdError.STOPPED.because(call.whyStopped())));
             }
             CompletableFuture<?> ready = call.resume(cluster.known());
             (method.authenticated() ? ready.thenCompose(known -> call.authenticate()) : ready)

@@ -1,12 +1,18 @@
 package io.ratiskv.gateway.users;
 
+import io.ratiskv.client.OverloadedException;
+import java.time.Duration;
+import java.util.List;
+
 /** The credentials of a request are missing or not valid. The request was not sent to a member. */
 public final class AuthenticationException extends RuntimeException {
     /** Why the request was rejected. */
     public enum Reason {
         NO_CREDENTIALS,
         INVALID_TOKEN,
-        WRONG_PASSWORD
+        WRONG_PASSWORD,
+        /** A password was presented to a cluster without TLS or without users. */
+        NOT_ENABLED
     }
 
     private final Reason reason;
@@ -14,6 +20,11 @@ public final class AuthenticationException extends RuntimeException {
     public AuthenticationException(Reason reason, String message) {
         super(message, null, false, false);
         this.reason = reason;
+    }
+
+    /** Returns the failure of a request that exceeds a limit of this package. */
+    static OverloadedException overloaded(String message) {
+        return new OverloadedException(message, Duration.ofSeconds(1), List.of(), null);
     }
 
     public Reason reason() {

@@ -7,11 +7,14 @@ public interface Caller extends AutoCloseable {
     /** Returns the user's name, which is empty for an anonymous caller. */
     String user();
 
-    /** Returns the client that acts as the user, which is shared by all the user's calls. */
+    /** Returns the client that acts as the user, which other calls of the user share. */
     KvClient client();
 
     /** Builds another client that acts as the user, with connections of its own. This may read files. */
     KvClient newClient();
+
+    /** Runs the action, on any thread, when the caller's credential has stopped being valid. */
+    void onInvalid(Runnable action);
 
     @Override
     void close();

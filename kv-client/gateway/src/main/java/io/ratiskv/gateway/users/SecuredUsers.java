@@ -1,0 +1,232 @@
+package io.ratiskv.gateway.users;
+
+import io.ratiskv.client.AccessControl;
+import io.ratiskv.client.Credentials;
+import io.ratiskv.client.Credentials.Identity;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.KvClientBuilder;
+import io.ratiskv.client.PermissionDeniedException;
+import io.ratiskv.gateway.users.AuthenticationException.Reason;
+import io.vertx.core.http.HttpServerRequest;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves a gateway with TLS. A token or password names the user, and otherwise the client certificate does. A refused
+ * certificate fails the request in either case. A caller without a user gets a client without a certificate, and only
+ * while the cluster does not require roles.
+ */
+final class SecuredUsers implements Users {
+    /** How late the gateway learns that a credential has ended. Members deny a disabled or removed user immediately. */
+    private static final long RECHECK_MILLIS = 250;
+
+    /** Longer ones were not issued by a gateway. */
+    private static final int TOKEN_LENGTH_MAX = 128;
+
+    private static final int CLIENT_THREADS = 8;
+    private static final Logger LOG = LoggerFactory.getLogger(SecuredUsers.class);
+
+    private final Supplier<KvClientBuilder> builders;
+    private final Path certificates;
+    private final ExecutorService lookups = Executors.newSingleThreadExecutor(Threads.named("identify"));
+    private final ScheduledExecutorService rechecks =
+            Executors.newSingleThreadScheduledExecutor(Threads.named("recheck"));
+    private final ExecutorService clientThreads =
+            Executors.newFixedThreadPool(CLIENT_THREADS, Threads.named("user-clients"));
+    private final Identities identities;
+    private final Logins logins;
+    private final UserClients clients;
+    private boolean recheckFails;
+
+    SecuredUsers(AccessControl own, Supplier<KvClientBuilder> builders, Path certificates) {
+        this.builders = builders;
+        this.certificates = certificates;
+        Credentials members = own.credentials();
+        identities = new Identities(members, own::status, lookups, System::nanoTime);
+        logins = new Logins(members, own::status);
+        clients = new UserClients(this::build, clientThreads, System::nanoTime);
+        rechecks.scheduleWithFixedDelay(this::recheck, RECHECK_MILLIS, RECHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private KvClient build(String user, String address) {
+        if (user.isEmpty()) {
+            // This replaces the gateway's certificate.
+            return builders.get().trust(certificates.resolve("ca.crt")).build();
+        }
+        return builders.get()
+                .certificates(certificates)
+                .onBehalfOf(user)
+                .forwardedFor(address, "")
+                .build();
+    }
+
+    private void recheck() {
+        try {
+            clients.closeIdle();
+            identities.recheck();
+            recheckFails = false;
+        } catch (RuntimeException e) {
+            if (!recheckFails && !rechecks.isShutdown()) {
+                LOG.warn("Credentials in use cannot be checked, and stay valid meanwhile: {}", e.toString());
+            }
+            recheckFails = true;
+        }
+    }
+
+    @Override
+    public boolean isSecured() {
+        return true;
+    }
+
+    @Override
+    public CompletableFuture<String> login(String user, String password, HttpServerRequest request) {
+        return logins.login(user, password, RequestCredentials.address(request));
+    }
+
+    @Override
+    public CompletableFuture<Caller> authenticate(HttpServerRequest request) {
+        Authenticated caller = new Authenticated(RequestCredentials.address(request));
+        String header = RequestCredentials.header(request);
+        return CompletableFuture.completedFuture(RequestCredentials.certificate(request))
+                .thenCompose(caller::ofCertificate)
+                .thenCompose(certified -> header.isEmpty() ? caller.withoutHeader(certified) : caller.ofHeader(header))
+                .thenCompose(caller::actAs)
+                .whenComplete((found, failure) -> {
+                    if (failure != null) {
+                        caller.close();
+                    }
+                });
+    }
+
+    @Override
+    public void close() {
+        rechecks.shutdownNow();
+        lookups.shutdownNow();
+        logins.close();
+        clients.close();
+        clientThreads.shutdownNow();
+    }
+
+    /** One caller. Its steps run one after another, and have ended before it is used. */
+    private final class Authenticated implements Caller {
+        private final String address;
+        private final List<Identities.Use> uses = new ArrayList<>(2);
+        private boolean hasCertificate;
+        private String user = "";
+        private UserClients.@Nullable Shared shared;
+        private boolean closed;
+
+        Authenticated(String address) {
+            this.address = address;
+        }
+
+        private CompletableFuture<Identity> identify(Credential credential) {
+            Identities.Use use = identities.use(credential);
+            uses.add(use);
+            return use.identity();
+        }
+
+        CompletableFuture<Optional<String>> ofCertificate(Credential chain) {
+            hasCertificate = !chain.equals(Credential.NONE);
+            if (!hasCertificate) {
+                return CompletableFuture.completedFuture(Optional.empty());
+            }
+            return identify(chain).thenApply(identity -> {
+                if (identity.refused()) {
+                    throw new PermissionDeniedException(
+                            "the client certificate was revoked, has expired or is not trusted by the members", null);
+                }
+                return identity.user();
+            });
+        }
+
+        CompletableFuture<String> withoutHeader(Optional<String> certified) {
+            return certified
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> identify(Credential.NONE).thenApply(anonymous -> {
+                        if (!anonymous.refused()) {
+                            return "";
+                        }
+                        throw hasCertificate
+                                ? new PermissionDeniedException(
+                                        "the client certificate is a member's, or names no user who is enabled: see 'kvctl user list'",
+                                        null)
+                                : new AuthenticationException(
+                                        Reason.NO_CREDENTIALS,
+                                        "the request has no token, password or client certificate");
+                    }));
+        }
+
+        CompletableFuture<String> ofHeader(String header) {
+            return RequestCredentials.password(header)
+                    .map(this::ofPassword)
+                    .orElseGet(() -> ofToken(header))
+                    .thenApply(found -> found.orElseThrow(() -> new AuthenticationException(
+                            Reason.INVALID_TOKEN,
+                            "the token is unknown, has expired, or its user has changed: authenticate again")));
+        }
+
+        private CompletableFuture<Optional<String>> ofToken(String token) {
+            return token.length() > TOKEN_LENGTH_MAX
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : identify(new Credential.Token(token)).thenApply(Identity::user);
+        }
+
+        private CompletableFuture<Optional<String>> ofPassword(RequestCredentials.Password basic) {
+            return logins.reusedToken(basic, address, "")
+                    .thenCompose(token -> ofToken(token)
+                            .thenCompose(found -> found.isPresent()
+                                    ? CompletableFuture.completedFuture(found)
+                                    : logins.reusedToken(basic, address, token).thenCompose(this::ofToken)));
+        }
+
+        CompletableFuture<Caller> actAs(String name) {
+            user = name;
+            shared = clients.acquire(name, name.isEmpty() ? "" : address);
+            return shared.client().thenApply(built -> this);
+        }
+
+        @Override
+        public String user() {
+            return user;
+        }
+
+        @Override
+        public KvClient client() {
+            return Objects.requireNonNull(shared).client().join();
+        }
+
+        @Override
+        public KvClient newClient() {
+            return Objects.requireNonNull(shared).newClient();
+        }
+
+        @Override
+        public void onInvalid(Runnable action) {
+            uses.forEach(use -> use.onInvalid(action));
+        }
+
+        @Override
+        public synchronized void close() {
+            if (!closed) {
+                closed = true;
+                uses.forEach(Identities.Use::close);
+                if (shared != null) {
+                    shared.release();
+                }
+            }
+        }
+    }
+}
