@@ -1,0 +1,482 @@
+package io.ratiskv.jepsen.gateway;
+
+import static io.ratiskv.jepsen.gateway.TlsCaller.Transport.GRPC;
+import static io.ratiskv.jepsen.gateway.TlsCaller.Transport.JSON;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.ClusterGrpc;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.lock.LockGrpc;
+import io.etcd.jetcd.options.WatchOption;
+import io.ratiskv.client.AccessControl;
+import io.ratiskv.client.Grant;
+import io.ratiskv.client.KeyRange;
+import io.ratiskv.client.KvClient;
+import io.ratiskv.client.Put;
+import io.ratiskv.jepsen.cluster.ClusterSpec;
+import io.ratiskv.jepsen.cluster.GatewayProcess;
+import io.ratiskv.jepsen.cluster.LocalCluster;
+import io.ratiskv.jepsen.cluster.Member;
+import io.ratiskv.jepsen.cluster.Poll;
+import io.ratiskv.jepsen.gateway.TlsCaller.Responses;
+import io.ratiskv.jepsen.gateway.TlsCaller.Rpc;
+import io.ratiskv.jepsen.gateway.TlsCaller.Transport;
+import io.ratiskv.jepsen.wire.Identity;
+import io.ratiskv.protocol.tls.TestCertificates;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Two gateways of a secured cluster. Users with the role {@code team} may read and write {@code team/}, and write {@code drop/}. */
+class SecuredGatewayIT {
+    private static final String PASSWORD = "of one test run";
+    private static final String DENIED = "etcdserver: permission denied";
+    private static final String INVALID_TOKEN = "etcdserver: invalid auth token";
+    private static final String NO_USER = "etcdserver: user name is empty";
+    private static final String WRONG_PASSWORD = "etcdserver: authentication failed, invalid user ID or password";
+    private static final String STOPPED = "etcdserver: server stopped";
+    private static final String SUCCESS = "\"cluster_id\"";
+    private static final String OWN_KEY = "key: 'team/a'";
+    private static final String OWN_WATCH = "create_request { key: 'team/watched' }";
+
+    private static final Rpc RANGE = new Rpc(KVGrpc.getRangeMethod(), "kv/range");
+    private static final Rpc PUT = new Rpc(KVGrpc.getPutMethod(), "kv/put");
+    private static final Rpc DELETE = new Rpc(KVGrpc.getDeleteRangeMethod(), "kv/deleterange");
+    private static final Rpc TXN = new Rpc(KVGrpc.getTxnMethod(), "kv/txn");
+    private static final Rpc COMPACT = new Rpc(KVGrpc.getCompactMethod(), "kv/compaction");
+    private static final Rpc WATCH = new Rpc(WatchGrpc.getWatchMethod(), "watch");
+    private static final Rpc GRANT = new Rpc(LeaseGrpc.getLeaseGrantMethod(), "lease/grant");
+    private static final Rpc REVOKE = new Rpc(LeaseGrpc.getLeaseRevokeMethod(), "lease/revoke");
+    private static final Rpc KEEP_ALIVE = new Rpc(LeaseGrpc.getLeaseKeepAliveMethod(), "lease/keepalive");
+    private static final Rpc TIME_TO_LIVE = new Rpc(LeaseGrpc.getLeaseTimeToLiveMethod(), "lease/timetolive");
+    private static final Rpc LOCK = new Rpc(LockGrpc.getLockMethod(), "lock/lock");
+    private static final Rpc STATUS = new Rpc(MaintenanceGrpc.getStatusMethod(), "maintenance/status");
+    private static final Rpc HASH = new Rpc(MaintenanceGrpc.getHashKVMethod(), "maintenance/hashkv");
+    private static final Rpc MEMBERS = new Rpc(ClusterGrpc.getMemberListMethod(), "cluster/member/list");
+    private static final Rpc AUTHENTICATE = new Rpc(AuthGrpc.getAuthenticateMethod(), "auth/authenticate");
+    private static final Rpc USERS = new Rpc(AuthGrpc.getUserListMethod(), "auth/user/list");
+    private static final Rpc USER = new Rpc(AuthGrpc.getUserGetMethod(), "auth/user/get");
+
+    private static final TestCertificates USERS_CA = TestCertificates.authority("more users");
+    private static final List<AutoCloseable> OPEN = new ArrayList<>();
+
+    private static LocalCluster cluster;
+    private static Member member;
+    private static Path memberFiles;
+    private static Path trustOnly;
+    private static KvClient admin;
+    private static AccessControl access;
+    private static GatewayProcess gateway;
+    private static TlsCaller anonymous;
+    private static TlsCaller atOtherGateway;
+    private static TlsCaller ann;
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = opened(LocalCluster.prepare(
+                ClusterSpec.named("secured-gateway").members(1).secured().setting("security.audit", "writes")));
+        member = cluster.members().get(0);
+        memberFiles = cluster.directory().resolve("certificates").resolve(member.id());
+        Files.writeString(memberFiles.resolve("clients-ca.crt"), USERS_CA.certificatePem(), StandardOpenOption.APPEND);
+        member.start();
+        gateway = opened(GatewayProcess.start(member, "--security.certificates=" + memberFiles));
+        GatewayProcess other = opened(GatewayProcess.start(member, "--security.certificates=" + memberFiles));
+        cluster.awaitServing(LocalCluster.START_TIMEOUT);
+
+        admin = opened(
+                Identity.of(KvClient.builder().endpoints(member.endpoint()).deadline(Duration.ofMinutes(1)))
+                        .build());
+        access = admin.accessControl();
+        access.grant(
+                "team",
+                List.of(
+                        Grant.of(Grant.Verb.READ, KeyRange.prefix("team/")),
+                        Grant.of(Grant.Verb.WRITE, KeyRange.prefix("team/")),
+                        Grant.of(Grant.Verb.WRITE, KeyRange.prefix("drop/"))));
+        access.grant("spare", List.of(Grant.of(Grant.Verb.READ, KeyRange.key("spare"))));
+        access.addUser("ann", List.of("team"), PASSWORD);
+        admin.put("top-secret", "1");
+        admin.put("drop/box", "1");
+
+        trustOnly = files("anonymous");
+        anonymous = opened(new TlsCaller(gateway.endpoint(), trustOnly));
+        atOtherGateway = opened(new TlsCaller(other.endpoint(), trustOnly));
+        USERS_CA.user("ann").writeOwn(files("ann"));
+        ann = opened(new TlsCaller(gateway.endpoint(), files("ann")));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        while (!OPEN.isEmpty()) {
+            OPEN.remove(OPEN.size() - 1).close();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_watch_or_a_read_from_a_key_on_needs_every_later_key(Transport transport) {
+        assertThat(ann.call(transport, WATCH, "create_request { key: 'team/' range_end: 'team0' }"))
+                .contains("created")
+                .doesNotContain("canceled");
+
+        assertThat(ann.call(transport, WATCH, "create_request { key: 'team/' range_end: '\\0' start_revision: 1 }"))
+                .contains("canceled", DENIED);
+        assertThat(ann.call(transport, RANGE, "key: 'team/' range_end: '\\0' count_only: true"))
+                .contains(DENIED);
+        assertThat(ann.call(transport, HASH, "")).contains(DENIED);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_nested_transaction_needs_the_permissions_of_all_its_parts(Transport transport) {
+        String nested = "success { request_txn { success { request_txn { %s } } } }";
+        assertThat(ann.call(transport, TXN, nested.formatted("success { request_put { key: 'team/a' } }")))
+                .contains(SUCCESS);
+
+        for (String forbidden : List.of(
+                "success { request_range { key: 'top-secret' } }",
+                "success { request_put { key: 'top-secret' } }",
+                "failure { request_delete_range { key: 'top-secret' } }",
+                "compare { key: 'top-secret' target: VALUE value: '1' }")) {
+            assertThat(ann.call(transport, TXN, nested.formatted(forbidden)))
+                    .as(forbidden)
+                    .contains(DENIED);
+        }
+        assertThat(ann.call(transport, COMPACT, "revision: 2")).contains(DENIED);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_previous_value_needs_the_permission_to_read(Transport transport) {
+        assertThat(ann.call(transport, PUT, "key: 'drop/box'")).contains(SUCCESS);
+
+        assertThat(ann.call(transport, PUT, "key: 'drop/box' prev_kv: true")).contains(DENIED);
+        assertThat(ann.call(transport, DELETE, "key: 'drop/box' prev_kv: true")).contains(DENIED);
+        assertThat(ann.call(transport, TXN, "success { request_put { key: 'drop/box' prev_kv: true } }"))
+                .contains(DENIED);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_lease_reveals_no_forbidden_key_and_is_hidden_from_other_users(Transport transport) {
+        long own = transport == GRPC ? 10 : 11;
+        assertThat(ann.call(transport, GRANT, "TTL: 9000000000 ID: " + own)).contains(SUCCESS);
+        admin.put(Put.of("leased/own", "1").withLease(own));
+        long foreign = admin.leases().grantOnce(Duration.ofHours(1));
+        admin.put(Put.of("leased/foreign", "1").withLease(foreign));
+
+        assertThat(ann.call(transport, TIME_TO_LIVE, "keys: true ID: " + own))
+                .contains(DENIED)
+                .doesNotContain("leased");
+        assertThat(ann.call(transport, TIME_TO_LIVE, "keys: true ID: " + foreign))
+                .contains("\"TTL\":\"-1\"")
+                .doesNotContain("keys");
+        assertThat(ann.call(transport, KEEP_ALIVE, "ID: " + foreign))
+                .contains(SUCCESS)
+                .doesNotContain("TTL");
+        assertThat(ann.call(transport, REVOKE, "ID: " + foreign)).contains("lease not found");
+        assertThat(ann.call(transport, PUT, OWN_KEY + " lease: " + foreign)).contains("lease not found");
+        assertThat(ann.call(transport, LOCK, "name: 'elsewhere' lease: " + own)).contains(DENIED);
+        assertThat(admin.get("leased/foreign")).isPresent();
+        // The same user, with another credential at another gateway.
+        assertThat(atOtherGateway.call(transport, KEEP_ALIVE, "ID: " + own, "token", token("ann")))
+                .contains("\"TTL\":\"9000000000\"");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void no_caller_gets_the_rights_of_the_gateway(Transport transport) throws IOException {
+        TlsCaller withMembersCertificate = opened(new TlsCaller(gateway.endpoint(), memberFiles));
+        USERS_CA.user(member.id()).writeOwn(files("namesake"));
+        TlsCaller namesake = opened(new TlsCaller(gateway.endpoint(), files("namesake")));
+
+        assertThat(anonymous.call(transport, RANGE, OWN_KEY)).contains(NO_USER);
+        assertThat(anonymous.call(transport, WATCH, OWN_WATCH)).contains(NO_USER);
+        assertThat(anonymous.call(transport, STATUS, "")).contains(NO_USER);
+        assertThat(anonymous.call(transport, MEMBERS, "")).contains(SUCCESS);
+        assertThat(withMembersCertificate.call(transport, RANGE, OWN_KEY)).contains(DENIED);
+        assertThat(namesake.call(transport, RANGE, OWN_KEY)).contains(DENIED);
+        assertThat(ann.call(transport, RANGE, OWN_KEY, "token", "invented")).contains(INVALID_TOKEN);
+        assertThat(ann.call(transport, USERS, "")).contains(DENIED);
+        assertThat(ann.call(transport, USER, "name: 'ann'")).contains("[\"team\"]");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_token_is_valid_at_every_gateway_until_the_password_changes(Transport transport) {
+        String user = "token-" + transport;
+        access.addUser(user, List.of("team"), PASSWORD);
+        String token = token(user);
+        assertThat(atOtherGateway.call(transport, RANGE, OWN_KEY, "token", token))
+                .contains(SUCCESS);
+        assertThat(anonymous.call(transport, RANGE, OWN_KEY, "authorization", "Bearer " + token))
+                .contains(SUCCESS);
+        assertThat(anonymous.call(transport, RANGE, "key: 'top-secret'", "authorization", token))
+                .contains(DENIED);
+        Responses watch = atOtherGateway.start(transport, WATCH, OWN_WATCH, "token", token);
+        assertThat(watch.next()).contains("created");
+
+        access.setPassword(user, "another one");
+
+        assertThat(watch.next()).contains(STOPPED);
+        assertThat(atOtherGateway.call(transport, RANGE, OWN_KEY, "token", token))
+                .contains(INVALID_TOKEN);
+        assertThat(anonymous.call(transport, AUTHENTICATE, login(user, PASSWORD)))
+                .contains(WRONG_PASSWORD);
+    }
+
+    @Test
+    void every_failed_login_gets_the_same_error_and_is_audited() {
+        for (String wrong : List.of(
+                login("ann", "wrong"),
+                login("ann", ""),
+                login("", "x"),
+                login("nobody", PASSWORD),
+                login("a\\nb", "x"),
+                login("ann", "x".repeat(100_000)))) {
+            assertThat(anonymous.call(JSON, AUTHENTICATE, wrong)).contains(WRONG_PASSWORD);
+        }
+        assertThat(anonymous.call(GRPC, PUT, "key: 'team/audited'", "token", token("ann")))
+                .contains(SUCCESS);
+
+        awaitAudited("refused.jsonl", "\"user\":\"ann\"", "\"login\"");
+        awaitAudited("refused.jsonl", "unknown_users", "nobody");
+        awaitAudited("audit.jsonl", "\"user\":\"ann\"", "\"via\":\"" + member.id(), "team/audited");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_revoked_certificate_is_refused_on_open_connections_and_streams(Transport transport) throws IOException {
+        X509Certificate certificate =
+                USERS_CA.user("ann").writeOwn(files("revoked")).certificate();
+        TlsCaller caller = opened(new TlsCaller(gateway.endpoint(), files("revoked")));
+        Responses watch = caller.start(transport, WATCH, OWN_WATCH);
+        assertThat(watch.next()).contains("created");
+        assertThat(caller.call(transport, RANGE, OWN_KEY)).contains(SUCCESS);
+
+        access.revokeCertificate(certificate);
+
+        assertThat(watch.next()).contains(STOPPED);
+        assertThat(caller.call(transport, RANGE, OWN_KEY)).contains(DENIED);
+        assertThat(caller.call(transport, RANGE, OWN_KEY, "token", token("ann")))
+                .contains(DENIED);
+        assertThat(ann.call(transport, RANGE, OWN_KEY)).contains(SUCCESS);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_disabled_or_removed_user_is_refused_at_once_and_can_return(Transport transport) throws IOException {
+        String user = "leaving-" + transport;
+        access.addUser(user, List.of("team"));
+        USERS_CA.user(user).writeOwn(files(user));
+        TlsCaller caller = opened(new TlsCaller(gateway.endpoint(), files(user)));
+        Responses watch = caller.start(transport, WATCH, OWN_WATCH);
+        assertThat(watch.next()).contains("created");
+        assertThat(caller.call(transport, PUT, OWN_KEY)).contains(SUCCESS);
+
+        access.disableUser(user);
+        assertThat(caller.call(transport, RANGE, OWN_KEY)).contains(DENIED);
+        assertThat(watch.next()).containsAnyOf(DENIED, STOPPED);
+
+        access.enableUser(user);
+        await(SUCCESS, () -> caller.call(transport, PUT, OWN_KEY));
+        access.removeUser(user);
+        assertThat(caller.call(transport, RANGE, OWN_KEY)).contains(DENIED);
+
+        access.addUser(user, List.of("team"));
+        await(SUCCESS, () -> caller.call(transport, PUT, OWN_KEY));
+    }
+
+    @Test
+    void basic_credentials_stand_for_a_token_and_outlast_it() {
+        access.addUser("script", List.of("team"), PASSWORD);
+        assertThat(anonymous.call(JSON, RANGE, "key: 'spare'", basic("script:" + PASSWORD)))
+                .contains(DENIED);
+
+        endTokens("script");
+
+        assertThat(anonymous.call(JSON, RANGE, OWN_KEY, basic("script:" + PASSWORD)))
+                .contains(SUCCESS);
+        assertThat(anonymous.call(JSON, RANGE, OWN_KEY, basic("script:wrong"))).contains(WRONG_PASSWORD);
+        assertThat(anonymous.call(JSON, RANGE, OWN_KEY, "authorization", "Basic !"))
+                .contains(WRONG_PASSWORD);
+    }
+
+    @Test
+    void while_roles_are_not_required_the_member_judges_anonymous_callers_and_passwords_work() {
+        access.permit();
+        try {
+            // The member does not accept plaintext, and so still requires a login.
+            await(DENIED, () -> anonymous.call(GRPC, RANGE, OWN_KEY));
+            assertThat(anonymous.call(GRPC, RANGE, "key: 'top-secret'", "token", token("ann")))
+                    .contains(SUCCESS);
+            assertThat(ann.call(GRPC, USERS, "")).contains(DENIED);
+        } finally {
+            access.require(true);
+        }
+        await(NO_USER, () -> anonymous.call(GRPC, RANGE, OWN_KEY));
+    }
+
+    @Test
+    void etcdctl_works_with_a_password_or_a_certificate() throws IOException {
+        Programs.require("etcdctl", "version");
+        String password = "--user=ann:" + PASSWORD;
+        Path administrator = Identity.userIn(cluster.directory().resolve("certificates"));
+
+        assertThat(etcdctl(trustOnly, password, "put", "team/etcdctl", "1")).isEqualTo("OK\n");
+        assertThat(etcdctl(files("ann"), "get", "team/etcdctl")).isEqualTo("team/etcdctl\n1\n");
+        assertThat(etcdctl(trustOnly, password, "lock", "team/lock", "echo", "held"))
+                .isEqualTo("held\n");
+        assertThat(etcdctl(administrator, password, "get", "top-secret")).contains(DENIED);
+        assertThat(etcdctl(trustOnly, "--user=ann:wrong", "get", "team/etcdctl"))
+                .contains(WRONG_PASSWORD);
+        assertThat(etcdctl(files("ann"), "endpoint", "health")).contains("is healthy");
+        assertThat(etcdctl(administrator, "user", "list")).contains("admin\nann\n");
+        assertThat(etcdctl(administrator, "user", "get", "nobody")).contains("user name not found");
+        assertThat(etcdctl(administrator, "role", "get", "team"))
+                .containsSubsequence("KV Read:", "team/", "KV Write:", "drop/", "team/");
+        assertThat(etcdctl(administrator, "user", "delete", "ann")).contains("kvctl user remove");
+    }
+
+    @Test
+    void jetcd_authenticates_again_when_its_token_has_ended() throws Exception {
+        access.addUser("jetcd", List.of("team"), PASSWORD);
+        ByteSequence key = bytes("team/jetcd");
+        BlockingQueue<String> values = new LinkedBlockingQueue<>();
+        try (Client client = Client.builder()
+                .endpoints("https://" + gateway.endpoint())
+                .authority(gateway.endpoint())
+                .sslContext(TlsCaller.grpcTls(trustOnly))
+                .user(bytes("jetcd"))
+                .password(bytes(PASSWORD))
+                .build()) {
+            long revision = client.getKVClient()
+                    .put(key, bytes("1"))
+                    .get(30, SECONDS)
+                    .getHeader()
+                    .getRevision();
+            client.getWatchClient()
+                    .watch(
+                            key,
+                            WatchOption.builder().withRevision(revision).build(),
+                            response -> response.getEvents()
+                                    .forEach(event -> values.add(
+                                            event.getKeyValue().getValue().toString(UTF_8))));
+            assertThat(values.poll(30, SECONDS)).isEqualTo("1");
+
+            endTokens("jetcd");
+            admin.put("team/jetcd", "2");
+            assertThat(values.poll(30, SECONDS)).isEqualTo("2");
+
+            endTokens("jetcd");
+            assertThat(client.getKVClient().get(key).get(30, SECONDS).getCount())
+                    .isEqualTo(1);
+            assertThatThrownBy(
+                            () -> client.getKVClient().get(bytes("top-secret")).get(30, SECONDS))
+                    .hasMessageContaining(DENIED);
+        }
+    }
+
+    /** Ends the user's tokens by changing its roles, and waits until the gateway has noticed. */
+    private static void endTokens(String user) {
+        Responses witness = anonymous.start(GRPC, WATCH, OWN_WATCH, "token", token(user));
+        assertThat(witness.next()).contains("created");
+        access.addRoles(user, List.of("spare"));
+        access.removeRoles(user, List.of("spare"));
+        assertThat(witness.next()).contains(STOPPED);
+    }
+
+    private static String token(String user) {
+        String response = anonymous.call(GRPC, AUTHENTICATE, login(user, PASSWORD));
+        assertThat(response).contains("\"token\"");
+        return response.replaceAll(".*\"token\":\"([^\"]*)\".*", "$1");
+    }
+
+    private static String login(String user, String password) {
+        return "name: '" + user + "' password: '" + password + "'";
+    }
+
+    private static String[] basic(String pair) {
+        return new String[] {"authorization", "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(UTF_8))};
+    }
+
+    private static ByteSequence bytes(String text) {
+        return ByteSequence.from(text, UTF_8);
+    }
+
+    private static String etcdctl(Path files, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                "etcdctl",
+                "--endpoints=https://" + gateway.endpoint(),
+                "--cacert=" + files.resolve("ca.crt"),
+                "--dial-timeout=20s",
+                "--command-timeout=20s"));
+        if (Files.exists(files.resolve("tls.crt"))) {
+            command.addAll(List.of("--cert=" + files.resolve("tls.crt"), "--key=" + files.resolve("tls.key")));
+        }
+        command.addAll(List.of(arguments));
+        Programs.Result result = Programs.run("", command.toArray(String[]::new));
+        return result.out().isEmpty() ? result.err() : result.out();
+    }
+
+    private static void await(String expected, Supplier<String> call) {
+        Poll.until(
+                "a response with " + expected,
+                Duration.ofSeconds(30),
+                () -> Optional.of(call.get()).filter(response -> response.contains(expected)));
+    }
+
+    private static void awaitAudited(String file, String... parts) {
+        Poll.until(file + " to have a line with " + List.of(parts), Duration.ofSeconds(30), () -> {
+            Path log = member.dataDirectory().resolve("audit").resolve(file);
+            try {
+                return Files.exists(log)
+                        ? Files.readAllLines(log).stream()
+                                .filter(line -> Stream.of(parts).allMatch(line::contains))
+                                .findAny()
+                        : Optional.empty();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    /** Returns a directory for a caller's certificate, with the members' CA. */
+    private static Path files(String caller) throws IOException {
+        Path directory =
+                Files.createDirectories(cluster.directory().resolve("callers").resolve(caller));
+        Files.writeString(directory.resolve("ca.crt"), Files.readString(memberFiles.resolve("ca.crt")));
+        return directory;
+    }
+
+    private static <T extends AutoCloseable> T opened(T resource) {
+        OPEN.add(resource);
+        return resource;
+    }
+}
