@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the SHA-256 digests of the tokens that gateways have issued to users who presented a password. It is
- * replicated. A token ends when it expires, when its user changes in any way, or when the cluster is restored.
+ * replicated. A token ends when it expires, when its user is disabled or removed or gets a new password, or when
+ * the cluster is restored.
  *
  * <p>A full table never refuses a token. It drops the oldest token of the user who has the most, so a user who
  * authenticates for every request displaces only its own. Expired tokens are removed when the next one is issued.
@@ -143,12 +145,15 @@ public final class TokenTable {
                         .build();
     }
 
-    /** Ends the tokens of the users who were changed or removed. */
+    /**
+     * Ends the tokens of the users who were disabled or removed, or whose password was set. Roles are checked for each
+     * request instead: jetcd does not replace the token of its keep-alive stream, and would lose its leases with a grant.
+     */
     void usersChanged(Permissions before, Permissions after, Consumer<byte[]> effects) {
         for (Map.Entry<Long, NavigableSet<Token>> tokens : new TreeMap<>(byUser).entrySet()) {
             User was = before.user(tokens.getKey());
             User is = after.user(tokens.getKey());
-            if (was == null || is == null || !was.row().equals(is.row())) {
+            if (was == null || is == null || is.isDisabled() || !Objects.equals(was.password(), is.password())) {
                 List.copyOf(tokens.getValue()).forEach(token -> remove(token, effects));
             }
         }

@@ -99,17 +99,12 @@ class TokenStateTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "set_password { user: 'ann' }",
-                "disable_user: 'ann'",
-                "remove_user: 'ann'",
-                "add_roles { user: 'ann' roles: 'admin' }"
-            })
-    void a_change_of_a_user_ends_the_tokens_of_that_user_only(String change) {
+    @ValueSource(strings = {"set_password { user: 'ann' }", "disable_user: 'ann'", "remove_user: 'ann'"})
+    void a_change_of_a_user_other_than_of_roles_ends_the_tokens_of_that_user_only(String change) {
         apply(issue("ann", KEY, 1));
         apply(issue("bob", KEY, 2));
 
+        apply(access("add_roles { user: 'bob' roles: 'admin' }"));
         apply(access(change));
         apply(access("enable_user: 'ann'"));
 

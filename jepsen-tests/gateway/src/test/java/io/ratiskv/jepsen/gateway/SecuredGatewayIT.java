@@ -119,7 +119,6 @@ class SecuredGatewayIT {
                         Grant.of(Grant.Verb.READ, KeyRange.prefix("team/")),
                         Grant.of(Grant.Verb.WRITE, KeyRange.prefix("team/")),
                         Grant.of(Grant.Verb.WRITE, KeyRange.prefix("drop/"))));
-        access.grant("spare", List.of(Grant.of(Grant.Verb.READ, KeyRange.key("spare"))));
         access.addUser("ann", List.of("team"), PASSWORD);
         admin.put("top-secret", "1");
         admin.put("drop/box", "1");
@@ -316,7 +315,7 @@ class SecuredGatewayIT {
     @Test
     void basic_credentials_stand_for_a_token_and_outlast_it() {
         access.addUser("script", List.of("team"), PASSWORD);
-        assertThat(anonymous.call(JSON, RANGE, "key: 'spare'", basic("script:" + PASSWORD)))
+        assertThat(anonymous.call(JSON, RANGE, "key: 'top-secret'", basic("script:" + PASSWORD)))
                 .contains(DENIED);
 
         endTokens("script");
@@ -403,12 +402,11 @@ class SecuredGatewayIT {
         }
     }
 
-    /** Ends the user's tokens by changing its roles, and waits until the gateway has noticed. */
+    /** Ends the user's tokens by setting its password again, and waits until the gateway has noticed. */
     private static void endTokens(String user) {
         Responses witness = anonymous.start(GRPC, WATCH, OWN_WATCH, "token", token(user));
         assertThat(witness.next()).contains("created");
-        access.addRoles(user, List.of("spare"));
-        access.removeRoles(user, List.of("spare"));
+        access.setPassword(user, PASSWORD);
         assertThat(witness.next()).contains(STOPPED);
     }
 

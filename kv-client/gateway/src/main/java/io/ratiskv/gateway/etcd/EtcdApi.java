@@ -30,11 +30,12 @@ public final class EtcdApi {
         new ClusterService(cluster, urls).addTo(methods);
         new MaintenanceService(cluster, ranges).addTo(methods);
         new AuthService(cluster, users).addTo(methods);
-        methods.streaming(
+        methods.unauthenticatedStreaming(
                 "etcdserverpb.Watch/Watch",
                 "watch",
                 WatchRequest.getDefaultInstance(),
-                (call, out) -> new WatchSession(call, out, cluster, watches, watchProgress));
+                (call, out) -> new WatchAuthentication(
+                        call, out, cluster, () -> new WatchSession(call, out, cluster, watches, watchProgress)));
         return methods;
     }
 }

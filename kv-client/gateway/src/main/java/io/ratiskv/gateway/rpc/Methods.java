@@ -41,6 +41,13 @@ public final class Methods {
         add(paths, new Method(name, prototype, true, true, handler.andThen(open -> (RequestListener<Message>) open)));
     }
 
+    /** Like {@link #streaming}, for a handler that calls {@link Call#authenticate} itself. */
+    @SuppressWarnings("unchecked") // requests are parsed with the prototype
+    public <Q extends Message> void unauthenticatedStreaming(
+            String name, String paths, Q prototype, BiFunction<Call, ResponseStream, RequestListener<Q>> handler) {
+        add(paths, new Method(name, prototype, true, false, handler.andThen(open -> (RequestListener<Message>) open)));
+    }
+
     /**
      * Adds a method of etcd that this store does not offer.
      *

@@ -87,7 +87,7 @@ public final class ListenerTls {
                 false);
     }
 
-    private synchronized boolean reload() {
+    synchronized boolean reload() {
         certificates.look(
                 now -> LOG.info("Replaced certificate files are in use; the certificates expire at {}", now.ends()),
                 problem -> LOG.error(

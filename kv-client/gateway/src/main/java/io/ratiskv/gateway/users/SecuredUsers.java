@@ -175,7 +175,7 @@ final class SecuredUsers implements Users {
                     .orElseGet(() -> ofToken(header))
                     .thenApply(found -> found.orElseThrow(() -> new AuthenticationException(
                             Reason.INVALID_TOKEN,
-                            "the token is unknown, has expired, or its user has changed: authenticate again")));
+                            "the token is unknown, has expired, or its password has changed: authenticate again")));
         }
 
         private CompletableFuture<Optional<String>> ofToken(String token) {

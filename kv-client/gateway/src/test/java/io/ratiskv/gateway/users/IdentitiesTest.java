@@ -1,0 +1,136 @@
+package io.ratiskv.gateway.users;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ratiskv.client.AccessStatus;
+import io.ratiskv.client.Credentials;
+import io.ratiskv.client.UnavailableException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+class IdentitiesTest {
+    private static final long LIFETIME_NANOS = Duration.ofMinutes(7).toNanos();
+
+    private final Map<String, Long> expiries = new HashMap<>(Map.of("a", LIFETIME_NANOS, "b", LIFETIME_NANOS));
+    private final List<List<String>> asked = new ArrayList<>();
+    private final List<Runnable> lookups = new ArrayList<>();
+    private long nanos;
+    private long revision = 1;
+    private int renewals;
+    private boolean reachable = true;
+    private final Identities identities = new Identities(new FakeMembers(), this::status, lookups::add, () -> nanos);
+
+    @Test
+    void waiting_tokens_are_looked_up_together_and_only_valid_ones_are_cached() {
+        for (String token : List.of("a", "b", "a", "invented")) {
+            identities.use(new Credential.Token(token));
+        }
+        use("a");
+        use("invented");
+
+        assertThat(asked).containsExactly(List.of("a", "b", "invented"), List.of("invented"));
+    }
+
+    @Test
+    void a_token_in_use_is_renewed_every_two_minutes_and_an_idle_one_expires() {
+        use("a");
+        use("b").close();
+
+        for (int second = 0; second < 20 * 60; second++) {
+            nanos += Duration.ofSeconds(1).toNanos();
+            identities.recheck();
+        }
+
+        assertThat(renewals).isBetween(9, 10);
+        assertThat(use("a").identity().join().refused()).isFalse();
+        assertThat(use("b").identity().join().refused()).isTrue();
+    }
+
+    @Test
+    void a_change_of_access_control_invalidates_only_the_calls_of_ended_tokens() {
+        AtomicBoolean ended = new AtomicBoolean();
+        AtomicBoolean other = new AtomicBoolean();
+        identities.recheck();
+        use("a").onInvalid(() -> ended.set(true));
+        use("b").onInvalid(() -> other.set(true));
+        identities.recheck();
+
+        expiries.remove("a");
+        revision++;
+        identities.recheck();
+
+        assertThat(ended).isTrue();
+        assertThat(other).isFalse();
+    }
+
+    @Test
+    void without_members_known_tokens_stay_valid_and_others_are_looked_up_later() {
+        use("a").close();
+        reachable = false;
+        nanos += Identities.RECHECK_AFTER.toNanos();
+
+        assertThatThrownBy(identities::recheck).isInstanceOf(UnavailableException.class);
+        assertThat(use("a").identity()).isCompleted();
+        assertThat(use("b").identity()).isCompletedExceptionally();
+
+        reachable = true;
+        assertThat(use("b").identity().join().user()).contains("ann");
+    }
+
+    private Identities.Use use(String token) {
+        Identities.Use use = identities.use(new Credential.Token(token));
+        lookups.forEach(Runnable::run);
+        lookups.clear();
+        return use;
+    }
+
+    private AccessStatus status() {
+        if (!reachable) {
+            throw new UnavailableException("no member responds", List.of(), null);
+        }
+        return new AccessStatus(true, revision, 1, 1, 0, "n1", true, List.of());
+    }
+
+    private final class FakeMembers implements Credentials {
+        @Override
+        public List<Identity> identifyTokens(List<String> tokens) {
+            status();
+            asked.add(tokens);
+            return tokens.stream()
+                    .map(token -> expiries.getOrDefault(token, 0L) - nanos)
+                    .map(left -> left > 0
+                            ? new Identity(Optional.of("ann"), false, Duration.ofNanos(left))
+                            : new Identity(Optional.empty(), true, Duration.ZERO))
+                    .toList();
+        }
+
+        @Override
+        public void renewTokens(List<String> tokens) {
+            renewals += tokens.size();
+            tokens.forEach(token -> expiries.put(token, nanos + LIFETIME_NANOS));
+        }
+
+        @Override
+        public List<Identity> identifyCertificates(List<List<X509Certificate>> chains) {
+            return List.of();
+        }
+
+        @Override
+        public Optional<String> issueToken(String user, String password, String address) {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean remembers(String user, String password) {
+            return false;
+        }
+    }
+}
