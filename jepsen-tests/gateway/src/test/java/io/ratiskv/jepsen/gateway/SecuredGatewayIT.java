@@ -31,6 +31,12 @@ import io.ratiskv.jepsen.gateway.TlsCaller.Responses;
 import io.ratiskv.jepsen.gateway.TlsCaller.Rpc;
 import io.ratiskv.jepsen.gateway.TlsCaller.Transport;
 import io.ratiskv.jepsen.wire.Identity;
+import io.ratiskv.jepsen.wire.WireConnection;
+import io.ratiskv.protocol.AccessRequest;
+import io.ratiskv.protocol.NewPassword;
+import io.ratiskv.protocol.Request;
+import io.ratiskv.protocol.login.PasswordKeys;
+import io.ratiskv.protocol.login.PasswordSalt;
 import io.ratiskv.protocol.tls.TestCertificates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -119,7 +125,7 @@ class SecuredGatewayIT {
                         Grant.of(Grant.Verb.READ, KeyRange.prefix("team/")),
                         Grant.of(Grant.Verb.WRITE, KeyRange.prefix("team/")),
                         Grant.of(Grant.Verb.WRITE, KeyRange.prefix("drop/"))));
-        access.addUser("ann", List.of("team"), PASSWORD);
+        addUser("ann");
         admin.put("top-secret", "1");
         admin.put("drop/box", "1");
 
@@ -230,7 +236,7 @@ class SecuredGatewayIT {
     @EnumSource
     void a_token_is_valid_at_every_gateway_until_the_password_changes(Transport transport) {
         String user = "token-" + transport;
-        access.addUser(user, List.of("team"), PASSWORD);
+        addUser(user);
         String token = token(user);
         assertThat(atOtherGateway.call(transport, RANGE, OWN_KEY, "token", token))
                 .contains(SUCCESS);
@@ -241,7 +247,7 @@ class SecuredGatewayIT {
         Responses watch = atOtherGateway.start(transport, WATCH, OWN_WATCH, "token", token);
         assertThat(watch.next()).contains("created");
 
-        access.setPassword(user, "another one");
+        setPassword(user, "another one");
 
         assertThat(watch.next()).contains(STOPPED);
         assertThat(atOtherGateway.call(transport, RANGE, OWN_KEY, "token", token))
@@ -314,7 +320,7 @@ class SecuredGatewayIT {
 
     @Test
     void basic_credentials_stand_for_a_token_and_outlast_it() {
-        access.addUser("script", List.of("team"), PASSWORD);
+        addUser("script");
         assertThat(anonymous.call(JSON, RANGE, "key: 'top-secret'", basic("script:" + PASSWORD)))
                 .contains(DENIED);
 
@@ -365,7 +371,7 @@ class SecuredGatewayIT {
 
     @Test
     void jetcd_authenticates_again_when_its_token_has_ended() throws Exception {
-        access.addUser("jetcd", List.of("team"), PASSWORD);
+        addUser("jetcd");
         ByteSequence key = bytes("team/jetcd");
         BlockingQueue<String> values = new LinkedBlockingQueue<>();
         try (Client client = Client.builder()
@@ -406,8 +412,27 @@ class SecuredGatewayIT {
     private static void endTokens(String user) {
         Responses witness = anonymous.start(GRPC, WATCH, OWN_WATCH, "token", token(user));
         assertThat(witness.next()).contains("created");
-        access.setPassword(user, PASSWORD);
+        setPassword(user, PASSWORD);
         assertThat(witness.next()).contains(STOPPED);
+    }
+
+    private static void addUser(String user) {
+        access.addUser(user, List.of("team"));
+        setPassword(user, PASSWORD);
+    }
+
+    /** With the fewest iterations, because the usual number takes seconds in processes without the optimizing compiler. */
+    private static void setPassword(String user, String password) {
+        PasswordSalt salt = new PasswordSalt(PasswordSalt.random().bytes(), PasswordSalt.ITERATIONS_MIN);
+        NewPassword.Builder change = NewPassword.newBuilder()
+                .setUser(user)
+                .setPassword(PasswordKeys.of(password, salt).verifier());
+        try (WireConnection wire = member.connect(Duration.ofSeconds(30))) {
+            wire.callOrThrow(
+                    Request.newBuilder().setAccess(AccessRequest.newBuilder().setSetPassword(change)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static String token(String user) {
